@@ -11,14 +11,17 @@ import type { Outcome } from "../../base/outcome.ts";
 import { ErrorCode } from "../../protocol/error-codes.ts";
 import { BatchBuilder } from "../../protocol/record-batch.ts";
 import { DraftError } from "../../protocol/wire.ts";
-import type { ActorRef, Cast, Environment } from "../../runtime/actor.ts";
+import type { ActorRef, Cast, Environment, Outbox } from "../../runtime/actor.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { CoordinatorRecord } from "./records.ts";
+import { tooLargeFor } from "./too-large.ts";
 
 /** Below every sensible `max.message.bytes`; a single entry may be larger. */
 const BATCH_BYTES_MAX = 512 * 1024;
 /** Changes that wait for a stuck disk. More are told to come again. */
 const ENTRIES_MAX = 10_000;
+/** Clients send a record that is too large again and again. */
+const LOG_TOO_LARGE_EVERY_MS = 60_000;
 /** The base offset of what was not written. */
 const NOWHERE = -1;
 /** The newest; the topics of coordinators allow every codec, and this batch has none. */
@@ -47,7 +50,10 @@ export type JournalCasts = {
   journalDue: Cast<Record<string, never>>;
 };
 
-export type JournalOutbox = {
+/** Names the writer in the log. */
+type Writer = { readonly topic: string; readonly groupId?: string };
+
+export type JournalOutbox = Pick<Outbox<JournalCasts>, "log"> & {
   ask(
     to: ActorRef<PartitionProtocol>,
     kind: "produce",
@@ -62,9 +68,12 @@ export class Journal {
   readonly #out: JournalOutbox;
   readonly #environment: Environment;
   readonly #partition: ActorRef<PartitionProtocol>;
+  readonly #writer: Writer;
   #waiting: Entry[] = [];
   #underWay: readonly Entry[] = [];
   #sentAtMs = 0;
+  #sentBytes = 0;
+  #loggedAtMs = -Infinity;
   /** Entries that the next batch has the patience for; 0: it leaves with the first. */
   #hopedFor = 0;
   /** As many as may leave together. */
@@ -74,8 +83,10 @@ export class Journal {
     out: JournalOutbox,
     environment: Environment,
     partition: ActorRef<PartitionProtocol>,
+    writer: Writer,
   ) {
     this.#out = out;
+    this.#writer = writer;
     this.#environment = environment;
     this.#partition = partition;
   }
@@ -118,12 +129,22 @@ export class Journal {
       this.#underWay = [];
       return this.#begin();
     }
+    if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) this.#logTooLarge();
     this.#entriesAtOnce = Infinity;
     // Still under way while they hear of it: what they append now waits for what waits already.
     const baseOffset = outcome.ok ? outcome.value.baseOffset : NOWHERE;
     for (const { settle } of settled) settle(errorCode, baseOffset);
     this.#underWay = [];
     this.#beginPatiently(settled.length);
+  }
+
+  #logTooLarge(): void {
+    const nowMs = this.#environment.monotonicMs();
+    if (nowMs - this.#loggedAtMs < LOG_TOO_LARGE_EVERY_MS) return;
+    this.#loggedAtMs = nowMs;
+    const { topic, ...fields } = this.#writer;
+    const event = `cannot write to ${topic}: ${tooLargeFor(topic)}`;
+    this.#out.log("error", event, { ...fields, sizeBytes: this.#sentBytes });
   }
 
   #beginPatiently(justSettled: number): void {
@@ -177,6 +198,7 @@ export class Journal {
     this.#underWay = this.#waiting.slice(0, count);
     this.#waiting = this.#waiting.slice(count);
     this.#sentAtMs = this.#environment.monotonicMs();
+    this.#sentBytes = builder.sizeBytes;
     const args = { batch: builder.build(), acks: -1, produceVersion: PRODUCE_VERSION };
     const options = { timeoutMs: Infinity, context: null, into: "appended" as const };
     this.#out.ask(this.#partition, "produce", args, options);

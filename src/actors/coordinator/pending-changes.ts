@@ -6,7 +6,6 @@
 
 import { ErrorCode } from "../../protocol/error-codes.ts";
 import type { Journal } from "./journal.ts";
-import { sizeUntold } from "./journal.ts";
 import type { CoordinatorRecord } from "./records.ts";
 
 type Settle = (errorCode: ErrorCode) => void;
@@ -72,12 +71,11 @@ export class PendingChanges {
 
   #takeBack(from: Entry, errorCode: ErrorCode): void {
     const gone = this.#entries.splice(this.#entries.indexOf(from));
-    const told = sizeUntold(errorCode);
     for (const entry of gone.toReversed()) {
       entry.isVoid = true;
-      entry.change?.takeBack(told);
+      entry.change?.takeBack(errorCode);
     }
     this.#onTakenBack();
-    for (const { settle } of gone) settle(told);
+    for (const { settle } of gone) settle(errorCode);
   }
 }

@@ -11,6 +11,7 @@
 //
 // Lives on: worker thread, on the worker of its coordinator.
 
+import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
 import { ErrorCode } from "../../protocol/error-codes.ts";
 import type { ActorKind, Handlers, Outbox, Environment } from "../../runtime/actor.ts";
 import { Journal } from "../coordinator/journal.ts";
@@ -68,7 +69,8 @@ class Group implements Handlers<GroupSelf> {
 
   constructor(settings: GroupActorSettings, out: Outbox<GroupSelf>, environment: Environment) {
     const { groupId, topicId, index, config, records, topics } = settings;
-    const journal = new Journal(out, environment, partitionRef(topicId, index));
+    const writer = { topic: OFFSETS_TOPIC, groupId };
+    const journal = new Journal(out, environment, partitionRef(topicId, index), writer);
     this.#g = {
       groupId,
       out,

@@ -301,7 +301,7 @@ export type Rebalance = {
   readonly memberId: string;
   readonly clientId: string;
   readonly groupInstanceId: string | null;
-  /** What the client itself gave as its reason (KIP-800). */
+  /** The client's own reason (KIP-800), or why the assignment was not stored. */
   readonly reason: string | null;
   /** Of the topics that the group reads, those that have changed since it last shared. */
   readonly changedTopics: readonly ChangedTopic[];

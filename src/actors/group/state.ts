@@ -3,10 +3,12 @@
 // Lives on: worker thread (part of the group actor).
 
 import type { GroupSettings } from "../../config/group-config.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
+import { ErrorCode } from "../../protocol/error-codes.ts";
 import type { ActorRef, Cast, Outbox, ReplyTo, Environment } from "../../runtime/actor.ts";
 import type { Journal, JournalCasts } from "../coordinator/journal.ts";
 import type { PendingChanges } from "../coordinator/pending-changes.ts";
+import { tooLargeFor } from "../coordinator/too-large.ts";
 import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
 import type { ClassicGroup } from "./classic/classic-group.ts";
 import type { ConsumerGroup } from "./consumer/consumer-group.ts";
@@ -72,5 +74,12 @@ export function refuse<K extends keyof GroupRequests>(
   replyTo: ReplyTo<GroupRequests[K]["reply"]>,
   errorCode: ErrorCode,
 ): void {
-  g.out.reply(replyTo as ReplyTo<{ refused: ErrorCode }>, { refused: errorCode });
+  const refusal =
+    errorCode === ErrorCode.MESSAGE_TOO_LARGE
+      ? {
+          refused: ErrorCode.UNKNOWN_SERVER_ERROR,
+          why: `Cannot store the group: ${tooLargeFor(OFFSETS_TOPIC)}`,
+        }
+      : { refused: errorCode };
+  g.out.reply(replyTo as ReplyTo<typeof refusal>, refusal);
 }

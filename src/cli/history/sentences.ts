@@ -110,7 +110,8 @@ export const whoOf = ({
 /** Why a group began to share anew, in a sentence without its beginning. */
 export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan): string {
   const who = whoOf({ client, host });
-  const said = reason === null || reason === "" ? "" : ` (it says: ${reason})`;
+  const by = cause === "assignment not stored" ? "" : "it says: ";
+  const said = reason === null || reason === "" ? "" : ` (${by}${reason})`;
   const changed = topics.map(
     ({ name, partitionsBefore, partitions }) =>
       `${name} has ${counted(partitions, "partition")} instead of ${partitionsBefore}`,

@@ -20,6 +20,9 @@ const SLOW_SHOWN = 3;
 /** With fewer it says nothing to be among the last three. */
 const MANY_MEMBERS = 8;
 const MANY_REBALANCES = 5;
+const TOO_LARGE_ADVICE =
+  "The record holds the topics of every member, and its size is in the log of the group's coordinator. " +
+  "To make it smaller, subscribe to fewer topics, or use group.protocol=consumer.";
 
 type Began = RebalanceBegan & HistoryEvent;
 type Over = RebalanceOver & HistoryEvent;
@@ -60,10 +63,19 @@ function episodeOf(run: readonly HistoryEvent[]): Episode {
     waits: longWaits(over),
     laggard: laggardOf(over),
   };
-  return {
+  const span = {
     fromMs: run[0]!.atMs,
     toMs: run.at(-1)!.atMs,
     rebalances: Math.max(began.length, over.length),
+  };
+  // Members of such a group come and go because of the error, so nothing else is to blame.
+  const unstored = began.find(({ cause, reason }) => cause === "assignment not stored" && reason);
+  if (unstored !== undefined) {
+    const what = `The assignment couldn't be written to __consumer_offsets: ${unstored.reason}`;
+    return { ...span, what: [what], advice: [TOO_LARGE_ADVICE] };
+  }
+  return {
+    ...span,
     what: [mainSentence(facts), ...waitSentences(facts), ...lostSentences(facts)],
     advice: adviceFor(facts),
   };

@@ -42,7 +42,7 @@ class CountingCoordinator implements Handlers<Self> {
   constructor({ partition }: Settings, out: Outbox<Self>, environment: Environment) {
     this.#out = out;
     this.#serving = new Serving(out, { partition, chunkBytes: 1_000, idOf: text });
-    this.#journal = new Journal(out, environment, partition);
+    this.#journal = new Journal(out, environment, partition, { topic: "counts" });
     this.#changes = new PendingChanges(this.#journal);
   }
 

@@ -32,8 +32,9 @@ function stage() {
     },
     startTimer: (_name: unknown, delayMs: number) => void timers.push(delayMs),
     stopTimer: () => void timers.pop(),
+    log: () => {},
   };
-  const journal = new Journal(out, world, partitionRef("T", 0));
+  const journal = new Journal(out, world, partitionRef("T", 0), { topic: "T" });
   const reply = {
     baseOffset: 0,
     logAppendTimeMs: -1,

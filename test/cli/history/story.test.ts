@@ -7,6 +7,7 @@ import { momentOf, momentText } from "../../../src/cli/history/moments.ts";
 import { sentenceOf } from "../../../src/cli/history/sentences.ts";
 import { partitionsAt } from "../../../src/cli/history/standing.ts";
 import { storyText } from "../../../src/cli/history/story-text.ts";
+import type { Episode } from "../../../src/cli/history/story.ts";
 import { episodesOf } from "../../../src/cli/history/story.ts";
 import type { HistoryEvent, MemberChange } from "../../../src/protocol/history-event.ts";
 
@@ -62,6 +63,19 @@ describe("the story of a group", () => {
     assert.match(text, /had to wait for billing-7 on 10\.0\.0\.7 \(24 s in 4 rebalances\)\.$/);
     assert.match(deploy!.advice[0]!, /group\.instance\.id/);
     assert.match(deploy!.advice[1]!, /Let billing-7 .* max\.poll\.records/);
+  });
+
+  it("blames no deploy when the group is too large to store", () => {
+    const reason = "the record is larger than max.message.bytes";
+    const failed = (atMs: number) => ({ ...rebalance(atMs, 0, "assignment not stored"), reason });
+    const moves = [1, 2].flatMap((at) => [[at, "joined"] as const, [at, "left"] as const]);
+    const events = [rebalance(0, 1, "member joined"), failed(1), failed(2), shared(3, moves)];
+    const [{ what, advice }] = episodesOf(events) as [Episode];
+    assert.match(
+      what[0]!,
+      /^The assignment couldn't be written to __consumer_offsets: the record is/,
+    );
+    assert.doesNotMatch([...what, ...advice].join(" "), /deploy|group\.instance\.id/);
   });
 
   it("names who is among the last again and again", () => {

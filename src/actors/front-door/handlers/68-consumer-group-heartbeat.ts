@@ -47,7 +47,8 @@ export const consumerGroupHeartbeat = handler({
       const asked = judged === undefined ? args : { ...args, judged };
       const reply = yield* askGroup(context, "consumerHeartbeat", asked, timeoutMs);
       if (!isRefused(reply)) return { ...reply };
-      if (reply.matched === undefined) return failed(reply.refused);
+      if (reply.matched === undefined)
+        return { ...failed(reply.refused), errorMessage: reply.why ?? null };
       judged = judge(context, reply.matched);
     }
   },

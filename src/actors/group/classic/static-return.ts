@@ -5,6 +5,7 @@
 // Lives on: worker thread (part of the group actor).
 
 import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { sizeUntold } from "../../coordinator/journal.ts";
 import type { JoinArgs } from "../messages.ts";
 import type { GroupState } from "../state.ts";
 import { answerJoin, answerSync, joined, parkJoin } from "./answers.ts";
@@ -69,7 +70,7 @@ function takeBack(
   member: ClassicMember,
   errorCode: ErrorCode,
 ): void {
-  answerJoin(g, member, noJoin(errorCode, ""));
+  answerJoin(g, member, noJoin(sizeUntold(errorCode), ""));
   const restored = g.classic.replace(member, old.memberId);
   g.classic.renew(restored, old);
   restartSession(g, restored);

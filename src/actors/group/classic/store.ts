@@ -24,7 +24,7 @@ export function storeGroup(
     if (errorCode === ErrorCode.NONE) g.isStored = true;
     // It may have become a consumer group meanwhile, and whoever waited has been answered.
     if (g.classic !== classic) return;
-    settle(errorCode === ErrorCode.MESSAGE_TOO_LARGE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode);
+    settle(errorCode);
   });
 }
 

@@ -3,7 +3,10 @@
 //
 // Lives on: worker thread (part of the group actor).
 
+import { OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { sizeUntold } from "../../coordinator/journal.ts";
+import { tooLargeFor } from "../../coordinator/too-large.ts";
 import type { SyncArgs } from "../messages.ts";
 import { noJoin } from "../messages.ts";
 import type { GroupState } from "../state.ts";
@@ -77,8 +80,9 @@ function isAwaited(classic: ClassicGroup, generationId: number): boolean {
 }
 
 function notStored(g: GroupState, errorCode: ErrorCode): void {
-  resetAssignments(g, errorCode);
-  rebalance(g, "assignment not stored", undefined, null);
+  resetAssignments(g, sizeUntold(errorCode));
+  const reason = errorCode === ErrorCode.MESSAGE_TOO_LARGE ? tooLargeFor(OFFSETS_TOPIC) : null;
+  rebalance(g, "assignment not stored", undefined, reason);
 }
 
 function storeAssignments(g: GroupState, { assignments }: SyncArgs): void {

@@ -5,6 +5,7 @@
 // Lives on: worker thread, on the worker of its partition.
 
 import type { Outcome } from "../../../base/outcome.ts";
+import { TRANSACTIONS_TOPIC } from "../../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
 import type {
   ActorKind,
@@ -82,7 +83,7 @@ class TransactionCoordinator implements Handlers<Self> {
     this.#settings = settings;
     this.#now = settings;
     this.#actors = new ActorsById(out);
-    this.#journal = new Journal(out, environment, partition);
+    this.#journal = new Journal(out, environment, partition, { topic: TRANSACTIONS_TOPIC });
     this.#expiration = new Expiration(this.#states, this.#journal);
     const chunkBytes = config.loadBufferBytes;
     this.#serving = new Serving(out, { partition, chunkBytes, idOf: transactionalIdOf });

@@ -1,7 +1,8 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
-import { group, GroupStage, text } from "../stage.ts";
+import type { Logged } from "../../../support/actor-harness.ts";
+import { group, GROUP_ID, GroupStage, text } from "../stage.ts";
 
 test("all wait for the leader's assignment, which is in force when it is stored", () => {
   const stage = new GroupStage();
@@ -172,4 +173,29 @@ test("a leader that joins again because a topic has got more partitions", () => 
     [last!.cause, last!.changedTopics, first!.changedTopics],
     ["topics changed", [{ name: "t", partitionsBefore: 3, partitions: 6 }], []],
   );
+});
+
+test("a group too large for one record logs an error once a minute, and its rebalances name the limit", () => {
+  const stage = new GroupStage();
+  stage.isHeld = true;
+  const errors = () => stage.harness.logged.filter(({ level }) => level === "error");
+  let memberId = "";
+  const tryToShare = (): void => {
+    const joined = stage.join({ memberId, sessionTimeoutMs: 100_000, rebalanceTimeoutMs: 100_000 });
+    ({ memberId } = joined.value);
+    const syncing = stage.sync(joined.value, { [memberId]: "x".repeat(5_000) });
+    stage.settle(ErrorCode.MESSAGE_TOO_LARGE);
+    assert.equal(syncing.value.errorCode, ErrorCode.UNKNOWN_SERVER_ERROR);
+  };
+  tryToShare();
+  tryToShare();
+  assert.equal(errors().length, 1);
+  const [{ event, fields }] = errors() as [Logged];
+  assert.match(event, /gofka topics alter __consumer_offsets --set max\.message\.bytes=/);
+  assert.equal(fields["groupId"], GROUP_ID);
+  assert.ok((fields["sizeBytes"] as number) > 5_000);
+  assert.match(stage.rebalances()[0]!.reason ?? "", /larger than max\.message\.bytes/);
+  stage.advance(60_000);
+  tryToShare();
+  assert.equal(errors().length, 2);
 });

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
+import type { Refused } from "../../../../src/actors/group/messages.ts";
 import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
 import { ClassicClient, GROUP, GroupStage, Member } from "./stage.ts";
 
@@ -61,6 +62,17 @@ describe("an answer of a consumer group", () => {
     a.beat();
     b.beat();
     assert.deepEqual([a.owns("t"), b.owns("t")], [["t-0"], ["t-1"]]);
+  });
+
+  it("names max.message.bytes to a member whose change is too large", () => {
+    const { stage, a } = stageAndMember();
+    stage.stores = false;
+    const join = stage.ask("consumerHeartbeat", a.joinArgs());
+    stage.stores = true;
+    stage.refuse(ErrorCode.MESSAGE_TOO_LARGE);
+    const { refused, why } = join.value as Refused;
+    assert.equal(refused, ErrorCode.UNKNOWN_SERVER_ERROR);
+    assert.match(why ?? "", /larger than max\.message\.bytes; .* __consumer_offsets/);
   });
 
   it("keeps what was durable before the refusal", () => {
