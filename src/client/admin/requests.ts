@@ -104,6 +104,7 @@ export class AdminRequests {
     for (let tries = 1; tries < TRIES_MAX && this.nowMs < untilMs; tries++) {
       if (!codesOf(answer).includes(ErrorCode.NOT_CONTROLLER)) break;
       await this.backOff(tries);
+      if (this.nowMs >= untilMs) break;
       const { controllerId } = await this.metadata([], untilMs);
       answer = await (controllerId < 0
         ? this.any(api, body, { untilMs })
@@ -264,7 +265,9 @@ export class AdminRequests {
       const leftMs = Math.max(1, untilMs - this.nowMs);
       const outcome = await new Promise<Outcome<T>>((resolve) => ask(leftMs, resolve));
       if (outcome.ok) return outcome.value;
-      const error = ClientError.ofFault(outcome);
+      // The connection knows only the time that was left for this try.
+      const detail = outcome.detail.replace(`within ${leftMs} ms`, `within ${this.timeoutMs} ms`);
+      const error = ClientError.ofFault({ ...outcome, detail });
       const isLast = tries >= TRIES_MAX || this.nowMs >= untilMs || this.cluster.isClosed;
       // One that has refused will do so again; one that was silent has had all the time there was.
       const isFinal = outcome.fault === "refused" || outcome.fault === "timeout";

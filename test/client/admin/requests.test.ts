@@ -92,6 +92,20 @@ describe("the admin client", () => {
     assert.equal(asked(brokers[0], "CreateTopics") + asked(brokers[1], "CreateTopics"), 1);
   });
 
+  it("names the whole timeout when a retry runs out of time", async () => {
+    const { stage, brokers, requests } = staged();
+    const topics = [{ name: "new", errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: null }];
+    let tries = 0;
+    for (const broker of brokers) {
+      broker.others.set("CreateTopics", () => ({ topics }));
+      broker.spoil = ({ name }) => (name === "CreateTopics" && ++tries > 1 ? "silence" : undefined);
+    }
+    await assert.rejects(
+      stage.settled(createTopics(requests, [{ topic: "new" }])),
+      /no answer to CreateTopicsRequest within 30000 ms$/,
+    );
+  });
+
   it("waits for a coordinator that is still loading, as long as there is time", async () => {
     const { stage, brokers, requests, asked } = staged();
     // A new Kafka takes several seconds to create the topic of its coordinators.
