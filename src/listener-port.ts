@@ -4,6 +4,7 @@
 //
 // Lives on: main thread.
 
+import { bootstrapAddress } from "./base/bootstrap-address.ts";
 import type { Steps } from "./base/steps.ts";
 import { take } from "./base/steps.ts";
 import type { Outcome } from "./base/outcome.ts";
@@ -65,8 +66,8 @@ export function* holdListeners(
   return { config: named, canShare, release };
 }
 
-export function cannotListen({ host, port }: SocketAddress, why: string): string {
-  return `cannot listen on ${host.includes(":") ? `[${host}]` : host}:${port}: ${why}`;
+export function cannotListen(address: SocketAddress, why: string): string {
+  return `cannot listen on ${bootstrapAddress(address)}: ${why}`;
 }
 
 /** Who listens everywhere, and is not told what others are to be told, is found by the machine's name. */

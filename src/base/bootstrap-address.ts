@@ -8,3 +8,9 @@ type Address = { readonly host: string; readonly port: number };
 export function bootstrapAddress({ host, port }: Address): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+/** The end of an error message about `text`, if it has an IPv6 address without brackets. */
+export function bracketsAdvice(text: string): string {
+  const isBare = !text.includes("[") && /:[\da-f]*:[\da-f]*[:.%]/i.test(text);
+  return isBare ? "; put an IPv6 address in brackets, as in [::1]:9092" : "";
+}

@@ -6,6 +6,7 @@
 //
 // Lives on: anywhere (ports passed in).
 
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import type { Fault, Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
 import type { TlsDialOptions } from "../base/tls-settings.ts";
@@ -315,9 +316,8 @@ export class ClientConnection {
 
   private whyUnwritable({ message, where, isOfOtherVersion }: DraftError): string {
     if (!isOfOtherVersion) return message;
-    const { host, port } = this.address;
     const [name, version, field] = where.split(" ");
-    return `the broker ${host}:${port} does not support ${field} (${name} ${version})`;
+    return `the broker ${bootstrapAddress(this.address)} does not support ${field} (${name} ${version})`;
   }
 
   private limit(waiting: Waiting, withinMs: number, tooLate: () => void): void {
@@ -363,7 +363,7 @@ export class ClientConnection {
     const { reported } = this.options;
     if (reported === undefined) return;
     const apiName = name.slice(0, -"Request".length);
-    const broker = `${this.address.host}:${this.address.port}`;
+    const broker = bootstrapAddress(this.address);
     const duration = this.ports.clock.monotonicMs() - sentMs;
     reported({ apiKey, apiName, apiVersion: version, broker, correlationId, duration, size });
   }

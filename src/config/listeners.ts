@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { bracketsAdvice } from "../base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { GuardedProtocol, ListenerSecurity } from "./listener-security.ts";
 import { guardedProtocols, listenerSecurity } from "./listener-security.ts";
@@ -60,8 +61,11 @@ function parseEndpoint(
   protocols: ReadonlyMap<string, string>,
 ): Endpoint | string {
   const match =
-    /^(?<name>[^:]+):\/\/(?:\[(?<v6>[0-9a-fA-F:.%]*)\]|(?<host>[^:\]]*)):(?<port>\d+)$/.exec(text);
-  if (match?.groups === undefined) return `${key}: ${text} is not of the form NAME://host:port`;
+    /^(?<name>[^:]+):\/\/(?:\[(?<v6>[0-9a-fA-F:.]*(?:%[\w.-]*)?)\]|(?<host>[^:\]]*)):(?<port>\d+)$/.exec(
+      text,
+    );
+  if (match?.groups === undefined)
+    return `${key}: ${text} is not of the form NAME://host:port${bracketsAdvice(text)}`;
   const { name = "", v6, host = "", port = "" } = match.groups;
   const upper = name.toUpperCase();
   const protocol = protocols.get(upper);

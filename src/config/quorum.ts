@@ -5,6 +5,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { bracketsAdvice } from "../base/bootstrap-address.ts";
 import { fnv1a32 } from "../base/hash.ts";
 import { uuidText } from "../base/uuid.ts";
 import type { QuorumTls } from "./quorum-tls.ts";
@@ -81,9 +82,11 @@ export function quorumProblems(reader: ConfigReader, nodeId: number): readonly s
 }
 
 function parseAddress(text: string): Address | string {
-  const match = /^(?:\[(?<v6>[0-9a-fA-F:.%]+)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(text);
+  const match =
+    /^(?:\[(?<v6>[0-9a-fA-F:.]+(?:%[\w.-]*)?)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(text);
   const { v6, host, port } = match?.groups ?? {};
-  if (match === null) return `${BOOTSTRAP}: ${text} is not of the form host:port`;
+  if (match === null)
+    return `${BOOTSTRAP}: ${text} is not of the form host:port${bracketsAdvice(text)}`;
   if (Number(port) === 0 || Number(port) > 65535) {
     return `${BOOTSTRAP}: ${port} in ${text} is no port number`;
   }
@@ -92,9 +95,12 @@ function parseAddress(text: string): Address | string {
 
 function parseVoter(text: string): QuorumVoter | string {
   const match =
-    /^(?<id>\d{1,9})@(?:\[(?<v6>[0-9a-fA-F:.%]+)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(text);
+    /^(?<id>\d{1,9})@(?:\[(?<v6>[0-9a-fA-F:.]+(?:%[\w.-]*)?)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(
+      text,
+    );
   const { id, v6, host, port } = match?.groups ?? {};
-  if (match === null) return `${VOTERS}: ${text} is not of the form id@host:port`;
+  if (match === null)
+    return `${VOTERS}: ${text} is not of the form id@host:port${bracketsAdvice(text)}`;
   if (Number(port) === 0 || Number(port) > 65535) {
     return `${VOTERS}: ${port} in ${text} is no port number`;
   }

@@ -4,6 +4,7 @@
 
 import type { AddressInfo } from "node:net";
 import type { MessagePort } from "node:worker_threads";
+import { errorText } from "../base/error-text.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import { linkToNode } from "./node-link.ts";
 import type { Route } from "./route.ts";
@@ -28,7 +29,7 @@ export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void 
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     tell({ news: "failed", error: text });
   });
-  server.on("error", ({ message }) => tell({ news: "cannotListen", reason: message }));
+  server.on("error", (error) => tell({ news: "cannotListen", reason: errorText(error) }));
   // Without a host Node takes all addresses, those of IPv6 too where there are any.
   const host = settings.host === "::" ? undefined : settings.host;
   server.listen(settings.port, host, () => {

@@ -4,6 +4,7 @@
 // Lives on: worker thread.
 
 import type * as grpcJs from "@grpc/grpc-js";
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import type { Fault, FaultCode } from "../base/outcome.ts";
 import { failure } from "../base/outcome.ts";
 import type { PeerHello, PeersOptions, SocketAddress } from "../runtime/ports.ts";
@@ -45,8 +46,8 @@ const NOT_TAKEN =
   "the connection was ended by the other side: it may need TLS, or not trust the certificate of this node";
 
 /** Said to be a name or an address: gRPC would take `unix:9093` for a path. */
-export function targetOf({ host, port }: SocketAddress): string {
-  return `dns:${host.includes(":") ? `[${host}]` : host}:${port}`;
+export function targetOf(address: SocketAddress): string {
+  return `dns:${bootstrapAddress(address)}`;
 }
 
 /** In a cluster of two releases both know these names. */

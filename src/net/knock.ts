@@ -6,6 +6,7 @@
 
 import { connect } from "node:net";
 import type { Socket } from "node:net";
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "../base/timers.ts";
 import type { Outcome } from "../base/outcome.ts";
 import { failure, success } from "../base/outcome.ts";
@@ -40,7 +41,7 @@ export function knock(to: SocketAddress, done: (outcome: Outcome<null>) => void)
   };
   const again = setInterval(tryOnce, NEXT_TRY_MS);
   const tooLate = setTimeout(
-    () => settle(failure("timeout", `${to.host}:${to.port} does not answer`)),
+    () => settle(failure("timeout", `${bootstrapAddress(to)} does not answer`)),
     KNOCK_WITHIN_MS,
   );
   tryOnce();

@@ -8,6 +8,7 @@
 
 import type { ConnectionInjector, Server, ServerDuplexStream } from "@grpc/grpc-js";
 import { assert } from "../base/assert.ts";
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import { inOne } from "../base/bytes.ts";
 import { certificateDoubt, nodeIdIn } from "../base/node-certificate.ts";
 import { clearTimeout, setImmediate, setTimeout } from "../base/timers.ts";
@@ -275,7 +276,7 @@ async function open(
     stream.fail(
       failure(
         "timeout",
-        `${to.host}:${to.port} did not answer with its node.id: it may not be a Gofka node`,
+        `${bootstrapAddress(to)} did not answer with its node.id: it may not be a Gofka node`,
       ),
     );
   }, HELLO_WITHIN_MS);
@@ -284,12 +285,12 @@ async function open(
     const hello = helloFrom(metadata, lane);
     if (hello === undefined) return;
     if (hello.clusterId !== options.hello.clusterId) {
-      const detail = `${to.host}:${to.port} belongs to cluster ${hello.clusterId}`;
+      const detail = `${bootstrapAddress(to)} belongs to cluster ${hello.clusterId}`;
       return stream.fail(failure("refused", detail));
     }
     const doubt = tls?.isNamed === true ? certificateDoubt(hello.nodeId, certified) : null;
     if (doubt !== null) {
-      return stream.fail(failure("refused", `who answers at ${to.host}:${to.port} ${doubt}`));
+      return stream.fail(failure("refused", `who answers at ${bootstrapAddress(to)} ${doubt}`));
     }
     opened = true;
     events.opened(hello, stream);

@@ -9,6 +9,7 @@
 
 import { connect as connectSocket } from "node:net";
 import type { Socket, SocketConstructorOpts } from "node:net";
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import { subjectOf } from "../base/distinguished-name.ts";
 import { nodeIdIn } from "../base/node-certificate.ts";
 import type { Fault, Outcome } from "../base/outcome.ts";
@@ -182,7 +183,7 @@ function connect(...[to, events, withinMs = Infinity, tls]: Parameters<Sockets["
   const reading = tls === undefined ? readingTo(events) : {};
   const socket = connectSocket({ host: to.host, port: to.port, ...socketOptions, ...reading });
   let current: Socket = socket;
-  let fault: Fault = failure("timeout", `${to.host}:${to.port} does not answer`);
+  let fault: Fault = failure("timeout", `${bootstrapAddress(to)} does not answer`);
   const notOpened = (): void => {
     clearTimeout(tooLate);
     events.closed(fault);

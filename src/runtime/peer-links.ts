@@ -4,6 +4,7 @@
 //
 // Lives on: worker thread.
 
+import { bootstrapAddress } from "../base/bootstrap-address.ts";
 import type { Outcome } from "../base/outcome.ts";
 import type { NodeRun, PeerCommand } from "./actor.ts";
 import type { Cell } from "./cell.ts";
@@ -132,7 +133,7 @@ export class PeerLinks {
     if (this.#refused.has(told)) return;
     if (this.#refused.size >= REFUSED_MAX) this.#refused.clear();
     this.#refused.add(told);
-    const fields = { remote: `${host}:${port}`, reason };
+    const fields = { remote: bootstrapAddress({ host, port }), reason };
     this.#worker.ports.log.write("error", "refused a connection between nodes", fields);
   }
 

@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (part of the front door).
 
+import { bootstrapAddress } from "../../base/bootstrap-address.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Limit } from "./connection-limits.ts";
@@ -24,7 +25,7 @@ export class RefusalLog {
     this.#out.log("warn", "closed a client connection", {
       reason,
       // One that has gone already does not tell where it was.
-      ...(host === "" ? {} : { remote: `${host}:${port}` }),
+      ...(host === "" ? {} : { remote: bootstrapAddress({ host, port }) }),
       ...(clientSoftware === undefined ? {} : { clientSoftware }),
       ...(suppressed === 0 ? {} : { linesSuppressed: suppressed }),
     });

@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
+import { bootstrapAddress } from "../../base/bootstrap-address.ts";
 import {
   EVERY_ADDRESS,
   EVERY_IPV4,
@@ -19,7 +20,7 @@ const LISTENING = "0A";
 
 /** Why it would be refused; undefined: as far as can be seen it would not. */
 export async function addressProblem(host: string, port: number): Promise<string | undefined> {
-  const line = `cannot listen on ${host.includes(":") ? `[${host}]` : host}:${port}`;
+  const line = `cannot listen on ${bootstrapAddress({ host, port })}`;
   let addresses: readonly string[];
   try {
     addresses = await listenAddresses(host);

@@ -163,8 +163,14 @@ function addressOf(given: string): SocketAddress {
     );
   }
   const bare = name.replace(/^\w+:\/\//, "").replace(/\/.*$/, "");
-  const meant = /:\d+$/.test(bare) ? bare : `${bare.replace(/:.*$/, "") || "localhost"}:9092`;
-  throw new TypeError(`brokers: "${name}" is not host:port; write it like "${meant}"`);
+  throw new TypeError(`brokers: "${name}" is not host:port; write it like "${likelyMeant(bare)}"`);
+}
+
+function likelyMeant(text: string): string {
+  // Without brackets, a last group of four or five digits is more likely a port than a part of the address.
+  const ipv6 = /^\[([^\]]+)\](?::(\d+))?|^(.*:.*:.*[^:]):(\d{4,5})$|^(.*:.*:.*)$/.exec(text);
+  if (ipv6 !== null) return `[${ipv6[1] ?? ipv6[3] ?? ipv6[5]}]:${ipv6[2] ?? ipv6[4] ?? 9092}`;
+  return /:\d+$/.test(text) ? text : `${text.replace(/:.*$/, "") || "localhost"}:9092`;
 }
 
 function credentialsOf(sasl: SaslOptions): Credentials {

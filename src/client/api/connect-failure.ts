@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { bootstrapAddress } from "../../base/bootstrap-address.ts";
 import type { Fault } from "../../base/outcome.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import { ClientError } from "../client-error.ts";
@@ -21,7 +22,7 @@ export function whyNotConnected(
   fault: Fault | undefined,
   { tls, login, connectWithinMs }: Pick<ClientSettings, "tls" | "login" | "connectWithinMs">,
 ): ClientError {
-  const names = bootstrap.map(({ host, port }) => `${host}:${port}`).join(", ");
+  const names = bootstrap.map(bootstrapAddress).join(", ");
   const detail = fault?.detail.replace(/ \(at byte 0\)$/, "") ?? "no answer";
   const sentence = (): string => {
     switch (fault?.fault) {

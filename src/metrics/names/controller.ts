@@ -4,6 +4,7 @@
 // Lives on: anywhere (pure).
 
 import type { ControllerReading } from "../../actors/controller/messages.ts";
+import { bootstrapAddress } from "../../base/bootstrap-address.ts";
 import type { Metric } from "../metric.ts";
 import { counter, gauge, labels } from "../metric.ts";
 import { idleShare } from "./sockets.ts";
@@ -183,7 +184,7 @@ const exporter: readonly Metric[] = [
   gauge("kafka_broker_info", "1 for each broker.", ({ controller }, put) => {
     if (controller?.isActive !== true) return;
     for (const { brokerId, host, port } of controller.brokers) {
-      put(labels({ address: `${host}:${port}`, id: brokerId }), 1);
+      put(labels({ address: bootstrapAddress({ host, port }), id: brokerId }), 1);
     }
   }),
 ];

@@ -26,6 +26,7 @@ from gofka.errors import ConfigurationError
 )
 def test_addresses(text, host, port):
     assert parse_address(text) == (host, port)
+    assert parse_address(f"{parse_address(text)}") == (host, port)
 
 
 @pytest.mark.parametrize("text", ["", ":1", "a:", "a:b", "a:0", "a:65536", "[::1", "[::1]x", "a:-1"])

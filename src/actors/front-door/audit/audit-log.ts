@@ -4,6 +4,7 @@
 //
 // Lives on: anywhere (part of the front door).
 
+import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
 import type { Need } from "../../../security/need.ts";
 import { rulesFor } from "../../../security/need.ts";
@@ -123,7 +124,7 @@ export class AuditLog {
 
 function whoIs({ facts, principal }: KafkaChannel): Fields {
   const { listener, remote } = facts;
-  return { user: textOf(principal), from: `${remote.host}:${remote.port}`, listener };
+  return { user: textOf(principal), from: bootstrapAddress(remote), listener };
 }
 
 function whatIs({ connection, clientId }: RequestContext, { name }: Handler): Fields {

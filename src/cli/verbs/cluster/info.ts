@@ -2,6 +2,7 @@
 //
 // Lives on: main thread.
 
+import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
 import { describeCluster, describeFeatures } from "../../../client/admin/cluster-state.ts";
 import { describeTopics } from "../../../client/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
@@ -50,7 +51,7 @@ export const command = verb({
         partitions: own.reduce((sum, { partitions }) => sum + partitions.length, 0),
         brokers: brokers.map(({ nodeId, host, port, rack, isFenced }) => ({
           broker: nodeId,
-          address: `${host}:${port}`,
+          address: bootstrapAddress({ host, port }),
           leads: leads.get(nodeId) ?? 0,
           replicas: keeps.get(nodeId) ?? 0,
           rack,

@@ -152,7 +152,7 @@ class Client:
                     raise
                 last = error
         if isinstance(last, BrokerConnectionError) and last.retriable:
-            servers = ", ".join(f"{host}:{port}" for host, port in self._bootstrap.values())
+            servers = ", ".join(map(str, self._bootstrap.values()))
             raise NoBrokersError(f"no broker of {servers} can be reached: {last.message}") from last
         raise last if last is not None else ClientTimeoutError("no broker could be asked in time")
 
@@ -277,7 +277,7 @@ class Client:
                 raise BrokerConnectionError(f"there is no node {node_id} in the cluster any more")
             address = broker.address
         which = f"node {node_id} at " if node_id >= 0 else ""
-        name = f"{which}{address.host}:{address.port}"
+        name = f"{which}{address}"
 
         def ended(connection: Connection, error: Optional[BaseException]) -> None:
             if self._connections.get((node_id, lane)) is connection:

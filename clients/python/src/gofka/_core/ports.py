@@ -17,6 +17,10 @@ class Address(NamedTuple):
     host: str
     port: int
 
+    def __str__(self) -> str:
+        """As `bootstrap_servers` takes it: an IPv6 address is in brackets."""
+        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+
 
 class Listener(Protocol):
     """The core's end of a connection: what a shell calls."""

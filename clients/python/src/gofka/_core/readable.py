@@ -16,7 +16,7 @@ def object_text(thing: object, **fields: object) -> str:
 
 def client_text(client: object, options: Common, closed: bool, **fields: object) -> str:
     """Where the client connects, who it is, and whether it can still be used. Never a password."""
-    servers = ",".join(f"{host}:{port}" for host, port in options.bootstrap)
+    servers = ",".join(map(str, options.bootstrap))
     return object_text(
         client,
         bootstrap_servers=servers,

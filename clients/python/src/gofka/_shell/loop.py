@@ -146,14 +146,14 @@ class LoopShell:
         except ssl.SSLError as error:
             from .tcp_link import tls_reason
 
-            link.fail(TlsError(f"TLS with {host}:{port}: {tls_reason(error)}"))
+            link.fail(TlsError(f"TLS with {address}: {tls_reason(error)}"))
         except OSError as error:
             if tls is not None and isinstance(error, ConnectionResetError):
-                link.fail(TlsError(f"TLS with {host}:{port}: the connection was closed"))
+                link.fail(TlsError(f"TLS with {address}: the connection was closed"))
             else:
-                link.fail(BrokerConnectionError(f"{host}:{port}: {error}"))
+                link.fail(BrokerConnectionError(f"{address}: {error}"))
         except Exception as error:  # A name that is none, say.
-            link.fail(BrokerConnectionError(f"{host}:{port}: {error}"))
+            link.fail(BrokerConnectionError(f"{address}: {error}"))
 
     def _schedule(self) -> None:
         loop = self._loop

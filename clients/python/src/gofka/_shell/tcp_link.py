@@ -142,7 +142,7 @@ class TcpLink:
             return
         if not self._trying:
             why = self._last_error
-            self.fail(BrokerConnectionError(f"{self._address.host}:{self._address.port}: {why}"))
+            self.fail(BrokerConnectionError(f"{self._address}: {why}"))
 
     def _on_connect(self, _mask: int) -> None:
         """One of those on their way has arrived, or was refused."""
@@ -202,7 +202,7 @@ class TcpLink:
                 wants_write = type(error).__name__ == "SSLWantWriteError"
                 self._modify(selectors.EVENT_WRITE if wants_write else selectors.EVENT_READ)
                 return
-            where = f"{self._address.host}:{self._address.port}"
+            where = str(self._address)
             self.fail(TlsError(f"TLS with {where}: {tls_reason(error)}"))
         else:
             self._opened()
