@@ -7,6 +7,8 @@ import { partsOf } from "../../../src/metadata/quota-book.ts";
 import { ProduceRequest, ProduceResponse } from "../../../src/protocol/messages/00-produce.ts";
 import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
 import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
+import * as describing from "../../../src/protocol/messages/48-describe-client-quotas.ts";
+import * as altering from "../../../src/protocol/messages/49-alter-client-quotas.ts";
 import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
 import { fetchRequest } from "./fetch-steps.ts";
 import type { TestClient, TestDoorOptions } from "./test-door.ts";
@@ -187,4 +189,22 @@ describe("new connections", () => {
     }
     assert.equal(unheard.length, 0);
   });
+});
+
+test("answers name the client id before the user, as Kafka's do", () => {
+  const both = { user: "alice", "client-id": "billing" };
+  const door = doorWith([quota(both, "producer_byte_rate", 1e9)]);
+  const client = door.connect();
+  client.send(describing.DescribeClientQuotasRequest, 1, { components: [], strict: false });
+  const described = client.take(describing.DescribeClientQuotasResponse, 1).entries![0]!;
+  const entries = [{ entity: partsOf(both), ops: [] }];
+  client.send(altering.AlterClientQuotasRequest, 1, { entries, validateOnly: false });
+  door.answer("alterClientQuotas", { results: [{ errorCode: 0, errorMessage: null }] });
+  const altered = client.take(altering.AlterClientQuotasResponse, 1).entries[0]!;
+  for (const { entity } of [described, altered]) {
+    assert.deepEqual(
+      entity.map(({ entityType }) => entityType),
+      ["client-id", "user"],
+    );
+  }
 });

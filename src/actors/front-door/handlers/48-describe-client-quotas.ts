@@ -13,6 +13,7 @@ import {
 import type { EntityQuotas, QuotaEntity } from "../../../metadata/quota-book.ts";
 import { isEntityType, partsOf } from "../../../metadata/quota-book.ts";
 import { onCluster } from "../../../security/need.ts";
+import { inKafkasOrder } from "../quotas/entity-order.ts";
 import { handler } from "./handler.ts";
 
 export const describeClientQuotas = handler({
@@ -47,7 +48,7 @@ function fits(entity: QuotaEntity, filter: readonly Component[], strict: boolean
 
 function described({ entity, values }: EntityQuotas) {
   return {
-    entity: partsOf(entity),
+    entity: inKafkasOrder(partsOf(entity)),
     values: [...values].map(([key, value]) => ({ key, value })),
   };
 }

@@ -12,6 +12,7 @@ import {
 import { onCluster } from "../../../security/need.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { errorText } from "../error-text.ts";
+import { inKafkasOrder } from "../quotas/entity-order.ts";
 import { handler } from "./handler.ts";
 
 export const alterClientQuotas = handler({
@@ -43,7 +44,7 @@ export const alterClientQuotas = handler({
     const answered = results.map(({ errorCode, errorMessage }, at) => ({
       errorCode,
       errorMessage: errorText(errorMessage),
-      entity: alterations[at]!.entity,
+      entity: inKafkasOrder(alterations[at]!.entity),
     }));
     // One that is named twice has one answer.
     const byEntity = new Map(answered.map((entry) => [JSON.stringify(entry.entity), entry]));
