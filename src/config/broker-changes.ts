@@ -4,11 +4,11 @@
 
 import type { BrokerSettings } from "./broker-config.ts";
 import { contradictions } from "./contradictions.ts";
-import { brokerDefinitionOf } from "./known-keys.ts";
 import { changeProblem } from "./running-changes.ts";
 import type { Properties } from "./sources.ts";
 import { brokerText } from "./sources.ts";
-import { dynamicValueProblem, startOnlyKeys } from "./stored-configs.ts";
+import { dynamicDefinitionOf, dynamicValueProblem, startOnlyKeys } from "./stored-configs.ts";
+import { whyChangeIsIgnored } from "./without-effect.ts";
 
 /** Keys and stores are changed for one listener at a time (`SslConfigs.RECONFIGURABLE_CONFIGS`). */
 const perListenerKey = /^ssl\.(key\.password|(keystore|truststore)\.)/;
@@ -25,7 +25,7 @@ export function brokerOverridesProblem(
   const names = Object.keys(overrides);
   const named = (what: string, found: readonly string[]): string | undefined =>
     found.length === 0 ? undefined : `${what}: [${found.join(", ")}]`;
-  const scopeOf = (name: string): string | undefined => brokerDefinitionOf(name)?.scope;
+  const scopeOf = (name: string): string | undefined => dynamicDefinitionOf(name)?.scope;
   const isPrefixed = (name: string): boolean => name.startsWith("listener.name.");
 
   const unknown = names.find((name) => scopeOf(name) === undefined);
@@ -52,7 +52,7 @@ export function brokerOverridesProblem(
 
 function valueProblem(settings: BrokerSettings, overrides: Properties): string | undefined {
   for (const [name, text] of Object.entries(overrides)) {
-    const definition = brokerDefinitionOf(name);
+    const definition = dynamicDefinitionOf(name);
     if (definition === undefined) continue;
     const problem = dynamicValueProblem(name, definition, text);
     if (problem !== undefined) return problem;
@@ -65,6 +65,7 @@ function valueProblem(settings: BrokerSettings, overrides: Properties): string |
 /** Where a node listens, how it knows its clients, and how nodes prove themselves to one another. */
 function isFixed({ staticProperties, listeners }: BrokerSettings, name: string): boolean {
   if (startOnlyKeys.has(name)) return true;
+  if (whyChangeIsIgnored(name) !== undefined) return false;
   const own = /^listener\.name\.([^.]+)\.(?=.*\b(ssl|sasl)\.)/.exec(name);
   const isForAll = own === null && /^(ssl|sasl)\./.test(name);
   const guarded = listeners.filter(({ security }) => security !== undefined);

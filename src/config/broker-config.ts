@@ -14,7 +14,12 @@ import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";
 import type { GroupSettings } from "./group-config.ts";
 import { groupSettings } from "./group-config.ts";
-import { brokerDefinitionOf, judgeBrokerKey } from "./known-keys.ts";
+import {
+  brokerDefinitionOf,
+  ignoredDefinitionOf,
+  ignoredKeysWarning,
+  judgeBrokerKey,
+} from "./known-keys.ts";
 import type { HttpSettings } from "./http-config.ts";
 import { httpSettings } from "./http-config.ts";
 import type { InitialUser } from "./initial-users.ts";
@@ -136,9 +141,14 @@ export type ResolvedBroker =
 /** Settings of a broker started with these properties, or one line for each reason why they will not do. */
 export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
   const notes = { problems: [] as string[], warnings: [] as string[] };
+  const ignored: string[] = [];
   for (const [key, text] of Object.entries(properties)) {
     const judged = judgeBrokerKey(key);
-    if (judged.verdict === "unknown") notes.problems.push(judged.line);
+    if (judged.verdict === "unknown") {
+      // A word without a dot is a stray line in the file, not a key of another distribution.
+      if (key.includes(".") && ignoredDefinitionOf(key) !== undefined) ignored.push(key);
+      else notes.problems.push(judged.line);
+    }
     if (judged.verdict === "removed") notes.warnings.push(judged.line);
     const definition = brokerDefinitionOf(key);
     if (definition === undefined) continue;
@@ -149,6 +159,7 @@ export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
       notes[neglect.isRefused ? "problems" : "warnings"].push(neglect.line);
     }
   }
+  if (ignored.length > 0) notes.warnings.push(ignoredKeysWarning(ignored));
   const { problems, warnings } = authorizerNotes(properties);
   notes.problems.push(...problems);
   notes.warnings.push(...warnings);

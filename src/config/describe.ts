@@ -9,6 +9,7 @@ import { brokerKeyOf, brokerKeyOfGroupKey, brokerKeys, groupKeys, topicKeys } fr
 import { brokerDefinitionOf } from "./known-keys.ts";
 import type { BrokerLevels, Properties, Sourced } from "./sources.ts";
 import { brokerSources, ConfigSource, groupSources, topicSources } from "./sources.ts";
+import { dynamicDefinitionOf } from "./stored-configs.ts";
 
 /** `DescribeConfigsResponse.ConfigType`. */
 const typeCodes: Readonly<Record<ConfigType, number>> = {
@@ -22,6 +23,8 @@ const typeCodes: Readonly<Record<ConfigType, number>> = {
   class: 8,
   password: 9,
 };
+
+const UNKNOWN_TYPE = 0;
 
 export type ConfigSynonym = {
   readonly name: string;
@@ -86,7 +89,9 @@ export function describeBrokerConfigs(
     const text = sources.find(({ name }) => name === definition.name)?.value;
     const readOnly = definition.scope === "read-only";
     const value = text ?? definition.defaultValue;
-    return described(definition, told(sources, definition.name), value, readOnly);
+    const config = described(definition, told(sources, definition.name), value, readOnly);
+    const isKnown = brokerDefinitionOf(definition.name) !== undefined;
+    return isKnown ? config : { ...config, readOnly: true, type: UNKNOWN_TYPE };
   });
 }
 
@@ -110,7 +115,7 @@ export function describeBrokerDefaults(
     }));
 }
 
-/** Internal keys show once they are set; so do keys set for one listener. */
+/** Internal keys show once they are set; so do keys set for one listener, and unknown ones. */
 function chosen(
   definitions: ReadonlyMap<string, ConfigDefinition>,
   keys: readonly string[] | null,
@@ -121,7 +126,7 @@ function chosen(
   );
   if (definitions === brokerKeys) {
     for (const name of Object.keys(set)) {
-      const definition = brokerKeys.has(name) ? undefined : brokerDefinitionOf(name);
+      const definition = brokerKeys.has(name) ? undefined : dynamicDefinitionOf(name);
       if (definition !== undefined) shown.push({ ...definition, name });
     }
   }

@@ -1,11 +1,12 @@
-// Which keys a node may be started with, and what to say of one that means nothing: the nearest key
-// that does.
+// Which broker keys exist, and what happens to an unknown one. Kafka ignores them all. Here a misspelt key is
+// refused, and keys of other distributions and of plugins are ignored with a warning.
 //
 // Lives on: anywhere (pure).
 
 import { editDistance } from "../base/nearest-name.ts";
 import { isOfAuthorizer } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";
+import { password } from "./definition.ts";
 import { brokerKeyOf, brokerKeys, topicKeys } from "./keys.ts";
 import { whyRemoved } from "./definitions/removed.ts";
 
@@ -34,13 +35,49 @@ export type KeyVerdict =
 
 export function judgeBrokerKey(key: string): KeyVerdict {
   if (brokerDefinitionOf(key) !== undefined) return { verdict: "known" };
-  const isOpen = openFamilies.some((family) => key.startsWith(family)) || isOfAuthorizer(key);
-  if (isOpen) return { verdict: "open" };
+  if (isOpen(key)) return { verdict: "open" };
   const removed = whyRemoved(key);
   if (removed !== undefined) {
     return { verdict: "removed", line: `${key} has no effect: ${removed}` };
   }
   return { verdict: "unknown", line: `unknown configuration ${key}${hint(key)}` };
+}
+
+function isOpen(key: string): boolean {
+  return openFamilies.some((family) => key.startsWith(family)) || isOfAuthorizer(key);
+}
+
+/** A key that differs from a known one by at most this many edits is taken for misspelt. */
+const SLIP_EDITS_MAX = 2;
+
+/**
+ * The definition of a key that Gofka doesn't have and accepts anyway. Its value may be a secret. Undefined for known
+ * keys, and for mistakes: misspelt keys, keys of topics, and unknown `gofka.` keys.
+ */
+export function ignoredDefinitionOf(key: string): ConfigDefinition | undefined {
+  const isWellFormed = /^[a-z][\w.-]{0,248}$/i.test(key);
+  if (!isWellFormed || brokerDefinitionOf(key) !== undefined || isOpen(key)) return undefined;
+  if (whyRemoved(key) === undefined) {
+    if (/^gofka[._-]/i.test(key) || topicKeys.has(key)) return undefined;
+    if (nearestBrokerKey(key, SLIP_EDITS_MAX) !== undefined) return undefined;
+  }
+  return password(key, null, "low", "", { scope: "cluster-wide" });
+}
+
+/** One warning for all keys that are ignored at the start. */
+export function ignoredKeysWarning(keys: readonly string[]): string {
+  const listed = keys.map((key) => {
+    const nearest = nearestBrokerKey(key);
+    return nearest === undefined ? key : `${key} (did you mean ${nearest}?)`;
+  });
+  return `ignoring unknown settings: ${listed.join(", ")}`;
+}
+
+/** Keeps the prefix that names a listener and a mechanism. */
+function nearestBrokerKey(key: string, editsMax?: number): string | undefined {
+  const prefix = /^listener\.name\.[^.]+\.(?:[^.]+\.(?=sasl\.))?/.exec(key)?.[0] ?? "";
+  const nearest = nearestKey(key.slice(prefix.length), [...brokerKeys.keys()], editsMax);
+  return nearest === undefined ? undefined : prefix + nearest;
 }
 
 function hint(key: string): string {
@@ -50,15 +87,19 @@ function hint(key: string): string {
       ? ": it is a setting of topics, and cannot be set for the whole broker"
       : `: it is a setting of topics; did you mean ${brokerKey}?`;
   }
-  const nearest = nearestKey(key, [...brokerKeys.keys()]);
+  const nearest = nearestBrokerKey(key);
   return nearest === undefined ? "" : `; did you mean ${nearest}?`;
 }
 
-/** The known key with the fewest edits, if these are few enough to be a slip. */
-export function nearestKey(key: string, known: readonly string[]): string | undefined {
+/** The known key with the fewest edits. Default of `editsMax`: a quarter of the key's length. */
+export function nearestKey(
+  key: string,
+  known: readonly string[],
+  editsMax?: number,
+): string | undefined {
   const wanted = key.slice(0, 200).toLowerCase().replaceAll(/[_-]/g, ".");
   let best: string | undefined;
-  let bestDistance = Math.max(2, Math.floor(wanted.length / 4)) + 1;
+  let bestDistance = (editsMax ?? Math.max(SLIP_EDITS_MAX, Math.floor(wanted.length / 4))) + 1;
   for (const candidate of known) {
     if (Math.abs(candidate.length - wanted.length) >= bestDistance) continue;
     const distance = editDistance(wanted, candidate);

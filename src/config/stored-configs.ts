@@ -7,7 +7,7 @@
 import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";
 import type { ConfigDefinition } from "./definition.ts";
-import { brokerDefinitionOf } from "./known-keys.ts";
+import { brokerDefinitionOf, ignoredDefinitionOf } from "./known-keys.ts";
 import type { BrokerLevels, Properties } from "./sources.ts";
 import { neglectOf } from "./without-effect.ts";
 
@@ -40,8 +40,13 @@ export function heedStored(stored: BrokerLevels): Heeded {
   return { levels: chosen.levels, unusable: [...unusable, ...chosen.unusable] };
 }
 
+/** Includes unknown keys that are stored without effect, as in Kafka. */
+export function dynamicDefinitionOf(name: string): ConfigDefinition | undefined {
+  return brokerDefinitionOf(name) ?? ignoredDefinitionOf(name);
+}
+
 function problemAlone(name: string, value: string): string | undefined {
-  const definition = brokerDefinitionOf(name);
+  const definition = dynamicDefinitionOf(name);
   if (definition === undefined) return "Gofka has no config of this name";
   if (definition.scope === "read-only") return "this config cannot change while a node runs";
   if (startOnlyKeys.has(name))

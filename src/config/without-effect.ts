@@ -7,6 +7,7 @@
 import { STANDARD_AUTHORIZER } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";
 import { brokerKeys } from "./keys.ts";
+import { brokerDefinitionOf } from "./known-keys.ts";
 import type { Properties } from "./sources.ts";
 
 export type Neglect = { readonly isRefused: boolean; readonly line: string };
@@ -68,6 +69,19 @@ export function neglectOf(
     : others.get(definition.name);
   if (instead === undefined) return undefined;
   return { isRefused: false, line: `${name}=${value} has no effect: ${instead}` };
+}
+
+/** Keys for Kerberos, for Kafka's own logins, and for Java's TLS libraries. */
+const JAVAS_SECURITY =
+  /^(sasl\.(kerberos|login)\.|ssl\.(protocol|provider|secure\.random\.implementation|(key|trust)manager\.algorithm)$)/;
+
+/** Why a dynamic config is stored but never applied; undefined for all others. */
+export function whyChangeIsIgnored(name: string): string | undefined {
+  const key = brokerDefinitionOf(name)?.name;
+  if (key === undefined) return "Gofka has no config of this name";
+  if (JAVAS_SECURITY.test(key)) return "Gofka has no Kerberos and runs no Java code";
+  if (key !== "ssl.cipher.suites") return undefined;
+  return "set it in the settings that the node is started with, and restart the node";
 }
 
 const PER_ADDRESS = "max.connections.per.ip.overrides";

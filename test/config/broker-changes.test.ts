@@ -1,16 +1,17 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { brokerOverridesProblem } from "../../src/config/broker-changes.ts";
-import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
+import { resolveBrokerSettings, withDynamicConfigs } from "../../src/config/broker-config.ts";
 
 const resolved = resolveBrokerSettings({});
 assert.ok("settings" in resolved);
 const { settings } = resolved;
 
 describe("dynamic configs of a broker", () => {
-  // The words are those of Kafka 4.3.1, except that Kafka keeps keys it does not know.
+  // The words are those of Kafka 4.3.1, except that Kafka also keeps misspelt keys.
   const refused: readonly (readonly [Record<string, string>, boolean, string])[] = [
-    [{ "no.such.key": "1" }, false, "Unknown broker config name: no.such.key"],
+    [{ "log.retention.sm": "1" }, false, "Unknown broker config name: log.retention.sm"],
+    [{ "gofka.no.such.key": "1" }, false, "Unknown broker config name: gofka.no.such.key"],
     [{ "retention.ms": "1" }, false, "Unknown broker config name: retention.ms"],
     [{ "num.partitions": "3" }, false, "Cannot update these configs dynamically: [num.partitions]"],
     [
@@ -49,6 +50,32 @@ describe("dynamic configs of a broker", () => {
     assert.equal(brokerOverridesProblem(settings, one, false), undefined);
     const all = { "log.retention.ms": "-1", "gofka.flush.policy": "os" };
     assert.equal(brokerOverridesProblem(settings, all, true), undefined);
+  });
+
+  test("accept keys of other distributions and of older releases", () => {
+    const unknown = { "no.such.key": "1", foo: "2", "log.message.format.version": "3.0" };
+    assert.equal(brokerOverridesProblem(settings, unknown, false), undefined);
+    assert.equal(brokerOverridesProblem(settings, unknown, true), undefined);
+    assert.match(brokerOverridesProblem(settings, { foo: "x".repeat(40_000) }, true)!, /hidden/);
+  });
+
+  test("accept security keys that have no effect on a node with TLS and logins", () => {
+    const resolved = resolveBrokerSettings({
+      listeners: "SASL_SSL://127.0.0.1:1",
+      "ssl.keystore.location": "/node.pem",
+      "sasl.enabled.mechanisms": "SCRAM-SHA-512",
+    });
+    assert.ok("settings" in resolved, JSON.stringify(resolved));
+    const changes = {
+      "sasl.kerberos.ticket.renew.jitter": "0.1",
+      "sasl.login.refresh.window.factor": "0.7",
+      "listener.name.sasl_ssl.gssapi.sasl.kerberos.service.name": "kafka",
+      "ssl.cipher.suites": "TLS_AES_128_GCM_SHA256",
+      "ssl.provider": "SunJSSE",
+    };
+    assert.equal(brokerOverridesProblem(resolved.settings, changes, false), undefined);
+    const changed = withDynamicConfigs(resolved.settings, changes, {});
+    assert.deepEqual(changed.listeners, resolved.settings.listeners);
   });
 
   // Who may change configs must not be able to make the node read another file, believe another issuer or know

@@ -75,23 +75,40 @@ describe("broker settings", () => {
     assert.deepEqual(structuredClone(kafka), kafka);
   });
 
-  test("name the nearest key for each unknown one, all in one go", () => {
+  test("refuse all misspelt keys at once, each with the nearest key", () => {
     assert.deepEqual(
       problems({
         "num.partitons": "3",
         "retention.ms": "5",
         auto_create_topics_enable: "true",
-        "utterly.unheard.of": "1",
+        "gofka.unheard.of": "1",
+        "listener.name.ssl.ssl.client.auht": "required",
+        hello: "world",
         "remote.storage.enable": "true",
       }),
       [
         "unknown configuration num.partitons; did you mean num.partitions?",
         "unknown configuration retention.ms: it is a setting of topics; did you mean log.retention.ms?",
         "unknown configuration auto_create_topics_enable; did you mean auto.create.topics.enable?",
-        "unknown configuration utterly.unheard.of",
+        "unknown configuration gofka.unheard.of",
+        "unknown configuration listener.name.ssl.ssl.client.auht; did you mean listener.name.ssl.ssl.client.auth?",
+        "unknown configuration hello",
         "unknown configuration remote.storage.enable: it is a setting of topics, and cannot be set for the whole broker",
       ],
     );
+  });
+
+  test("start with keys of other distributions, and list them in one warning", () => {
+    const resolved = resolveBrokerSettings({
+      "confluent.support.metrics.enable": "false",
+      "log.unclean.leader.election.enable": "false",
+      "confluent.license": "a secret",
+    });
+    assert.ok("settings" in resolved, JSON.stringify(resolved));
+    assert.deepEqual(resolved.warnings, [
+      "ignoring unknown settings: confluent.support.metrics.enable, " +
+        "log.unclean.leader.election.enable (did you mean unclean.leader.election.enable?), confluent.license",
+    ]);
   });
 
   test("warn of keys that older releases had, and go on", () => {
@@ -112,7 +129,7 @@ describe("broker settings", () => {
       "config.providers.file.class": "c",
     };
     assert.deepEqual(problems(properties), []);
-    assert.equal(problems({ "listener.name.internal.nonsense": "1" }).length, 1);
+    assert.equal(problems({ "listener.name.internal.max.conections": "1" }).length, 1);
     assert.equal(problems({ "listener.name.internal.max.connections": "x" }).length, 1);
   });
 

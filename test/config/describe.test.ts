@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
 import { resolveBrokerSettings, withDynamicConfigs } from "../../src/config/broker-config.ts";
+import type { DescribedConfig } from "../../src/config/describe.ts";
 import {
   describeBrokerConfigs,
   describeBrokerDefaults,
@@ -113,4 +114,13 @@ describe("described configs", () => {
   test("pass over keys that are asked for and not known", () => {
     assert.deepEqual(describeTopicConfigs(broker({}), {}, ["no.such"]), []);
   });
+});
+
+test("an unknown broker key is listed without its value, which may be a secret", () => {
+  const settings = withDynamicConfigs(broker({}), { "plugin.token": "a secret" }, {});
+  const [{ value, isSensitive, readOnly, type, synonyms }] = describeBrokerConfigs(settings, [
+    "plugin.token",
+  ]) as [DescribedConfig];
+  assert.deepEqual([value, isSensitive, readOnly, type], [null, true, true, 0]);
+  assert.deepEqual(synonyms, [{ name: "plugin.token", value: null, source: 2 }]);
 });

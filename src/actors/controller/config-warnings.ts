@@ -9,7 +9,7 @@ import { brokerKeyOfGroupKey, groupKeys, topicKeys } from "../../config/keys.ts"
 import { brokerDefinitionOf } from "../../config/known-keys.ts";
 import { brokerText, topicText } from "../../config/sources.ts";
 import { heedStored } from "../../config/stored-configs.ts";
-import { neglectOf } from "../../config/without-effect.ts";
+import { neglectOf, whyChangeIsIgnored } from "../../config/without-effect.ts";
 import type { ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
@@ -73,9 +73,12 @@ export class ConfigWarnings {
     }
     const heeded = { ...levels.dynamicDefaultProperties, ...levels.dynamicProperties };
     for (const [name, value] of Object.entries(heeded)) {
-      const neglect = neglectOf(name, brokerDefinitionOf(name)!, value);
-      if (neglect === undefined) continue;
-      const why = neglect.line;
+      const ignored = whyChangeIsIgnored(name);
+      const why =
+        ignored === undefined
+          ? neglectOf(name, brokerDefinitionOf(name)!, value)?.line
+          : `${name} has no effect: ${ignored}`;
+      if (why === undefined) continue;
       this.#once(why, () => this.#out.log("warn", "a dynamic config has no effect", { why }));
     }
   }

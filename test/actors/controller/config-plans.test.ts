@@ -195,10 +195,10 @@ describe("IncrementalAlterConfigs", () => {
       "Cannot update these configs dynamically: [num.partitions]",
     ],
     [
-      "a broker's key nobody knows (Kafka keeps it)",
-      edits(BROKER, "1", ["foo", "3"]),
+      "a misspelt key of a broker (Kafka keeps it)",
+      edits(BROKER, "1", ["num.io.thread", "3"]),
       "INVALID_REQUEST",
-      "Unknown broker config name: foo",
+      "Unknown broker config name: num.io.thread",
     ],
     [
       "a bad value for a broker",

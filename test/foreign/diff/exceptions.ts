@@ -329,8 +329,8 @@ const settings: readonly Exception[] = [
     gofka: /^(42|"\(words\)")$/,
   },
   {
-    name: "configs of brokers that there are not, or cannot be",
-    reason: "unknown keys and log.retention.ms below -1 are refused; Kafka keeps anything",
+    name: "a broker config with an impossible value",
+    reason: "log.retention.ms below -1 is refused; Kafka keeps anything",
     api: /^IncrementalAlterConfigs$/,
     scenario: /^brokers$/,
     path: /^responses\{4 1?\}\.(errorCode|errorMessage)$/,
