@@ -14,3 +14,8 @@ export function bracketsAdvice(text: string): string {
   const isBare = !text.includes("[") && /:[\da-f]*:[\da-f]*[:.%]/i.test(text);
   return isBare ? "; put an IPv6 address in brackets, as in [::1]:9092" : "";
 }
+
+/** A host that stands alone may be typed as it is in an address: `[::1]`, or the range `[fd00::]/64`. */
+export function withoutBrackets(host: string): string {
+  return host.replace(/^\[(.*)\]/, "$1");
+}

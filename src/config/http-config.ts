@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { withoutBrackets } from "../base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { ListenerSettings } from "./listeners.ts";
 
@@ -25,7 +26,7 @@ export function httpSettings(
   const advertised = listeners.flatMap((each) => each.advertised?.host || []);
   const names = new Set([...reader.list("gofka.http.names"), ...advertised]);
   return {
-    host: reader.string("gofka.http.host"),
+    host: withoutBrackets(reader.string("gofka.http.host")),
     port,
     names: [...names],
     metricsTopicsMax: reader.number("gofka.metrics.topics.max"),

@@ -2,6 +2,7 @@
 //
 // Lives on: main thread (pure).
 
+import { withoutBrackets } from "../../base/bootstrap-address.ts";
 import type { OptionKinds } from "../options.ts";
 import { readWords, wholeNumber } from "../options.ts";
 
@@ -58,8 +59,9 @@ export function parseSecureArguments(words: readonly string[]): SecureArguments 
     if (name === null) return `gofka secure takes options alone, not "${text}"`;
     if (name === "--dir") given.folder = text;
     if (name === "--host") {
-      if (!HOST.test(text)) return `--host takes a name or an address, not "${text}"`;
-      given.hosts = [...given.hosts, text];
+      const host = withoutBrackets(text);
+      if (!HOST.test(host)) return `--host takes a name or an address, not "${text}"`;
+      given.hosts = [...given.hosts, host];
     }
     if (name === "--voters") {
       if (!VOTERS.test(text)) return `--voters takes ID@HOST:PORT,ID@HOST:PORT..., not "${text}"`;

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { parseSecureArguments } from "../../../src/cli/secure/arguments.ts";
 import { Gofka } from "../../../src/index.ts";
 import { hasIpv6 } from "../../support/ipv6.ts";
 import { freePorts } from "../../support/node-cluster.ts";
@@ -47,6 +48,15 @@ describe("IPv6 addresses", () => {
     const config = { "advertised.listeners": "PLAINTEXT://[::1%lo]:9092" };
     await using node = await Gofka.start({ config });
     assert.ok(node.port > 0);
+  });
+
+  it("a host alone may be in brackets", { skip: !hasIpv6 }, async () => {
+    const [port] = await freePorts(1);
+    const config = { "gofka.http.host": "[::1]", "gofka.http.port": port! };
+    await using _node = await Gofka.start({ config });
+    assert.equal((await fetch(`http://[::1]:${port}/health/live`)).status, 200);
+    const secure = parseSecureArguments(["--dir", "d", "--host", "[fd00::5]"]);
+    assert.partialDeepStrictEqual(secure, { hosts: ["fd00::5"] });
   });
 
   for (const config of [

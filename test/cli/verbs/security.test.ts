@@ -51,6 +51,43 @@ describe("gofka acls, users, quotas", () => {
     assert.equal((await run("acls delete")).code, 2);
   });
 
+  it("takes * for all names, also beside --prefixed", async () => {
+    const names = "--topic shop- --group '*' --prefixed";
+    const made = await rowsOf(run, `acls create --allow User:carol --operation read ${names}`);
+    assert.deepEqual(
+      made.map(({ name, pattern }) => [name, pattern]),
+      [
+        ["shop-", "prefixed"],
+        ["*", "literal"],
+      ],
+    );
+    const deleted = await rowsOf(run, `acls delete --principal User:carol ${names} --yes`);
+    assert.equal(deleted.length, 2);
+  });
+
+  it("refuses a topic pattern, and warns of other ACLs that are likely to match nothing", async () => {
+    const create = async (words: string) => await run(`acls create --operation read ${words}`);
+    const topic = await create("--deny User:dan --topic 'shop-*'");
+    assert.equal(topic.code, 2);
+    assert.match(topic.err, /"shop-\*" matches no topic.*--topic shop- --prefixed/);
+    for (const [words, warning] of [
+      ["--allow User:dan --group 'app-*'", /"app-\*" is no pattern/],
+      ["--allow 'User:d*' --group a", /"User:d\*" is no pattern/],
+      ["--allow User:dan --group a --host app.example", /"app.example" isn't an IP address/],
+    ] as const) {
+      const { code, err } = await create(words);
+      assert.equal(code, 0);
+      assert.match(err, warning);
+    }
+    assert.equal((await create("--allow 'User:*' --group '*' --host 10.0.0.0/8")).err, "");
+  });
+
+  it("takes an IPv6 host in brackets", async () => {
+    const line = "acls create --allow User:eve --operation read --topic a --host [fd00::5]";
+    assert.equal((await rowsOf(run, line))[0]!["host"], "fd00::5");
+    assert.equal((await rowsOf(run, "acls list --host [fd00::5]")).length, 1);
+  });
+
   it("takes a password from who sits there or from a file, and never shows it", async () => {
     const typed = await run("users set alice", { says: ["secret", "secret"] });
     assert.equal(typed.code, 0);

@@ -5,7 +5,7 @@
 import { createAcls } from "../../../client/admin/acls.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
-import { aclFields, aclRow, entriesOf, resourceOptions } from "./entries.ts";
+import { aclFields, aclRow, doubtsAbout, entriesOf, resourceOptions } from "./entries.ts";
 
 export const command = verb({
   what: "lets somebody do something, or forbids it",
@@ -23,6 +23,7 @@ export const command = verb({
   async run(call) {
     const entries = entriesOf(call.given);
     const errors = await createAcls(await call.requests(), entries);
+    for (const doubt of doubtsAbout(entries)) call.say(`gofka: ${doubt}`);
     return showChanges(
       call,
       entries.map((acl, at) => ({ ...aclRow(acl), error: errors[at] ?? null })),

@@ -2,6 +2,8 @@
 //
 // Lives on: anywhere (pure).
 
+import { isIP } from "node:net";
+import { withoutBrackets } from "../../../base/bootstrap-address.ts";
 import type { AclEntry, AclFilter } from "../../../client/admin/acls.ts";
 import {
   AclOperationTypes,
@@ -30,12 +32,12 @@ function nameOf(codes: Readonly<Record<string, number>>, code: number): string {
 
 export const resourceOptions = {
   "--topic": { what: "on this topic; *: on all", value: "NAME", isMany: true, names: "topics" },
-  "--group": { what: "on this group", value: "NAME", isMany: true, names: "groups" },
+  "--group": { what: "on this group; *: on all", value: "NAME", isMany: true, names: "groups" },
   "--transactional-id": { what: "on this transactional id", value: "NAME", isMany: true },
   "--user": { what: "on this user: may handle his delegation tokens", value: "NAME", isMany: true },
   "--token": { what: "on this delegation token", value: "ID", isMany: true },
   "--cluster": { what: "on the cluster itself" },
-  "--prefixed": { what: "on all whose names begin so" },
+  "--prefixed": { what: "on all whose names begin so; * still means all" },
   "--operation": {
     what: "what may be done",
     value: "NAME",
@@ -140,6 +142,13 @@ export function entriesOf(given: Given): readonly AclEntry[] {
     throw notUnderstood("name what it is on: --topic, --group, --transactional-id or --cluster");
   }
   if (operations.length === 0) throw notUnderstood("name what may be done with --operation");
+  const pattern = given.all("--topic").find(looksLikePattern);
+  if (pattern !== undefined) {
+    const prefix = pattern.replace(/[*?].*/, "") || "PREFIX";
+    throw notUnderstood(
+      `"${pattern}" matches no topic, because ACLs have no patterns; use --topic ${prefix} --prefixed`,
+    );
+  }
   const useless = operations.find((operation) => !resources.some((each) => fits(each, operation)));
   if (useless !== undefined) {
     const operation = nameOf(AclOperationTypes, useless);
@@ -155,30 +164,57 @@ export function entriesOf(given: Given): readonly AclEntry[] {
         .filter((operation) => fits(resource, operation))
         .map((operation) => ({
           ...resource,
-          resourcePatternType: patternIn(given),
-          ...{ principal, operation, host: given.text("--host") ?? "*" },
+          resourcePatternType: patternsOf(resource, given)[0]!,
+          ...{ principal, operation, host: hostIn(given) ?? "*" },
           permissionType: AclPermissionTypes[permission],
         })),
     ),
   );
 }
 
-function patternIn(given: Given): number {
-  return given.has("--prefixed") ? ResourcePatternTypes.PREFIXED : ResourcePatternTypes.LITERAL;
+/** Brokers take `*` for all names only in a literal ACL. The first type is created; all are listed and deleted. */
+function patternsOf({ resourceName }: Resource, given: Given): readonly number[] {
+  const { LITERAL, PREFIXED } = ResourcePatternTypes;
+  if (!given.has("--prefixed")) return [LITERAL];
+  return resourceName === "*" ? [LITERAL, PREFIXED] : [PREFIXED];
+}
+
+function hostIn(given: Given): string | undefined {
+  const host = given.text("--host");
+  return host === undefined ? undefined : withoutBrackets(host);
+}
+
+function looksLikePattern(name: string): boolean {
+  return /[*?]/.test(name) && name !== "*" && name !== "User:*";
+}
+
+/** Warnings for ACLs that are valid, but unlikely to match anything. */
+export function doubtsAbout(entries: readonly AclEntry[]): ReadonlySet<string> {
+  const names = entries.flatMap(({ resourceName, principal }) => [resourceName, principal]);
+  const hosts = entries.map(({ host }) => host);
+  return new Set([
+    ...names
+      .filter(looksLikePattern)
+      .map((name) => `"${name}" is no pattern in an ACL: its * or ? matches only itself`),
+    ...hosts
+      .filter((host) => host !== "*" && isIP(host.replace(/\/\d+$/, "")) === 0)
+      .map((host) => `"${host}" isn't an IP address, so no client matches it`),
+  ]);
 }
 
 /** One for each resource and operation; nothing typed: all ACLs. */
 export function filtersOf(given: Given): readonly AclFilter[] {
-  const resources: readonly (Resource | undefined)[] = orNone(resourcesIn(given));
+  const resources = resourcesIn(given).flatMap((resource) =>
+    patternsOf(resource, given).map((resourcePatternType) => ({
+      ...resource,
+      resourcePatternType,
+    })),
+  );
   const operations = orNone(operationsIn(given));
   const principals = orNone(given.all("--principal"));
-  return resources.flatMap((resource) =>
+  return orNone(resources).flatMap((resource) =>
     operations.flatMap((operation) =>
-      principals.map((principal) => ({
-        ...resource,
-        resourcePatternType: resource === undefined ? undefined : patternIn(given),
-        ...{ principal, operation, host: given.text("--host") },
-      })),
+      principals.map((principal) => ({ ...resource, principal, operation, host: hostIn(given) })),
     ),
   );
 }
