@@ -129,12 +129,14 @@ async function startAll(
   for (const { child } of launched) child.unref();
 }
 
-async function firstPlan({
-  nodes,
-  port,
-  workers,
-  settings,
-}: ClusterArguments): Promise<ClusterPlan> {
+async function firstPlan(given: ClusterArguments): Promise<ClusterPlan> {
+  const { folder, nodeId, nodes, port, workers, settings } = given;
+  const isDescribed = (nodes ?? port ?? workers) !== null || Object.keys(settings).length > 0;
+  if (nodeId !== null && !isDescribed) {
+    throw new StartRefused(
+      `there is no cluster in ${folder}, so no node ${nodeId}; check --dir, or create one with gofka cluster start --nodes COUNT`,
+    );
+  }
   refuseOwnSettings(settings);
   const firstPort = port === 0 ? null : (port ?? FIRST_PORT);
   return await newPlan(nodes ?? NODES, firstPort, { hosts: workers ?? 0, settings });

@@ -46,6 +46,9 @@ describe("gofka cluster", () => {
       /^gofka: there is no cluster in .*; gofka cluster start makes one\n$/,
     );
 
+    const one = await run("start 1");
+    assert.equal(one.code, 1);
+    assert.match(one.stderr, /^gofka: there is no cluster in .*, so no node 1; check --dir/);
     const started = await run("start --port 0");
     assert.equal(started.code, 0, started.stderr);
     assert.match(started.stdout, /^node 1 ready at .*\nnode 2 .*\nnode 3 .*\nbootstrap servers: /);
