@@ -6,7 +6,7 @@ from argparse import Namespace
 import pytest
 
 from gofka import Producer
-from gofka._cli.common import client_options
+from gofka._cli.common import client_options, unescaped
 from gofka._core.options import Common, Given, parse_address
 from gofka._core.producer_options import ProducerConfig
 from gofka.errors import ConfigurationError
@@ -136,3 +136,11 @@ def test_options_of_the_command_are_what_they_stand_for():
         "security_protocol": "SSL", "ssl_check_hostname": True,
         "sasl_delegation_token": True,
     }
+
+
+@pytest.mark.parametrize(
+    "text, meant",
+    [(r"\t", b"\t"), (r"\xfe", b"\xfe"), (r"\u001f", b"\x1f"), ("\\", b"\\"), ("\\\\", b"\\"), ("é|", "é|".encode())],
+)
+def test_key_separator_takes_escapes(text, meant):
+    assert unescaped(text) == meant

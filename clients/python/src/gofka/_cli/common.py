@@ -6,6 +6,7 @@ Place in the flow: produce.py, consume.py, topics.py, groups.py and perf.py use 
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 import time
 from typing import Any, Callable, Dict, List, Optional, Sequence
@@ -16,7 +17,22 @@ Run = Callable[[argparse.Namespace], None]
 #: A terminal is told more often than a file.
 _TERMINAL_EVERY_S = 0.2
 _FILE_EVERY_S = 5.0
+_ESCAPES = {b"t": b"\t", b"n": b"\n", b"r": b"\r", b"0": b"\0", b"\\": b"\\"}
 _NAMES = ("client_id", "client_rack", "group_id", "group_instance_id", "group_remote_assignor", "transactional_id")
+
+
+def unescaped(text: str) -> bytes:
+    r"""A separator as typed: `\t`, `\n`, `\r`, `\0`, `\\`, `\xfe` for one byte, `\u001f` for a character."""
+
+    def meant(found: "re.Match[bytes]") -> bytes:
+        escape = found.group(1)
+        if escape.startswith(b"x"):
+            return bytes([int(escape[1:], 16)])
+        if escape.startswith(b"u"):
+            return chr(int(escape[1:], 16)).encode(errors="replace")
+        return _ESCAPES[escape]
+
+    return re.sub(rb"\\([tnr0\\]|x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4})", meant, text.encode())
 
 
 def subcommand(commands: Any, name: str, about: str, run: Optional[Run]) -> argparse.ArgumentParser:

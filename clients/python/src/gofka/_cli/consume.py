@@ -15,7 +15,7 @@ from typing import Any, Dict, List, Optional
 
 from .._errors import ConfigurationError, GofkaError
 from ..records import ConsumerRecord, TopicPartition
-from .common import Progress, client_options, subcommand
+from .common import Progress, client_options, subcommand, unescaped
 
 
 def add_to(commands: Any) -> None:
@@ -152,7 +152,7 @@ def _pump(
     stopped: List[int],
 ) -> None:
     out = sys.stdout.buffer
-    separator = None if options.key_separator is None else options.key_separator.encode()
+    separator = None if options.key_separator is None else unescaped(options.key_separator)
     left = options.count
     while not stopped and (left is None or left > 0):
         if ends is not None and (not ends or (consumer.assignment() and _is_at_end(consumer, ends))):

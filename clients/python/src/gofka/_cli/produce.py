@@ -11,7 +11,7 @@ import sys
 from typing import Any, BinaryIO, Iterator, List, Optional, Tuple
 
 from .._errors import ConfigurationError, GofkaError
-from .common import Progress, client_options, subcommand
+from .common import Progress, client_options, subcommand, unescaped
 
 _FAILURES_TOLD = 5
 
@@ -20,7 +20,7 @@ def add_to(commands: Any) -> None:
     parser = subcommand(commands, "produce", "Write records: each line is one.", run)
     parser.add_argument("topic")
     parser.add_argument("files", nargs="*", help="files to read; standard input if none is named")
-    parser.add_argument("-K", "--key-separator", metavar="TEXT", help="split each line at this text into key and value")
+    parser.add_argument("-K", "--key-separator", metavar="TEXT", help=r"split each line at this text, such as : or \t, into key and value")
     parser.add_argument("-k", "--key", help="the key of all records")
     parser.add_argument("-p", "--partition", type=int, help="(default: by the key)")
     parser.add_argument(
@@ -66,7 +66,7 @@ def run(options: argparse.Namespace) -> None:
     from ..producer import Producer
 
     headers = _headers(options.header)
-    separator = None if options.key_separator is None else options.key_separator.encode()
+    separator = None if options.key_separator is None else unescaped(options.key_separator)
     null = None if options.null is None else options.null.encode()
     progress = Progress("records", quiet=options.quiet)
     failures: List[GofkaError] = []
