@@ -5,7 +5,13 @@
 import type { Load } from "../src/cli/nouns.ts";
 import { nouns, singles } from "../src/cli/nouns.ts";
 import { exitCodes } from "../src/cli/frame/exit-codes.ts";
-import { clusterOptions, formatOption, variables, yesOption } from "../src/cli/frame/given.ts";
+import {
+  clusterOptions,
+  formatOption,
+  optionText,
+  variables,
+  yesOption,
+} from "../src/cli/frame/given.ts";
 import type { Fields, OptionSpec, Verb } from "../src/cli/frame/verb.ts";
 import { fieldOf } from "../src/cli/frame/verb.ts";
 
@@ -76,10 +82,11 @@ function commonOptions(): string {
     ...formatOption,
     ...yesOption,
   };
-  const rows = Object.entries(options).map(([name, { what, value = "", among }]) => {
+  const rows = Object.entries(options).map(([name, spec]) => {
+    const { what, among } = spec;
     const variable = variables[name];
     const only = among === undefined ? "" : `: ${among.join(", ")}`;
-    const typed = `${name} ${value}`.trim();
+    const typed = optionText(name, spec);
     return `| \`${typed}\` | ${variable === undefined ? "" : `\`${variable}\``} | ${cell(what + only)} |`;
   });
   return `| option | variable | |\n| --- | --- | --- |\n${rows.join("\n")}`;

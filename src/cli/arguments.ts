@@ -36,6 +36,7 @@ Starts one node and serves Kafka clients until it is told to stop (Ctrl-C or SIG
   --port N          listen on this port; 0 takes a free one       (default 9092)
   --data-dir DIR    keep the data here                            (default ./gofka-data)
   --workers N       worker threads; 0 runs all on the main one    (default: cores - 1, at least 1)
+                    --hosts is its older name
   --set KEY=VALUE   any setting of server.properties; may be given many times;
                     --override is the same, as Kafka calls it
   --log-level LEVEL  trace, debug, info, warn, error, fatal, silent  (default info)
@@ -44,7 +45,7 @@ Starts one node and serves Kafka clients until it is told to stop (Ctrl-C or SIG
   --check           start nothing: show the settings and where each comes from, where the node
                     would listen and keep its data, and what is wrong; --check=all: defaults too
   --until-stdin-closes   end also when stdin does, as it does when the parent process ends
-  --help            this page
+  -h, --help        this page
   --version         the version
 
 A later value replaces an earlier one: the file comes first, then the environment, then the options

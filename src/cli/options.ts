@@ -35,7 +35,7 @@ export function readWords(
     }
     const equals = word.indexOf("=");
     const typed = equals < 0 ? word : word.slice(0, equals);
-    const name = nameOf(typed);
+    const name = nameOf(typed, kinds);
     const given = equals < 0 ? null : word.slice(equals + 1);
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
     if (kind === undefined) return unknownOption(name, Object.keys(kinds), help);
@@ -46,7 +46,7 @@ export function readWords(
     }
     const next = words[++at];
     // Somebody has left out the value, and the next option would be taken for it.
-    if (next === undefined || Object.hasOwn(kinds, nameOf(next.split("=", 1)[0] ?? ""))) {
+    if (next === undefined || Object.hasOwn(kinds, nameOf(next.split("=", 1)[0] ?? "", kinds))) {
       return `${name} needs a value`;
     }
     read.push({ name, value: next });
@@ -54,8 +54,9 @@ export function readWords(
   return read;
 }
 
-function nameOf(typed: string): string {
-  return (Object.hasOwn(otherNames, typed) ? otherNames[typed] : undefined) ?? typed;
+function nameOf(typed: string, kinds: OptionKinds): string {
+  const name = Object.hasOwn(otherNames, typed) ? otherNames[typed] : undefined;
+  return name !== undefined && Object.hasOwn(kinds, name) ? name : typed;
 }
 
 function unknownOption(name: string, known: readonly string[], help: string): string {

@@ -37,7 +37,7 @@ export const clusterUsage = `Usage: gofka cluster start|stop|kill|pause|resume|s
 Runs a cluster of 1 to ${NODES_MAX} nodes on this machine, each a process of its own that outlives the
 shell. N is the id of a node; without it the command is for all of them.
 
-  start     starts the nodes that are stopped; the first time it creates the cluster
+  start     starts the nodes that are stopped; the first time, without N, it creates the cluster
   stop      ends nodes in order: requests under way are answered, another node takes over
   kill      ends nodes at once, as a crash does (SIGKILL)
   pause     halts nodes (SIGSTOP): their processes stay and answer nothing
@@ -54,6 +54,7 @@ The first start also takes:
   --port N          node 1 serves clients at port N, node 2 at N+1, ...; their controllers
                     listen at N+10, N+11, ...; 0 takes free ports (default 9092)
   --workers N       worker threads of each node; 0: all on one      (default 0)
+                    --hosts is its older name
   --set KEY=VALUE   any setting of server.properties, for every node
 
 The exit code is 0 when all is done, and 1 with a line that says why not. That of status is 3 when a

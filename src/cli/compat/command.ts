@@ -28,6 +28,7 @@ const usage = `Usage: gofka compat TOOL [the options of that tool]
 
 Answers as Kafka's own tool does, without a JVM: ${Object.keys(tools).join(", ")}.
 In a script: alias kafka-topics.sh="gofka compat kafka-topics"
+gofka compat TOOL --help lists the options that work.
 `;
 
 const connection: JavaSpec = { "bootstrap-server": "value", "command-config": "value" };
@@ -54,10 +55,15 @@ export async function runCompat(
     return ExitCode.NOT_UNDERSTOOD;
   }
   const { tool } = await load();
+  const spec = { ...connection, ...tool.options };
+  if (rest.includes("--help") || rest.includes("-h")) {
+    terminal.write(pageOf(name, spec));
+    return ExitCode.DONE;
+  }
   if (terminal === processTerminal) outliveLostOutput({ changes: tool.isEndless !== true });
   let requests: AdminRequests | undefined;
   try {
-    const options = readJavaOptions(rest, { ...connection, ...tool.options });
+    const options = readJavaOptions(rest, spec);
     const properties = propertiesOf(options);
     requests = await connectWith(connectionOf(options, properties));
     return (await tool.run({ options, properties, requests, terminal })) ?? ExitCode.DONE;
@@ -70,6 +76,12 @@ export async function runCompat(
   } finally {
     requests?.cluster.close();
   }
+}
+
+function pageOf(tool: string, spec: JavaSpec): string {
+  const values = { value: " VALUE", maybe: " [VALUE]", flag: "" };
+  const lines = Object.entries(spec).map(([name, kind]) => `  --${name}${values[kind]}\n`);
+  return `Usage: gofka compat ${tool} [options]\n\nThese options work as in Kafka's own tool:\n\n${lines.join("")}`;
 }
 
 type Properties = Readonly<Record<string, string>>;

@@ -17,13 +17,12 @@ import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
 import type { Given } from "./given.ts";
 
 const DEFAULT_SERVER = "127.0.0.1:9092";
-const SECONDS_MAX = 86_400;
 /** Somebody waits in front of it. */
 const CONNECT_WITHIN_MS = 10_000;
 
 /** What `new Kafka()` takes, too. */
 export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
-  const timeoutMs = (given.number("--timeout", { min: 1, max: SECONDS_MAX }) ?? 30) * 1000;
+  const timeoutMs = given.durationMs("--timeout") ?? 30_000;
   const own = {
     clientId: "gofka",
     requestTimeout: timeoutMs,

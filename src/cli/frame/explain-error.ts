@@ -41,6 +41,11 @@ export function messageOf({ code, message }: ClientError): string {
   return isOurs ? message.slice(code.length + 2) : message;
 }
 
+/** Brokers end their messages with a full stop. */
+export function withAdvice(message: string, advice: string): string {
+  return `${message.replace(/\.$/, "")}; ${advice}`;
+}
+
 export function explained(error: ClientError): Complaint {
   const message = messageOf(error);
   const [, broker] = /there is no broker (\d+)/.exec(message) ?? [];
@@ -49,5 +54,5 @@ export function explained(error: ClientError): Complaint {
   }
   const hint = hintFor(error);
   const exitCode = unreachable.has(error.code) ? ExitCode.NO_CLUSTER : ExitCode.FAILED;
-  return new Complaint(hint === undefined ? message : `${message}; ${hint}`, exitCode);
+  return new Complaint(hint === undefined ? message : withAdvice(message, hint), exitCode);
 }

@@ -2,6 +2,8 @@
 //
 // Lives on: main thread (pure).
 
+import type { TimeUnit } from "../../base/time-units.ts";
+import { unitsMs } from "../../base/time-units.ts";
 import type { OptionKinds, ReadWord } from "../options.ts";
 import { readWords } from "../options.ts";
 import { notUnderstood } from "./exit-codes.ts";
@@ -22,7 +24,7 @@ export const clusterOptions = {
     names: "files",
   },
   "--timeout": {
-    what: "how long to wait for an answer (default 30)",
+    what: "how long to wait for an answer: seconds, or with a unit as in 500ms or 2m (default 30)",
     value: "SECONDS",
   },
 } as const satisfies Options;
@@ -52,6 +54,12 @@ export const shortNames: Readonly<Record<string, string>> = {
   "-b": "--bootstrap-server",
   "-y": "--yes",
 };
+
+/** As help shows an option: `-b, --bootstrap-server HOST:PORT`. */
+export function optionText(name: string, { value }: OptionSpec): string {
+  const short = Object.keys(shortNames).find((each) => shortNames[each] === name);
+  return `${short === undefined ? "" : `${short}, `}${name}${value === undefined ? "" : ` ${value}`}`;
+}
 
 /** The variable that says the same as an option of the command; those with a format of their own have none for it. */
 export function variableOf(command: Verb, name: string): string | undefined {
@@ -114,6 +122,18 @@ export class Given {
   number(name: `--${string}`, { min = 0, max = Number.MAX_SAFE_INTEGER } = {}): number | undefined {
     const text = this.text(name);
     return text === undefined ? undefined : wholeNumberOf(this.nameOf(name), text, { min, max });
+  }
+
+  /** A number without a unit is seconds. At most a day. */
+  durationMs(name: `--${string}`): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const [, count, unit = "s"] = /^(\d+)(ms|s|m|h|d)?$/.exec(text) ?? [];
+    const ms = Number(count) * unitsMs[unit as TimeUnit];
+    if (ms > 0 && ms <= unitsMs.d) return ms;
+    throw notUnderstood(
+      `${this.nameOf(name)} takes seconds, or a duration like 500ms or 2m, from 1ms to 1d, not "${text}"`,
+    );
   }
 
   /** Options of `KEY=VALUE`. */

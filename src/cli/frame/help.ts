@@ -5,7 +5,7 @@
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles } from "../nouns.ts";
 import { exitCodes } from "./exit-codes.ts";
-import { optionsOf, variableOf } from "./given.ts";
+import { optionsOf, optionText, variableOf } from "./given.ts";
 import type { OptionSpec, Verb } from "./verb.ts";
 import { fieldOf } from "./verb.ts";
 
@@ -37,8 +37,8 @@ A node, and those that look at and change any cluster that speaks Kafka's protoc
 
 ${lines(others)}
 ${whats(nouns)}${whats(singles)}
-gofka COMMAND --help says more. The broker is at 127.0.0.1:9092 unless --bootstrap-server or
-GOFKA_BOOTSTRAP_SERVER says otherwise.
+gofka COMMAND --help (or -h) says more, and gofka --version (or -v) shows the version. The broker is
+at 127.0.0.1:9092 unless --bootstrap-server (or -b) or GOFKA_BOOTSTRAP_SERVER says otherwise.
 
   gofka start                     starts a node
   gofka topics create orders      makes a topic
@@ -89,17 +89,14 @@ function sentence(what: string): string {
   return `${what.charAt(0).toUpperCase()}${what.slice(1)}.`;
 }
 
-function optionLine(
-  name: string,
-  { value, what, among, isMany }: OptionSpec,
-  variable: string | undefined,
-): string {
+function optionLine(name: string, spec: OptionSpec, variable: string | undefined): string {
+  const { what, among, isMany } = spec;
   const notes = [
     among === undefined ? "" : `: ${among.join(", ")}`,
     isMany === true ? "; may be given several times" : "",
     variable === undefined ? "" : `; else ${variable}`,
   ];
-  return line(value === undefined ? name : `${name} ${value}`, what + notes.join(""), 30);
+  return line(optionText(name, spec), what + notes.join(""), 30);
 }
 
 function line(name: string, what: string, column = NAME_COLUMNS): string {

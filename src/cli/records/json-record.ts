@@ -8,6 +8,7 @@
 
 import { isRawNumber, parseExactJson } from "../../base/exact-json.ts";
 import { nearestName } from "../../base/nearest-name.ts";
+import { exportedTimeOf } from "../verbs/times.ts";
 
 export type Header = { readonly key: string; readonly value: Uint8Array | null };
 
@@ -129,7 +130,8 @@ function recordIn(fields: JsonObject): RecordToSend | string {
   if (partition !== undefined && !(Number.isInteger(partition) && Number(partition) >= 0)) {
     return "its partition is no number from 0 on";
   }
-  const timestampMs = typeof timestamp === "string" ? Date.parse(timestamp) : timestamp;
+  const timestampMs =
+    typeof timestamp === "string" ? (exportedTimeOf(timestamp) ?? NaN) : timestamp;
   if (timestampMs !== undefined && !Number.isSafeInteger(timestampMs)) {
     return "its timestamp is neither milliseconds nor a time such as 2027-01-31T12:00:00Z";
   }

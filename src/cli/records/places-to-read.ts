@@ -15,7 +15,7 @@ export type Reading = {
   /** Empty: all. */
   readonly partitions: readonly number[];
   readonly from: Moment | { readonly last: number };
-  /** Undefined: it goes on. */
+  /** Undefined: it goes on. A time stands for the end, because a record before that time may follow any later one. */
   readonly until: Moment | undefined;
   readonly readCommitted: boolean;
 };
@@ -42,7 +42,7 @@ export async function placesToRead(
   };
   const first =
     "last" in from ? ends.map((end) => Math.max(0, end - from.last)) : await resolve(from);
-  const stop = until === undefined ? undefined : await resolve(until);
+  const stop = until === undefined ? undefined : "timeMs" in until ? ends : await resolve(until);
   return wanted.map((place, at) => {
     // What is gone by now is passed over; beyond the end nothing can be read yet.
     const offset = Math.min(Math.max(first[at]!, starts[at]!), ends[at]!);

@@ -3,6 +3,7 @@
 // Lives on: main thread (pure).
 
 import { notUnderstood } from "../frame/exit-codes.ts";
+import { unescaped } from "./escapes.ts";
 import type { ShownRecord } from "./json-record.ts";
 
 export const formatLetters: Readonly<Record<string, string>> = {
@@ -47,22 +48,9 @@ const parts: Readonly<Record<string, Part>> = {
   "%": () => "%",
 };
 
-const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "0": "\0" };
-
-/** `\\t` and the like as the characters that they stand for. */
-export function unescaped(text: string): string {
-  return text.replace(
-    /\\(?:x([0-9a-fA-F]{2})|(.))/gsu,
-    (_, hex: string | undefined, letter: string) =>
-      hex === undefined ? (escapes[letter] ?? letter) : String.fromCharCode(parseInt(hex, 16)),
-  );
-}
-
 export function compileFormat(text: string): (record: ShownRecord) => Uint8Array {
   const compiled: Part[] = [];
-  for (const [piece, letter, hex, escaped] of text.matchAll(
-    /%(.?)|\\x([0-9a-fA-F]{2})|\\(.)|[^%\\]+|\\/gsu,
-  )) {
+  for (const [piece, letter] of text.matchAll(/%(.?)|(?:\\.?|[^%\\])+/gsu)) {
     if (letter !== undefined) {
       const part = Object.hasOwn(parts, letter) ? parts[letter] : undefined;
       if (part === undefined) {
@@ -71,12 +59,7 @@ export function compileFormat(text: string): (record: ShownRecord) => Uint8Array
       }
       compiled.push(part);
     } else {
-      const fixed =
-        hex !== undefined
-          ? Buffer.from(hex, "hex")
-          : escaped !== undefined
-            ? (escapes[escaped] ?? escaped)
-            : piece;
+      const fixed = unescaped(piece);
       compiled.push(() => fixed);
     }
   }

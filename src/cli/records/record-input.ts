@@ -5,6 +5,7 @@
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
 import { CsvRecords } from "./csv-records.ts";
+import { unescaped } from "./escapes.ts";
 import type { Element } from "./json-elements.ts";
 import { elementsOf } from "./json-elements.ts";
 import type { Header, JsonOptions, RecordToSend } from "./json-record.ts";
@@ -12,7 +13,6 @@ import { fromJson, textOf } from "./json-record.ts";
 import type { Line } from "./lines.ts";
 import { linesOf } from "./lines.ts";
 import { fieldAt, stepsOf } from "./record-filter.ts";
-import { unescaped } from "./record-format.ts";
 import { asUtf8 } from "./utf8-input.ts";
 
 export const inputFormats = ["text", "json", "values", "csv"] as const;
@@ -111,7 +111,7 @@ async function* textItems(
 
 function textReader(given: Given, common: Common): ReadLine {
   const typedKey = given.text("--key");
-  const delimiter = Buffer.from(unescaped(given.text("--key-delimiter") ?? ""));
+  const delimiter = unescaped(given.text("--key-delimiter") ?? "");
   if (typedKey !== undefined && delimiter.length > 0) {
     throw notUnderstood("give --key for all lines, or --key-delimiter where each has its own");
   }

@@ -8,6 +8,7 @@ import { alterConfigs, describeConfigs } from "../../client/admin/configs.ts";
 import type { AdminRequests } from "../../client/admin/requests.ts";
 import { ClientError } from "../../client/client-error.ts";
 import { Complaint } from "../frame/exit-codes.ts";
+import { withAdvice } from "../frame/explain-error.ts";
 import { spanText } from "../verbs/times.ts";
 
 export const RETENTION_KEY = "retention.ms";
@@ -86,8 +87,10 @@ export class Retention {
     const [changed] = await alterConfigs(requests, [{ type: "topic", name: topic, configs }]);
     if (!changed?.error) return;
     throw new Complaint(
-      `${this.why}, and its retention can't be raised: ${changed.error.message}; ` +
+      withAdvice(
+        `${this.why}, and its retention can't be raised: ${changed.error.message}`,
         `gofka topics delete ${topic}, and begin again with --config ${RETENTION_KEY}=${this.raisedMs}`,
+      ),
     );
   }
 

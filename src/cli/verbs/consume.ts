@@ -17,6 +17,7 @@ import { verb } from "../frame/verb.ts";
 import { Interruption } from "../records/interruption.ts";
 import type { ShownRecord } from "../records/json-record.ts";
 import { MOMENT, momentOf } from "../records/moments.ts";
+import type { Reading } from "../records/places-to-read.ts";
 import { placesToRead } from "../records/places-to-read.ts";
 import type { RecordFilter } from "../records/record-filter.ts";
 import { headerFilter, keyFilter, valueFilter } from "../records/record-filter.ts";
@@ -59,7 +60,7 @@ export const command = verb({
     },
     "--read-committed": { what: "nothing of transactions that are open or were aborted" },
   },
-  more: `A time is written as 2027-01-31T12:00, in UTC unless it names a zone, or as 15m for how long ago. Format strings are kcat's: ${letters.join(", ")}.`,
+  more: `A time is written as 2027-01-31T12:00, in UTC unless it names a zone, or as 15m for how long ago. With a time, --until reads each partition to its end and shows the records before that time, because timestamps can be out of order. Format strings are kcat's: ${letters.join(", ")}.`,
   examples: [
     "consume orders",
     "consume orders --last 10 --until end --format json",
@@ -144,7 +145,7 @@ async function readPlaces(
   const until = given.text("--until");
   if (last !== undefined && given.has("--from")) throw notUnderstood("give --from or --last");
   const readCommitted = given.has("--read-committed");
-  const places = await placesToRead(requests, {
+  const reading: Reading = {
     topics,
     partitions: given.all("--partition").map(partitionOf),
     from:
@@ -153,8 +154,19 @@ async function readPlaces(
         : { last },
     until: until === undefined ? undefined : momentOf("--until", until, nowMs),
     readCommitted,
-  });
-  return inParts(new Consumer(requests.cluster, places, { readCommitted }), signal);
+  };
+  const places = await placesToRead(requests, reading);
+  return inParts(new Consumer(requests.cluster, places, { readCommitted }), reading, signal);
+}
+
+/** Producers' clocks differ, so a partition's records aren't in the order of their timestamps. */
+function inPeriod(
+  records: readonly ConsumedRecord[],
+  { from, until }: Reading,
+): readonly ConsumedRecord[] {
+  if (until === undefined || !("timeMs" in until)) return records;
+  const fromMs = "timeMs" in from ? from.timeMs : -Infinity;
+  return records.filter(({ timestamp }) => timestamp >= fromMs && timestamp < until.timeMs);
 }
 
 function partitionOf(text: string): number {
@@ -162,13 +174,17 @@ function partitionOf(text: string): number {
   throw notUnderstood(`--partition takes a number, not "${text}"`);
 }
 
-async function* inParts(consumer: Consumer, signal: AbortSignal): AsyncGenerator<Part> {
+async function* inParts(
+  consumer: Consumer,
+  reading: Reading,
+  signal: AbortSignal,
+): AsyncGenerator<Part> {
   signal.addEventListener("abort", () => consumer.close(), { once: true });
   try {
     for (;;) {
       const records = await consumer.next();
       if (records === undefined) return;
-      yield { records };
+      yield { records: inPeriod(records, reading) };
     }
   } finally {
     consumer.close();

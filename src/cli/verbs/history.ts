@@ -13,7 +13,7 @@ import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";
 import { spanText } from "./times.ts";
-import { momentOf, momentText } from "../history/moments.ts";
+import { momentOf, momentText, periodOf } from "../history/moments.ts";
 import { reasonOf, sentenceOf, subjectOf } from "../history/sentences.ts";
 import type { PartitionStanding } from "../history/standing.ts";
 import { partitionsAt } from "../history/standing.ts";
@@ -50,13 +50,11 @@ export const command = verb({
   async run(call) {
     const { given, format, show, say } = call;
     const nowMs = wallMs();
-    const timeIn = (name: `--${string}`): number | undefined => {
-      const text = given.text(name);
-      return text === undefined ? undefined : momentOf(name, text, nowMs);
-    };
     const timeText = (ms: number): string => momentText(ms, nowMs, format === "text");
     const about = aboutIn(given);
-    const [atMs, fromMs, toMs] = [timeIn("--at"), timeIn("--from"), timeIn("--to")];
+    const at = given.text("--at");
+    const atMs = at === undefined ? undefined : momentOf("--at", at, nowMs);
+    const period = periodOf(given.text("--from"), given.text("--to"), nowMs);
     const requests = await call.requests();
     if (atMs !== undefined) {
       const { events, sinceMs, curves } = await ask(requests, {
@@ -78,8 +76,7 @@ export const command = verb({
       return show([...rows, ...measured(curves, atMs, about, timeText)]);
     }
     const limit = given.number("--limit", { min: 1 }) ?? LIMIT;
-    const times = { ...(fromMs !== undefined && { fromMs }), ...(toMs !== undefined && { toMs }) };
-    const { events, isCut, silent } = await ask(requests, { ...about, ...times, limit });
+    const { events, isCut, silent } = await ask(requests, { ...about, ...period, limit });
     show(events.map((event) => rowOf(event, timeText)));
     if (events.length === 0) say("nothing of that kind has changed in that time");
     if (isCut) say(`there is more, which is older: --limit ${limit * 10} shows it`);

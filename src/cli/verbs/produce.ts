@@ -40,7 +40,7 @@ export const command = verb({
       value: "KEY",
     },
     "--key-delimiter": {
-      what: String.raw`what stands between key and value in a line, such as : or \t`,
+      what: String.raw`what stands between key and value in a line, such as :, \t or \x1f`,
       value: "TEXT",
     },
     "--number": {

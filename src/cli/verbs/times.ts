@@ -6,21 +6,37 @@ import type { TimeUnit } from "../../base/time-units.ts";
 import { unitsMs } from "../../base/time-units.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 
-const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(Z|[+-]\d\d:?\d\d)?)?$/;
+const DATE =
+  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?) ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?)?$/i;
 
-/** ISO 8601, in UTC where it names no zone, as with Kafka's tools. Undefined: it is none. */
+/** ISO 8601, in UTC where it names no zone, as with Kafka's tools. Undefined: it isn't a date. */
 export function dateOf(text: string): number | undefined {
-  const [, day, time = "00:00", zone = "Z"] = DATE.exec(text) ?? [];
+  const [, day, time = "00:00", zoneHours = "+00", zoneMinutes = "00"] = DATE.exec(text) ?? [];
   if (day === undefined) return undefined;
   // V8 takes the 31st of February for a day in March.
   const dayMs = Date.parse(`${day}T00:00Z`);
   if (Number.isNaN(dayMs) || !new Date(dayMs).toISOString().startsWith(day)) return undefined;
-  const timeMs = Date.parse(`${day}T${time}${zone}`);
+  const timeMs = Date.parse(`${day}T${time.replace(",", ".")}${zoneHours}:${zoneMinutes}`);
+  return Number.isNaN(timeMs) ? undefined : timeMs;
+}
+
+const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\b/i;
+const ZONE = /\b(?:UTC?|GMT|[ECMP][SD]T)\b|\d ?Z$|:\d\d(?:\.\d+)? ?[+-]\d/i;
+
+/** A time in exported data, in UTC where it names no zone. Undefined: it isn't one, or is ambiguous like 01/02/2027. */
+export function exportedTimeOf(text: string): number | undefined {
+  if (/^\d{11,15}$/.test(text)) return Number(text);
+  if (DATE.test(text)) return dateOf(text);
+  const isClear = /^\d{4}[-/.]\d\d?[-/.]\d/.test(text) || (MONTH.test(text) && /\d{4}/.test(text));
+  const timeMs = isClear ? Date.parse(ZONE.test(text) ? text : `${text} UTC`) : NaN;
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
 /** A date, or milliseconds since 1970. */
 export function timeOf(name: string, text: string): number {
+  if (/^\d{10}$/.test(text)) {
+    throw notUnderstood(`${name} ${text} looks like seconds; give milliseconds, as in ${text}000`);
+  }
   const timeMs = /^\d{9,15}$/.test(text) ? Number(text) : dateOf(text);
   if (timeMs !== undefined) return timeMs;
   throw notUnderstood(`${name} takes a time like 2026-01-31T08:00:00Z, not "${text}"`);

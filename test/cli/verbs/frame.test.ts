@@ -3,8 +3,10 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { describe, it } from "node:test";
 import { formOf } from "../../../src/cli/frame/call.ts";
+import { explained } from "../../../src/cli/frame/explain-error.ts";
 import type { Row } from "../../../src/cli/frame/text-form.ts";
 import type { Fields } from "../../../src/cli/frame/verb.ts";
+import { ClientError } from "../../../src/client/client-error.ts";
 import { Gofka } from "../../../src/index.ts";
 import { gofka } from "./stage.ts";
 
@@ -108,8 +110,8 @@ describe("what was typed wrongly", () => {
   it("a variable is as good as an option, and as wrong", async () => {
     const wrong = await gofka("topics list", { set: { GOFKA_FORMAT: "xml" } });
     assert.match(wrong.err, /^gofka: GOFKA_FORMAT takes text/);
-    const late = await gofka("topics list", { set: { GOFKA_TIMEOUT: "30s" } });
-    assert.match(late.err, /^gofka: GOFKA_TIMEOUT takes a whole number/);
+    const late = await gofka("topics list", { set: { GOFKA_TIMEOUT: "soon" } });
+    assert.match(late.err, /^gofka: GOFKA_TIMEOUT takes seconds/);
   });
 
   it("every command has a page", async () => {
@@ -138,6 +140,11 @@ describe("no cluster there", () => {
       await new Promise((resolve) => server.close(resolve));
     }
   }
+
+  it("adds its advice to a broker's sentence without the full stop", () => {
+    const error = new ClientError("refused", "TOPIC_ALREADY_EXISTS", "Topic 'a' already exists.");
+    assert.match(explained(error).message, /already exists; gofka topics describe/);
+  });
 
   it("says so when nothing listens", async () => {
     let closed = "";

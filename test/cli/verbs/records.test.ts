@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { Gofka } from "../../../src/index.ts";
 import { TestClient } from "../../support/kafka-client.ts";
+import { freePorts } from "../../support/node-cluster.ts";
 import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka, gofkaAt } from "./stage.ts";
@@ -114,6 +115,22 @@ describe("records by command", () => {
     assert.equal(out, '1 {"id":1}\n2 {"id":2}\n3 {"id":3,"name":"café"}\n');
   });
 
+  it("are split at a delimiter that is typed with escapes", async () => {
+    await client.createTopic("escaped", 1);
+    await run(String.raw`produce escaped --key-delimiter '\t'`, { stdin: "a\t1\n" });
+    await run(String.raw`produce escaped --key-delimiter '\u001f'`, { stdin: "b\u001f2\n" });
+    await run(String.raw`produce escaped --key-delimiter '\\'`, { stdin: "c\\3\n" });
+    const { out } = await run(String.raw`consume escaped --until end --format '%k\u00e9%s\x0a'`);
+    assert.equal(out, "aé1\nbé2\ncé3\n");
+  });
+
+  it("are split at a byte that isn't ASCII", async (t) => {
+    const file = join(scratchDirectory(t), "bytes");
+    writeFileSync(file, Buffer.from("k\xfev\n", "latin1"));
+    await run(String.raw`produce thorn --key-delimiter '\xfe' --file ${file}`);
+    assert.equal((await run("consume thorn --until end --format %k=%s")).out, "k=v");
+  });
+
   it("warn when the topic's retention will delete them", async () => {
     const stdin = '{"value":"old","timestamp":"2020-01-31T12:00Z"}\n';
     const { code, err } = await run("produce bygone --format json", { stdin });
@@ -149,13 +166,14 @@ describe("records by command", () => {
   });
 
   it("names the address that can't be reached, and gofka doctor", async () => {
-    const config = { "advertised.listeners": "PLAINTEXT://127.0.0.1:9" };
+    const [nowhere] = await freePorts(1);
+    const config = { "advertised.listeners": `PLAINTEXT://127.0.0.1:${nowhere}` };
     await using hidden = await Gofka.start({ config });
     const at = gofkaAt(`127.0.0.1:${hidden.port}`);
     for (const line of ["produce t --timeout 1", "consume t --until end"]) {
       const { code, err } = await at(line, { stdin: "a\nb\n" });
       assert.equal(code, 4, line);
-      assert.match(err, /connect ECONNREFUSED 127\.0\.0\.1:9\b/, line);
+      assert.ok(err.includes(`connect ECONNREFUSED 127.0.0.1:${nowhere}`), err);
       assert.match(err, /gofka doctor/, line);
       assert.doesNotMatch(err, /stopped/, line);
     }

@@ -27,7 +27,7 @@ export const command = verb({
 cluster, and for tests.`,
   examples: ["cluster wait --brokers 3 --healthy --timeout 60"],
   async run({ given, progress, requests: connect }) {
-    const untilMs = monotonicMs() + (given.number("--timeout", { min: 1 }) ?? 30) * 1000;
+    const untilMs = monotonicMs() + (given.durationMs("--timeout") ?? 30_000);
     const brokers = given.number("--brokers", { min: 1, max: BROKERS_MAX }) ?? 1;
     const topics = given.all("--topic");
     for (;;) {

@@ -9,14 +9,15 @@ import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../times.ts";
 
-const SECONDS_MAX = 86_400;
-
 export const command = verb({
   what: "shows again and again how far a group is, and how fast it reads",
   takes: "GROUP",
   names: "groups",
   options: {
-    "--every": { what: "how long to wait in between (default 2)", value: "SECONDS" },
+    "--every": {
+      what: "how long to wait in between: seconds, or with a unit as in 500ms (default 2)",
+      value: "SECONDS",
+    },
     "--count": { what: "ends after so many times; else with Ctrl-C", value: "N" },
   },
   gives: {
@@ -30,7 +31,7 @@ export const command = verb({
   isOne: true,
   more: "In JSON each time is a line.",
   async run({ given, format, terminal, showNext, requests: connect }) {
-    const everyMs = (given.number("--every", { min: 1, max: SECONDS_MAX }) ?? 2) * 1000;
+    const everyMs = given.durationMs("--every") ?? 2_000;
     const count = given.number("--count", { min: 1 }) ?? Infinity;
     const [groupId = ""] = given.words;
     const requests = await connect();
