@@ -60,7 +60,8 @@ export type ApplicationEvents = {
 };
 
 export class Application {
-  readonly #topology: Topology;
+  /** Replaced once its topics are prepared. */
+  #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #ports: ApplicationPorts;
   readonly #events: ApplicationEvents;
@@ -125,6 +126,7 @@ export class Application {
     new TopicPreparation(cluster, this.#topology, this.#settings, (prepared) => {
       if (this.#isClosed) return;
       if (prepared instanceof StreamsError) return this.#events.failed(prepared);
+      this.#topology = prepared.topology;
       this.#fillGlobals(() => {
         if (!this.#isClosed) this.#join(prepared);
       });
@@ -263,7 +265,9 @@ export class Application {
   }
 
   /** One for each task here that has it; a global one is one. */
-  stores<S>(definition: StoreDefinition<S>): S[] {
+  stores<S>(asked: StoreDefinition<S>): S[] {
+    const name = this.#topology.storeNameOf(asked.name);
+    const definition = name === asked.name ? asked : { ...asked, name };
     const found = this.#globals?.store(definition);
     if (found !== undefined) return [found];
     return (this.#member?.tasks ?? []).flatMap((task) => task.store(definition) ?? []);

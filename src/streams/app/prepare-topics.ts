@@ -11,6 +11,7 @@ import { Admin } from "../../client/admin.ts";
 import type { Cluster } from "../../client/cluster.ts";
 import { StreamsError } from "../streams-error.ts";
 import type { Topology } from "../topology/topology.ts";
+import { chooseNames } from "./choose-names.ts";
 import type { InternalTopic } from "./internal-topics.ts";
 import { internalTopicsOf } from "./internal-topics.ts";
 import type { PartitionCounts } from "./partition-counts.ts";
@@ -19,6 +20,8 @@ import { fullNameOf } from "./task-plan.ts";
 import type { ResolvedSettings } from "./settings.ts";
 
 export type Prepared = {
+  /** The topology to run: with the names that its state has. */
+  readonly topology: Topology;
   readonly counts: PartitionCounts;
   /** Those of the application, as they should be. */
   readonly topics: readonly InternalTopic[];
@@ -35,13 +38,16 @@ const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
 export class TopicPreparation {
   readonly #cluster: Cluster;
-  readonly #topology: Topology;
+  readonly #given: Topology;
+  /** Chosen anew in each attempt. */
+  #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #done: Done;
   #silentSinceMs: number | undefined;
 
   constructor(cluster: Cluster, topology: Topology, settings: ResolvedSettings, done: Done) {
     this.#cluster = cluster;
+    this.#given = topology;
     this.#topology = topology;
     this.#settings = settings;
     this.#done = done;
@@ -79,6 +85,9 @@ export class TopicPreparation {
     const { applicationId, topicConfigs, replicationFactor } = this.#settings;
     const countOf = (topic: string): number | undefined =>
       this.#cluster.topic(topic)?.partitions.size;
+    const exists = (topic: string): boolean => countOf(topic) !== undefined;
+    const { topology, doubt } = chooseNames(this.#given, this.#settings, exists);
+    this.#topology = topology;
     const ownCountOf = (topic: string): number | undefined =>
       countOf(fullNameOf(this.#topology, applicationId, topic));
     const counts = partitionCountsOf(this.#topology, countOf, ownCountOf);
@@ -96,8 +105,11 @@ export class TopicPreparation {
       (name) =>
         `records that fail are to go to ${name}, which the cluster does not have: create it, or nothing can be committed when one does`,
     );
-    doubts.push(...this.#unused(wanted), ...this.#unequal(counts));
-    this.#done({ counts, topics: wanted, doubts });
+    doubts.push(
+      ...(doubt === undefined ? this.#unused(wanted) : [doubt]),
+      ...this.#unequal(counts),
+    );
+    this.#done({ topology, counts, topics: wanted, doubts });
   }
 
   /** Throws when it is there and of no use. */
@@ -154,7 +166,7 @@ export class TopicPreparation {
       .filter((name) => !names.has(name))
       .map(
         (name) =>
-          `the topic ${name} belongs to the application, and its topology does not use it: delete it if nobody else does`,
+          `the topic ${name} isn't used by this topology, and may hold state that the application is missing. Generated names change when operators are added or removed: to continue with that state, give its name to the operator's store or topic`,
       );
   }
 

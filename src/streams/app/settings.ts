@@ -36,6 +36,8 @@ export type StreamsSettings = ErrorOptions & {
   readonly silentAfterMs?: number;
   /** Where stores are kept; left out: in memory, and restored from their topics after each start. */
   readonly stateDirectory?: string;
+  /** Names of stores and topics without one: those of Kafka Streams, or of Gofka 0.1.0. Default: those that have state. */
+  readonly generatedNames?: "kafka" | "legacy";
   /** A partition with so many records that wait for their turn is not read any further. */
   readonly bufferedRecordsMax?: number;
   /** For so long a task waits for one of its partitions that has nothing to read; -1: not even for what is there. */
@@ -63,7 +65,12 @@ export type StreamsSettings = ErrorOptions & {
   readonly compression?: NonNullable<ProducerOptions["compression"]>;
 };
 
-type Optional = keyof ErrorOptions | "transactionTimeoutMs" | "stateDirectory" | "silentAfterMs";
+type Optional =
+  | keyof ErrorOptions
+  | "transactionTimeoutMs"
+  | "stateDirectory"
+  | "silentAfterMs"
+  | "generatedNames";
 export type ResolvedSettings = Required<Omit<StreamsSettings, Optional>> &
   Pick<StreamsSettings, Optional>;
 
@@ -75,6 +82,7 @@ const rules: Readonly<Record<keyof StreamsSettings, Rule>> = {
   emitIntervalMs: aNumberFrom(0),
   silentAfterMs: aNumberFrom(0),
   stateDirectory: aText,
+  generatedNames: oneOf("kafka", "legacy"),
   bufferedRecordsMax: aNumberFrom(1),
   maxTaskIdleMs: aNumberFrom(-1),
   offsetReset: aReset,

@@ -5,6 +5,7 @@
 
 import type { Rule } from "../../client/api/given-options.ts";
 import {
+  aBoolean,
   aFunction,
   aNumberFrom,
   aText,
@@ -23,6 +24,7 @@ const aSerde: Rule = {
 const rules = {
   name: aText,
   store: aText,
+  isMaterialized: aBoolean,
   key: aSerde,
   value: aSerde,
   timestampOf: aFunction,
@@ -49,7 +51,8 @@ export type OptionName = keyof typeof rules;
 
 /** `where`: which call took them. A pair of `key` and `value` is often passed where one of them would do. */
 export function checkOptions(where: string, options: unknown, names: readonly OptionName[]): void {
-  const all = ["name", "key", "value", ...names] as const;
+  const all: OptionName[] = ["name", "key", "value", ...names];
+  if (names.includes("store")) all.push("isMaterialized");
   checkGiven(where, options, Object.fromEntries(all.map((name) => [name, rules[name]])));
 }
 

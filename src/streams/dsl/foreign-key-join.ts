@@ -178,7 +178,7 @@ function namesOf(names: Names, { name, store }: Named & StoreOption) {
     responseSink: next("SINK-", "subscription-response-sink"),
     responseSource: next("SOURCE-", "subscription-response-source"),
     resolver: next(`${prefix}RESPONSE-RESOLVER-PROCESSOR-`, "subscription-response-resolver"),
-    output: names.operator("KTABLE-FK-JOIN-OUTPUT-", name),
+    output: next("FK-JOIN-OUTPUT-", "result"),
     outputStore: names.store("KTABLE-FK-JOIN-OUTPUT-", store),
   };
 }

@@ -17,7 +17,7 @@ import { knownSerde } from "./surroundings.ts";
 import { Table } from "./table.ts";
 import { storedRows } from "./table-rows.ts";
 import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { tableStore } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
 import { checkFunctions } from "./untyped.ts";
 import { SessionStream, WindowedStream } from "./windowed-stream.ts";
 
@@ -46,6 +46,7 @@ export class GroupedStream<K, V> {
 
   /** How many records there have been of each key. */
   count(options: AggregateOptions = {}): Table<K, number> {
+    if (isUnnamedMaterialized(options)) this.flow.plan.names.materialized("KSTREAM-AGGREGATE-");
     return this.#aggregate<number>(options, {
       prefix: "KSTREAM-AGGREGATE-",
       value: int64,

@@ -94,6 +94,7 @@ export class Plan {
     const topology = new Topology();
     for (const step of this.#steps) if (step.usesNullKeys === true) this.#markBefore(step);
     for (const step of this.#steps) step.write(topology);
+    for (const [name, legacy] of this.names.legacy) topology.legacyNames.set(name, legacy);
     topology.copartitioned.push(...this.#copartitioned);
     const topicsOf = (source: string): readonly string[] => {
       const node = topology.nodes.get(source);

@@ -23,7 +23,7 @@ export function repartitioned<K, V>(flow: Flow<K, V>, given: Repartitioning): Fl
   const topic = given.name.endsWith("-repartition") ? given.name : `${given.name}-repartition`;
   // One topic for all who need the records by their new keys.
   const isForAll = plan.isOptimized && isShared && step.changesKey === true;
-  const isGenerated = /^K(STREAM|TABLE).*-\d{10}/.test(given.name) && !isForAll;
+  const isGenerated = /^KSTREAM.*-\d{10}$/.test(given.name) && !isForAll;
   const nameOf = (prefix: string, ending: string): string =>
     plan.names.operator(prefix, isGenerated ? undefined : `${topic}-${ending}`);
   // They are given out even if the topic is there already, so that the next operators keep theirs.

@@ -53,7 +53,7 @@ function namesOf({ plan }: Untyped, kind: JoinKind, given: { name?: string; stor
   const rightWindowed = own("KSTREAM-WINDOWED-", "-other-windowed");
   const left = names.operator(keepsRight ? "KSTREAM-OUTERTHIS-" : "KSTREAM-JOINTHIS-");
   const right = names.operator(keepsLeft ? "KSTREAM-OUTEROTHER-" : "KSTREAM-JOINOTHER-");
-  const shared = `KSTREAM-OUTERSHARED-${left.slice(left.lastIndexOf("-") + 1)}`;
+  const shared = names.sibling("KSTREAM-OUTERSHARED-", left);
   const sharedEnding = keepsRight ? "-outer-shared-join" : "-left-shared-join";
   return {
     windowed: { left: leftWindowed, right: rightWindowed },

@@ -214,7 +214,8 @@ export class Stream<K, V> {
     { name, key, value }: Named & KeyOption<KOut> & ValueOption<VOut> = {},
   ): Stream<KOut, VOut> {
     const next = { isMarked: true, ...given({ key, value }) };
-    return this.#next("KSTREAM-PROCESSOR-", name, supplier.create, next, supplier.stores);
+    const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSOR-", name);
+    return this.#next("", undefined, supplier.create, next, supplier.stores, own);
   }
 
   /** A processor of your own that keeps each record's key. */
@@ -223,7 +224,8 @@ export class Stream<K, V> {
     { name, value }: Named & ValueOption<VOut> = {},
   ): Stream<K, VOut> {
     const next = this.#withKey({ value });
-    return this.#next("KSTREAM-PROCESSVALUES-", name, supplier.create, next, supplier.stores);
+    const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSVALUES-", name);
+    return this.#next("", undefined, supplier.create, next, supplier.stores, own);
   }
 
   // ------------------------------------------------------------ topics

@@ -38,7 +38,7 @@ export function suppressed<K, V>(
   checkOptions("suppress", options, ["until", "maxRecords", "maxBytes", "whenFull"]);
   rows.tellOldValues(true);
   const { plan, step: before, sources } = flow;
-  const name = plan.names.operator("KTABLE-SUPPRESS-", options.name);
+  const name = plan.names.operatorUnlessNamed("KTABLE-SUPPRESS-", options.name);
   const storeName = plan.names.store("KTABLE-SUPPRESS-", options.name && `${options.name}-store`);
   const key = knownSerde(flow.key, "key", name);
   const value = knownSerde(flow.value, "value", name);

@@ -12,7 +12,7 @@ import type { Flow } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";
 import type { Table, TableOptions } from "./table.ts";
 import type { TableRows } from "./table-rows.ts";
-import { tableStore } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
 
 export type TableJoining<K, V1, V2, V> = {
   readonly left: Table<K, V1>;
@@ -37,13 +37,16 @@ export function joinedTables<K, V1, V2, V>({
   const { plan, key } = left.flow;
   plan.mustBeOf(right.flow.plan);
   const { name: given, value, history } = options;
+  const storeName = isUnnamedMaterialized(options)
+    ? plan.names.materialized("KTABLE-MERGE-")
+    : options.store;
   const merge = plan.names.operator("KTABLE-MERGE-", given);
   const ofLeft = plan.names.operator("KTABLE-JOINTHIS-", given && `${given}-join-this`);
   const ofRight = plan.names.operator("KTABLE-JOINOTHER-", given && `${given}-join-other`);
   const store =
-    options.store === undefined
+    storeName === undefined
       ? undefined
-      : tableStore(options.store, {
+      : tableStore(storeName, {
           key: knownSerde(key, "key", merge),
           value: knownSerde(value, "value", merge),
           history,

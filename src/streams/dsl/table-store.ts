@@ -12,12 +12,19 @@ import { versionedStore } from "../state/versioned-store.ts";
 export type StoreOption = {
   /** The name of the store, by which it can be asked, and of its changelog topic. */
   readonly store?: string;
+  /** Set it where a Java program passes a `Materialized` without a name, to get the same generated names. */
+  readonly isMaterialized?: boolean;
 };
 
 export type HistoryOption = {
   /** For how long the table keeps what its rows were before, so that joins find what was valid at a record's time. */
   readonly history?: Duration;
 };
+
+/** Whether Java's overload with a `Materialized` without a name is meant. Some take one more number. */
+export function isUnnamedMaterialized({ store, isMaterialized }: StoreOption): boolean {
+  return store === undefined && isMaterialized === true;
+}
 
 export function tableStore<K, V>(
   name: string,

@@ -26,7 +26,7 @@ import { joinedTables } from "./table-join.ts";
 import type { TableRows } from "./table-rows.ts";
 import { MappedRows } from "./table-rows.ts";
 import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { tableStore } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
 import { checkFunctions } from "./untyped.ts";
 
 export type TableRow<K, V> = { readonly key: K; readonly value: V };
@@ -249,6 +249,8 @@ export class Table<K, V> {
     const { plan, step: before, sources, key } = this.flow;
     const { prefix, open, skipsAbsent = false, stores = [] } = mapping;
     checkOptions("a table made of another", options, ["store", "history"]);
+    const skipsNumber = isUnnamedMaterialized(options) && prefix !== "KTABLE-TRANSFORMVALUES-";
+    if (skipsNumber) plan.names.materialized(prefix);
     const name = plan.names.operator(prefix, options.name);
     const { value, history } = options;
     const store =

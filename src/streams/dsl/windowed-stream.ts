@@ -146,7 +146,10 @@ function reducing<K, V>(add: (aggregate: V, value: V) => V | null): Next<K, V, V
   return (before, { value }) => (before === undefined ? value : add(before, value));
 }
 
-/** Kafka Streams leaves out a number here; later operators have the names that they have there. */
-function skipStoreNumber({ names }: Plan, { store }: WindowedOptions): void {
-  if (store === undefined) names.store(AGGREGATE);
+/** Java's `count(Materialized)` leaves out a number and `count()` doesn't. A retention needs a `Materialized` there. */
+function skipStoreNumber({ names }: Plan, options: WindowedOptions): void {
+  const { store, retention, isMaterialized = retention !== undefined } = options;
+  if (store !== undefined) return;
+  if (isMaterialized) names.materialized(AGGREGATE);
+  names.skipLegacy();
 }

@@ -25,6 +25,8 @@ export interface Host {
   keepTime(name: string, timeOf: () => number | undefined): number | undefined;
   waitForTime(operator: string, waiting: Waiting): void;
   keepDeadLetter(reason: Error, operator: string): void;
+  /** The name that a store is kept under. */
+  storeNameOf(name: string): string;
   /** One that every instance has whole. */
   globalStore(name: string): unknown;
   schedule(
@@ -96,7 +98,8 @@ export class RunningNode implements OperatorContext {
   }
 
   store<S>(definition: StoreDefinition<S>): S {
-    const store = this.#stores.get(definition.name) ?? this.#host.globalStore(definition.name);
+    const name = this.#host.storeNameOf(definition.name);
+    const store = this.#stores.get(name) ?? this.#host.globalStore(name);
     if (store === undefined) {
       throw new RangeError(
         `${this.name} asks for the store ${definition.name}: connect them first`,
@@ -137,7 +140,7 @@ export class RunningNode implements OperatorContext {
   }
 
   keepTime(name: string, timeOf: () => number | undefined): number | undefined {
-    return this.#host.keepTime(name, timeOf);
+    return this.#host.keepTime(this.#host.storeNameOf(name), timeOf);
   }
 
   get emitIntervalMs(): number {

@@ -269,6 +269,10 @@ export class Task implements Host {
     return kept;
   }
 
+  storeNameOf(name: string): string {
+    return this.#topology.storeNameOf(name);
+  }
+
   globalStore(name: string): unknown {
     return this.surroundings.globalStores?.get(name);
   }

@@ -28,6 +28,10 @@ export function checkTopology(given: unknown): void {
   throw new TypeError("this takes a topology: builder.build() makes it");
 }
 
+function copyEntries<V>(from: ReadonlyMap<string, V>, to: Map<string, V>): void {
+  for (const [name, value] of from) to.set(name, value);
+}
+
 type Given<T extends TopologyNode> = Omit<T, "kind" | "name">;
 type GivenProcessor = Omit<Given<ProcessorNode>, "stores"> & Partial<Given<ProcessorNode>>;
 
@@ -45,6 +49,10 @@ export class Topology {
    * one key may end up in two rows.
    */
   readonly merged: (readonly string[])[] = [];
+  /** Name that Gofka 0.1.0 generated, for each generated name. */
+  readonly legacyNames = new Map<string, string>();
+  /** In a copy with legacy names: the key in `stores` for each name that processors ask for. */
+  readonly storeAliases = new Map<string, string>();
 
   addSource(name: string, source: Given<SourceNode>): void {
     if (source.topics.length === 0) throw new RangeError(`the source ${name} needs a topic`);
@@ -105,6 +113,26 @@ export class Topology {
     const { create } = processor;
     this.addProcessor(processor.name, { parents: [name], create, stores: [store.name] });
     this.globalStores.push({ source: name, processor: processor.name, store });
+  }
+
+  /** The key in `stores` of the store that processors know by this name. */
+  storeNameOf(name: string): string {
+    return this.storeAliases.get(name) ?? name;
+  }
+
+  /** Returns a copy with each node replaced. */
+  copy(replace: (node: TopologyNode) => TopologyNode): Topology {
+    const copy = new Topology();
+    for (const [name, node] of this.nodes) copy.nodes.set(name, replace(node));
+    copyEntries(this.stores, copy.stores);
+    copyEntries(this.repartitionTopics, copy.repartitionTopics);
+    copyEntries(this.sourceChangelogs, copy.sourceChangelogs);
+    copyEntries(this.legacyNames, copy.legacyNames);
+    copyEntries(this.storeAliases, copy.storeAliases);
+    copy.globalStores.push(...this.globalStores);
+    copy.copartitioned.push(...this.copartitioned);
+    copy.merged.push(...this.merged);
+    return copy;
   }
 
   subtopologies(): readonly Subtopology[] {

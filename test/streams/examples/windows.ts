@@ -130,7 +130,10 @@ class Ticking implements Processor<unknown, unknown, unknown, unknown> {
 export const windowBuilds: Readonly<Record<string, Build>> = {
   windowedBy: ({ node, part }) =>
     new EmittingWindows(windowed(groupOf(part(node.from)), node), node.emit ?? "update"),
-  count: forWindows("count", (from, node) => from.windows.count(from.options(node))),
+  // They were recorded with Java's `count(Materialized)`.
+  count: forWindows("count", (from, node) =>
+    from.windows.count({ ...from.options(node), isMaterialized: true }),
+  ),
   reduce: forWindows("reduce", (from, node) =>
     from.windows.reduce(reducerNamed(node.add ?? "append"), from.options(node)),
   ),
