@@ -15,6 +15,7 @@ import type { BrokerSettings } from "../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../src/config/broker-config.ts";
 import type { ListenerSettings } from "../src/config/listeners.ts";
 import { parseProperties } from "../src/config/server-properties.ts";
+import { isOwnName } from "../src/http/host-names.ts";
 import { Routes } from "../src/http/route.ts";
 import { healthRoutes } from "../src/http/routes/health.ts";
 import { scratchDirectory } from "./support/scratch.ts";
@@ -104,6 +105,13 @@ describe("deploy/Dockerfile", () => {
       assertAnswers(read("Dockerfile"), settingsOf(read(`${name}.properties`)));
   });
 
+  it("answers scrapes by the container's name", () => {
+    const names = { container: "gofka", "node-1": "gofka-1" };
+    for (const [file, name] of Object.entries(names)) {
+      assert.ok(isOwnName(`${name}:9404`, settingsOf(read(`${file}.properties`)).http!), name);
+    }
+  });
+
   it("asks for health where a node tells of it, and else whether it takes connections", async () => {
     const [, words] = /^HEALTHCHECK[^[]*(\[.*\])$/m.exec(read("Dockerfile"))!;
     const [, flag, program] = JSON.parse(words!) as string[];
@@ -168,6 +176,17 @@ describe("deploy/helm/gofka", () => {
       const { stdout: roles } = spawnSync("sh", ["-c", program], { env, encoding: "utf8" });
       const own = [`node.id=${id}`, roles, "controller.quorum.voters=0@a:1,1@b:1,2@c:1"];
       assert.equal(settingsOf([...fixed, ...own].join("\n")).http?.port, 9404);
+    }
+  });
+
+  it("answers scrapes by the names of its pods and their service", { skip: !hasHelm }, () => {
+    const own = ["--set", String.raw`settings.gofka\.http\.names=own.example`];
+    const words = ["template", "log", chart, "--namespace", "shop", ...own];
+    const { stdout } = spawnSync("helm", words, { encoding: "utf8" });
+    const names = /KAFKA_GOFKA_HTTP_NAMES\n +value: "(.*)"/.exec(stdout)?.[1]?.split(",") ?? [];
+    const pod = "$(POD_NAME).log-nodes.shop.svc.cluster.local";
+    for (const name of ["log-nodes", "log-nodes.shop", pod, "own.example"]) {
+      assert.ok(names.includes(name), name);
     }
   });
 
@@ -245,6 +264,16 @@ describe("deploy/gofka.service", () => {
     const secured = settingsOf(text.replaceAll(/^# (?=[a-z.]+=)/gm, ""));
     const key = { file: "/etc/gofka/node.pem", password: null };
     assert.deepEqual(secured.quorum.tls?.key, key);
+  });
+
+  it("has settings for a single node, which only its machine reaches", () => {
+    const { quorum, listeners, logDirectory } = settingsOf(read("single-node.properties"));
+    assert.equal(quorum.voters.length, 1);
+    assert.deepEqual(
+      listeners.map(({ host }) => host),
+      ["127.0.0.1"],
+    );
+    assert.ok(read("gofka.service").includes(`--data-dir ${logDirectory}\n`));
   });
 
   it("gives Node options that it takes", () => {

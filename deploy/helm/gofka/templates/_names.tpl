@@ -12,6 +12,19 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{ include "gofka.name" . }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* Every name of the service and of a pod that a scrape may use, and those in the settings. */}}
+{{- define "gofka.httpNames" -}}
+{{- $service := printf "%s-nodes" (include "gofka.name" .) -}}
+{{- $namespace := printf ".%s" .Release.Namespace -}}
+{{- $names := list -}}
+{{- range $host := list $service (printf "$(POD_NAME).%s" $service) -}}
+{{- range $suffix := list "" $namespace (print $namespace ".svc") (print $namespace ".svc.cluster.local") -}}
+{{- $names = append $names (print $host $suffix) -}}
+{{- end -}}
+{{- end -}}
+{{ join "," (compact (append $names (get .Values.settings "gofka.http.names"))) }}
+{{- end }}
+
 {{/* Large numbers would be written with an exponent, which no node takes for bytes. */}}
 {{- define "gofka.setting" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}

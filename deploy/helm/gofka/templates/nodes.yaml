@@ -43,6 +43,8 @@ spec:
                 fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" }
             - name: KAFKA_ADVERTISED_LISTENERS
               value: "PLAINTEXT://$(POD_NAME).{{ include "gofka.domain" . }}:9092"
+            - name: KAFKA_GOFKA_HTTP_NAMES
+              value: {{ include "gofka.httpNames" . | quote }}
           ports:
             - { name: kafka, containerPort: 9092 }
             - { name: quorum, containerPort: 19093 }
