@@ -102,7 +102,9 @@ export class Facts {
     this.topics = this.#topicCounts();
     this.clients = this.#clientBytes();
 
-    memory.groups.follow(all.map(({ groupId }) => groupId));
+    const groups = report.groups.flatMap((reading) => reading.groups);
+    // Groups with offsets come first: their lag matters more than the members of the others.
+    memory.groups.follow([...all, ...groups].map(({ groupId }) => groupId));
     const known = all.filter(
       ({ topic, groupId }) =>
         memory.topics.of(topic) !== OTHERS && memory.groups.of(groupId) !== OTHERS,

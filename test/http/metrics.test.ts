@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { setTimeout } from "node:timers/promises";
+import { Kafka, logLevel } from "kafkajs";
 import { Gofka } from "../../src/index.ts";
 import { processFacts } from "../../src/http/process-facts.ts";
 import { metrics } from "../../src/metrics/index.ts";
@@ -73,6 +75,25 @@ for (const workers of [0, 2]) {
     });
   });
 }
+
+it("counts the members of a group, even before it has committed an offset", async () => {
+  await using node = await Gofka.start({ config: { "gofka.http.port": 0 }, logLevel: "silent" });
+  const kafka = new Kafka({ brokers: [node.bootstrapServers], logLevel: logLevel.NOTHING });
+  using client = new TestClient(node.bootstrapServers);
+  await client.createTopic("orders", 1);
+  const consumer = kafka.consumer({ groupId: "readers", maxWaitTimeInMs: 100 });
+  await consumer.subscribe({ topics: ["orders"] });
+  await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+  const members = async () =>
+    valueOf(await scrape(node), "kafka_consumergroup_members", { consumergroup: "readers" });
+  try {
+    assert.equal(await members(), 1);
+  } finally {
+    await consumer.disconnect();
+  }
+  // Readings are reused for a second.
+  while ((await members()) !== 0) await setTimeout(100);
+});
 
 it("certificates between nodes are told of, too", async () => {
   const [port] = await freePorts(1);

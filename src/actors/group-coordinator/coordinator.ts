@@ -26,7 +26,7 @@ import type {
   DeletedTopic,
   GroupProtocol,
   GroupRequests,
-  GroupSummary,
+  ListedGroup,
   TopicList,
 } from "../group/messages.ts";
 import { groupRef, noTopics, spawnableGroup } from "../group/messages.ts";
@@ -51,7 +51,7 @@ type Reply<K extends keyof Self> = ReplyTo<Self[K]["reply"]>;
 
 type LiveGroup = ActorOfId<GroupProtocol> & {
   /** Undefined while there is nothing to it. */
-  summary: GroupSummary | undefined;
+  summary: ListedGroup | undefined;
   /** The topics that it knows of. */
   topics: TopicList;
 };
@@ -238,7 +238,7 @@ class GroupCoordinator implements Handlers<Self> {
     }
     const among = (list: readonly string[], text: string): boolean =>
       list.length === 0 || list.some((each) => each.toLowerCase() === text.toLowerCase());
-    const groups: GroupSummary[] = [];
+    const groups: ListedGroup[] = [];
     for (const { summary } of this.#groups.values()) {
       if (summary === undefined) continue;
       if (among(states, summary.state) && among(types, summary.groupType)) groups.push(summary);

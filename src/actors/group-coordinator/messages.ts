@@ -8,7 +8,7 @@ import type { ErrorCode } from "../../protocol/error-codes.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { CoordinatorRecord } from "../coordinator/records.ts";
-import type { DeletedTopic, GroupRequests, GroupSummary, TopicList } from "../group/messages.ts";
+import type { DeletedTopic, GroupRequests, ListedGroup, TopicList } from "../group/messages.ts";
 import type { TransactionMarker } from "../transaction-link/messages.ts";
 
 export const groupCoordinatorKind = "group-coordinator";
@@ -50,7 +50,7 @@ export type GroupCoordinatorProtocol = GroupRequests & {
   /** Empty filters let everything through. */
   listGroups: Call<
     { readonly states: readonly string[]; readonly types: readonly string[] },
-    { readonly errorCode: ErrorCode; readonly groups: readonly GroupSummary[] }
+    { readonly errorCode: ErrorCode; readonly groups: readonly ListedGroup[] }
   >;
 
   /**
@@ -75,7 +75,7 @@ export type GroupCoordinatorProtocol = GroupRequests & {
     TransactionalAppend,
     { readonly errorCode: ErrorCode; readonly baseOffset: number }
   >;
-  groupChanged: Cast<GroupSummary>;
+  groupChanged: Cast<ListedGroup>;
   /**
    * There is nothing in the group, in memory or in the log. `heard` is how many messages it had got,
    * so that one that is on its way is not lost with the group.

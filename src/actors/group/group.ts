@@ -42,7 +42,7 @@ import {
   serveClassicSync,
 } from "./consumer/serve-classic.ts";
 import { requestMetadataRefresh } from "./consumer/subscription.ts";
-import type { GroupActorSettings, GroupRequests, GroupSummary } from "./messages.ts";
+import type { GroupActorSettings, GroupRequests, ListedGroup } from "./messages.ts";
 import { groupKind, noTopics, placeGroup } from "./messages.ts";
 import { commitOffsets, isUnknown } from "./offsets/commit.ts";
 import { commitInTransaction, committedInTransaction } from "./offsets/commit-in-transaction.ts";
@@ -65,7 +65,7 @@ class Group implements Handlers<GroupSelf> {
   readonly #g: GroupState;
   /** Messages that the coordinator has sent. */
   #heard = 0;
-  #told: GroupSummary | undefined;
+  #told: ListedGroup | undefined;
 
   constructor(settings: GroupActorSettings, out: Outbox<GroupSelf>, environment: Environment) {
     const { groupId, topicId, index, config, records, topics } = settings;
@@ -298,12 +298,13 @@ class Group implements Handlers<GroupSelf> {
     // What is not durable is told when it is.
     if (isUnknown(this.#g) || !changes.isEmpty) return;
     const summary = summaryOf(this.#g);
-    const { state, protocolType, groupType } = summary;
+    const { state, protocolType, groupType, memberCount } = summary;
     const told = this.#told;
     if (
       told?.state === state &&
       told.protocolType === protocolType &&
-      told.groupType === groupType
+      told.groupType === groupType &&
+      told.memberCount === memberCount
     ) {
       return;
     }
@@ -312,19 +313,21 @@ class Group implements Handlers<GroupSelf> {
   }
 }
 
-function summaryOf({ groupId, classic, consumer }: GroupState): GroupSummary {
+function summaryOf({ groupId, classic, consumer }: GroupState): ListedGroup {
   return consumer === undefined
     ? {
         groupId,
         state: classic.state,
         protocolType: classic.protocolType ?? "",
         groupType: "classic",
+        memberCount: classic.members.size,
       }
     : {
         groupId,
         state: stateOf(consumer),
         protocolType: CONSUMER_PROTOCOL_TYPE,
         groupType: "consumer",
+        memberCount: consumer.members.size,
       };
 }
 

@@ -358,3 +358,5 @@ export type GroupSummary = {
   readonly protocolType: string;
   readonly groupType: "classic" | "consumer";
 };
+
+export type ListedGroup = GroupSummary & { readonly memberCount: number };

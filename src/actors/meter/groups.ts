@@ -11,7 +11,7 @@ import type { Inventory, PlaceOfPartition } from "../broker/messages.ts";
 import { brokerRef } from "../broker/messages.ts";
 import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
 import { groupCoordinatorRef } from "../group-coordinator/messages.ts";
-import type { FetchOffsetsReply, GroupSummary, Refused } from "../group/messages.ts";
+import type { FetchOffsetsReply, ListedGroup, Refused } from "../group/messages.ts";
 import { isRefused } from "../group/messages.ts";
 import type { PartitionReading } from "../partition/messages.ts";
 import { partitionRef } from "../partition/messages.ts";
@@ -45,7 +45,7 @@ export class GroupReader {
   }
 
   *read(inventory: Inventory): Routine<GroupsReading> {
-    const groups: GroupSummary[] = [];
+    const groups: ListedGroup[] = [];
     const committed: Committed[] = [];
     for (const [topicId, index] of inventory.coordinators) {
       const ref = groupCoordinatorRef(topicId, index);
@@ -118,7 +118,7 @@ function ledBy(
 
 function* committedBy(
   ref: ReturnType<typeof groupCoordinatorRef>,
-  groups: readonly GroupSummary[],
+  groups: readonly ListedGroup[],
   first: number,
 ): Routine<readonly Committed[]> {
   const committed: Committed[] = [];
@@ -150,7 +150,7 @@ function keyOf({ topicName, index }: Pick<Committed, "topicName" | "index">): st
 }
 
 function tableOf(
-  groups: readonly GroupSummary[],
+  groups: readonly ListedGroup[],
   committed: readonly Committed[],
   extents: Extents,
 ): GroupsReading {

@@ -9,7 +9,7 @@ import type { ActorRef, Call } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { LogDirectoryDescription } from "../broker/messages.ts";
 import type { FrontDoorCounters, FrontDoorProtocol } from "../front-door/messages.ts";
-import type { GroupSummary } from "../group/messages.ts";
+import type { ListedGroup } from "../group/messages.ts";
 
 export { GROUP_CELLS, groupCell, PARTITION_CELLS, partitionCell } from "./cells.ts";
 
@@ -27,7 +27,7 @@ export type PartitionsReading = {
 };
 
 export type GroupsReading = {
-  readonly groups: readonly GroupSummary[];
+  readonly groups: readonly ListedGroup[];
   readonly topics: readonly string[];
   /** `groupCell`: a row for each partition that a group has committed. */
   readonly cells: Uint8Array;

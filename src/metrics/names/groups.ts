@@ -15,6 +15,19 @@ export const groupMetrics: readonly Metric[] = [
     (_, put) => put(labels({ version: gofkaVersion }), 1),
   ),
   gauge(
+    "kafka_consumergroup_members",
+    "Members of the group.",
+    ({ report, memory }, put) => {
+      const members = new Map<string, number>();
+      for (const { groupId, memberCount } of report.groups.flatMap(({ groups }) => groups)) {
+        const name = memory.groups.of(groupId);
+        members.set(name, memberCount + (members.get(name) ?? 0));
+      }
+      for (const [consumergroup, count] of members) put(labels({ consumergroup }), count);
+    },
+    { when: "for each group" },
+  ),
+  gauge(
     "kafka_consumergroup_current_offset",
     "The offset that the group has committed.",
     ({ progress }, put) => {

@@ -48,7 +48,9 @@ export function* listedGroups(desk: FrontDesk): Routine<readonly GroupSummary[]>
       const question = askEffect(ref, "listGroups", { states: [], types: [] }, TIMEOUT_MS);
       const [listed] = yield* askAll<ReplyOf<GroupCoordinatorProtocol, "listGroups">>([question]);
       if (!listed!.ok) break;
-      all.push(...listed!.value.groups);
+      for (const { groupId, state, protocolType, groupType } of listed!.value.groups) {
+        all.push({ groupId, state, protocolType, groupType });
+      }
       if (listed!.value.errorCode !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) break;
       yield* sleep(LOADING_PAUSE_MS);
     }

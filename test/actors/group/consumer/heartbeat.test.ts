@@ -40,6 +40,7 @@ describe("a member of a consumer group", () => {
       state: "Stable",
       protocolType: "consumer",
       groupType: "consumer",
+      memberCount: 1,
     });
   });
 

@@ -12,7 +12,7 @@ import type {
   ConsumerHeartbeatReply,
   GroupProtocol,
   GroupRequests,
-  GroupSummary,
+  ListedGroup,
   JoinArgs,
   JoinReply,
   Refused,
@@ -187,9 +187,9 @@ export class GroupStage {
   }
 
   /** What the coordinator was last told of the group. */
-  get summary(): GroupSummary | undefined {
+  get summary(): ListedGroup | undefined {
     const told = this.harness.heard.findLast(({ message }) => message === "groupChanged");
-    return told?.args as GroupSummary | undefined;
+    return told?.args as ListedGroup | undefined;
   }
 
   get state(): string | undefined {
