@@ -144,7 +144,11 @@ export type {
 export type { ClientEvent } from "./client/api/event-listeners.ts";
 export type { RequestReport } from "./client/connection.ts";
 export type { ConsumerOptions, PartitionOfTopic } from "./client/api/consumer-options.ts";
-export type { EachBatchPayload, EachMessagePayload } from "./client/api/consumer-work.ts";
+export type {
+  EachBatchPayload,
+  EachMessagePayload,
+  UncommittedOffsets,
+} from "./client/api/consumer-work.ts";
 export type {
   KafkaConsumer,
   OffsetToStore,

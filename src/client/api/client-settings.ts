@@ -43,6 +43,8 @@ export type ClientSettings = {
   readonly attemptsMax: number;
   readonly retryWithinMs: number;
   readonly pauses: RetryPauses;
+  /** As the program gave it. */
+  readonly retry: RetryOptions;
   readonly logger: ClientLogger;
 };
 
@@ -68,6 +70,7 @@ export const retryRules: Rules = {
   multiplier: aNumberFrom(0),
   maxRetryTime: aNumberFrom(0),
   factor: aNumberFrom(0),
+  restartOnFailure: aFunction,
 };
 const tlsRules = {
   ca: anything,
@@ -107,6 +110,7 @@ export function settingsOf(
     requestTimeoutMs: options.requestTimeout ?? 30_000,
     ...patienceOf(retry),
     pauses: pausesOf(retry),
+    retry,
     logger: options.logger === undefined ? logger : loggerOf(options.logger),
   };
 }

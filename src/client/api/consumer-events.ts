@@ -40,7 +40,7 @@ export type ConsumerEvents = {
     readonly firstOffset: number;
     readonly nextOffset: number;
   };
-  /** Without `restart` the consumer has left its group. Where nobody listens, it is an unhandled rejection. */
+  /** A handler has used up its retries, or the consumer can't continue. If `restart` is false, the consumer has left its group. */
   "consumer.crash": { readonly error: Error; readonly groupId: string; readonly restart: boolean };
   "consumer.stop": Readonly<Record<string, never>>;
   "consumer.disconnect": Readonly<Record<string, never>>;

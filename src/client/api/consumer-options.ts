@@ -56,7 +56,7 @@ export type ConsumerOptions = {
   readonly allowAutoTopicCreation?: boolean;
   /** After so long new topics and partitions are looked for. 300,000 when left out. */
   readonly metadataMaxAge?: number;
-  /** How often a message is tried again whose handler has failed. Left out: until it succeeds. */
+  /** Retries of a handler that fails. When they are used up, the consumer emits `CRASH` and restarts at the same message. */
   readonly retry?: RetryOptions;
   /** Each is waited for. Whoever has a partition next gets it after `onPartitionsRevoked`. */
   readonly onPartitionsAssigned?: Told;

@@ -9,8 +9,8 @@ import type { BatchSupply, Task } from "./batch-supply.ts";
 import { MessageBatch } from "./message-batch.ts";
 import type { ReceivedMessage } from "./received-messages.ts";
 import { messagesOf } from "./received-messages.ts";
-import type { OffsetInput } from "./kafka-transaction.ts";
-import { offsetOf } from "./kafka-transaction.ts";
+import type { OffsetInput, TopicOffsets } from "./kafka-transaction.ts";
+import { offsetOf, offsetsOf } from "./kafka-transaction.ts";
 import type { WorkedOffsets } from "./worked-offsets.ts";
 
 export type EachMessagePayload = {
@@ -23,12 +23,25 @@ export type EachMessagePayload = {
   readonly pause: () => () => void;
 };
 
+/** Each offset is that of the next message to read. */
+export type UncommittedOffsets = {
+  readonly topics: readonly {
+    readonly topic: string;
+    readonly partitions: readonly { readonly partition: number; readonly offset: number }[];
+  }[];
+};
+
 export type EachBatchPayload = {
   readonly batch: MessageBatch;
   /** This message has been worked on, and those before it. */
   readonly resolveOffset: (offset: OffsetInput) => void;
   readonly heartbeat: () => Promise<void>;
-  readonly commitOffsetsIfNecessary: () => Promise<void>;
+  /** Commits the given offsets. Without them, commits the resolved offsets if a commit is due. */
+  readonly commitOffsetsIfNecessary: (offsets?: {
+    readonly topics: readonly TopicOffsets[];
+  }) => Promise<void>;
+  /** Resolved offsets that aren't committed yet, for `commitOffsetsIfNecessary` or `sendOffsets`. */
+  readonly uncommittedOffsets: () => UncommittedOffsets;
   readonly isRunning: () => boolean;
   /** The partition is others' by now, or read from elsewhere: leave the rest of the batch. */
   readonly isStale: () => boolean;
@@ -64,7 +77,7 @@ export type WorkOwner = {
   readonly offsets: WorkedOffsets;
   isRunning(): boolean;
   pause(task: Task): () => void;
-  /** The handler has failed so many times in a row. Resolves when it is to be tried again; rejects: it is not. */
+  /** `failures`: in a row, at one message. Resolves when the handler may be called again. */
   failed(reason: unknown, failures: number): Promise<void>;
   ended(task: Task): void;
 };
@@ -185,7 +198,9 @@ export class ConsumerWork {
       batch: new MessageBatch(topic, partition, highWatermark, left),
       resolveOffset,
       heartbeat,
-      commitOffsetsIfNecessary: async () => offsets.commitIfDue(true),
+      commitOffsetsIfNecessary: async (given) =>
+        await (given ? offsets.commit(true, offsetsOf(given.topics)) : offsets.commitOnRequest()),
+      uncommittedOffsets: () => uncommittedIn(offsets),
       isRunning: () => !telling(!this.#owner.isRunning()),
       isStale: () => telling(task.isStale),
       pause: () => this.#owner.pause(task),
@@ -198,6 +213,16 @@ export class ConsumerWork {
     // What the handler has not resolved comes again.
     if (!task.isStale && task.next <= lastOffset) task.isStale = task.comesAgain = true;
   }
+}
+
+function uncommittedIn(offsets: WorkedOffsets): UncommittedOffsets {
+  const topics = [...Map.groupBy(offsets.uncommitted(), ({ topic }) => topic)];
+  return {
+    topics: topics.map(([topic, places]) => ({
+      topic,
+      partitions: places.map(({ partition, offset }) => ({ partition, offset })),
+    })),
+  };
 }
 
 export function readMessages(task: Task): readonly ReceivedMessage[] {

@@ -31,6 +31,9 @@ export class GroupSession {
   readonly offsets: WorkedOffsets;
   /** Resolves when the member has its first partitions and knows where to begin in them, or has been closed. */
   readonly ready: Promise<void>;
+  readonly #closing = Promise.withResolvers<void>();
+  /** Resolves when `close` is called. */
+  readonly closing = this.#closing.promise;
   readonly #options: ConsumerOptions;
   readonly #events: EventListeners<ConsumerEvents>;
   readonly #broken: (reason: Error) => void;
@@ -156,6 +159,7 @@ export class GroupSession {
   /** The messages that are being worked on are the last ones. Commits, if that is wanted, and leaves the group. */
   async close(): Promise<void> {
     this.#isOver = true;
+    this.#closing.resolve();
     this.supply.stop();
     await this.supply.interrupt();
     await new Promise<void>((resolve) => this.core.close(resolve));

@@ -66,6 +66,9 @@ export type OffsetToStore = PartitionOfTopic & {
   readonly metadata?: string | null;
 };
 
+/** The default of kafkajs. */
+const HANDLER_RETRIES = 5;
+
 type Running = {
   readonly session: GroupSession;
   readonly work: ConsumerWork;
@@ -327,7 +330,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
         session.pause([batches]);
         return () => session.resume([batches]);
       },
-      failed: (reason, failures) => this.#handlerFailed(reason, failures),
+      failed: (reason, failures) => this.#handlerFailed(session, asError(reason), failures),
       ended: (task) => session.ended(task),
     });
     this.#running = { session, work, workers: Promise.resolve() };
@@ -351,16 +354,33 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     return cluster;
   }
 
-  async #handlerFailed(reason: unknown, failures: number): Promise<void> {
+  /** Resolves when the handler is to be called again. As in kafkajs, a crash comes after the last retry. */
+  async #handlerFailed(session: GroupSession, error: Error, failures: number): Promise<void> {
     const { groupId, retry } = this.#options;
-    const error = asError(reason);
-    if (failures > (retry?.retries ?? Infinity)) throw error;
-    this.#session.settings.logger.error(
-      `a message of the group ${groupId} could not be worked on, and is tried again: ${error.stack ?? error.message}`,
-    );
-    this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: true });
+    const { logger, retry: defaults } = this.#session.settings;
+    logger.error(`a handler of the group ${groupId} failed: ${error.stack ?? error.message}`);
+    session.offsets.commitIfDue(true);
+    const attempts = Math.trunc(retry?.retries ?? defaults.retries ?? HANDLER_RETRIES) + 1;
+    if (failures % attempts === 0) {
+      // `restartOnFailure` may wait for `stop()`, which waits for this function.
+      const restarts = await Promise.race([this.#restartsAfter(error), session.closing]);
+      if (this.#running?.session !== session) return;
+      if (restarts !== true) return this.#crashed(error, false);
+      this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: true });
+    }
     const cluster = await this.#session.open();
     await new Promise<void>((resolve) => cluster.backOff(failures + 1, resolve));
+  }
+
+  async #restartsAfter(error: Error): Promise<boolean> {
+    const { logger, retry: defaults } = this.#session.settings;
+    const restartOnFailure = this.#options.retry?.restartOnFailure ?? defaults.restartOnFailure;
+    try {
+      return restartOnFailure === undefined || Boolean(await restartOnFailure(error));
+    } catch (reason) {
+      logger.error(`restartOnFailure failed, so the consumer restarts: ${asError(reason).message}`);
+      return true;
+    }
   }
 
   #crashed(error: Error, isThrown: boolean): void {
@@ -370,7 +390,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
       `the consumer has left the group ${groupId}: ${error.message}`,
     );
     const isHeard = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
-    // A consumer that has ended without a word is what nobody finds.
+    // Without this, a program that has no CRASH listener would run on and read nothing.
     if (!isHeard && isThrown) void Promise.reject(error);
   }
 

@@ -53,7 +53,7 @@ export type ClientLogger = {
 };
 
 export type RetryOptions = {
-  /** How often something is tried again that may work later. Left out: for about two minutes. */
+  /** Retries before giving up. Default: 5 for a consumer's handler; requests are retried for about two minutes. */
   readonly retries?: number;
   /** First pause in milliseconds. Default: 50. */
   readonly initialRetryTime?: number;
@@ -63,6 +63,8 @@ export type RetryOptions = {
   readonly maxRetryTime?: number;
   /** Accepted for kafkajs, and ignored: pauses have no random part. */
   readonly factor?: number;
+  /** Called when a consumer's handler has used up its retries. Return `false` to stop the consumer. Default: restart. */
+  readonly restartOnFailure?: (error: Error) => Promise<boolean> | boolean;
 };
 
 export type KafkaOptions = {

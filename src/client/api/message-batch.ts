@@ -40,4 +40,9 @@ export class MessageBatch {
   offsetLag(): number {
     return Math.max(0, this.highWatermark - 1 - this.lastOffset());
   }
+
+  /** The same, counted from the batch's first message. */
+  offsetLagLow(): number {
+    return Math.max(0, this.highWatermark - 1 - (this.firstOffset() ?? this.lastOffset()));
+  }
 }

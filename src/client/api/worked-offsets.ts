@@ -71,12 +71,23 @@ export class WorkedOffsets {
     const { isAutomatic, intervalMs, messages } = this.#plan;
     if (!isAutomatic || this.#isCommitting) return;
     const isPlanned = intervalMs !== undefined || messages !== undefined;
-    const isDue =
-      (isBatchDone && !isPlanned) ||
-      (messages !== undefined && this.#sinceCommit >= messages) ||
-      (intervalMs !== undefined && this.#monotonicMs() - this.#lastMs >= intervalMs);
+    const isDue = isPlanned ? this.#isLimitReached() : isBatchDone;
     // What fails is part of the next commit.
     if (isDue) void this.commit(false).catch(() => {});
+  }
+
+  /** For `commitOffsetsIfNecessary()`: as in kafkajs, interval and threshold also apply without `autoCommit`. */
+  async commitOnRequest(): Promise<void> {
+    if (this.#plan.isAutomatic) this.commitIfDue(true);
+    else if (this.#isLimitReached()) await this.commit(true);
+  }
+
+  #isLimitReached(): boolean {
+    const { intervalMs, messages } = this.#plan;
+    return (
+      (messages !== undefined && this.#sinceCommit >= messages) ||
+      (intervalMs !== undefined && this.#monotonicMs() - this.#lastMs >= intervalMs)
+    );
   }
 
   /** Now and then, whether or not there are messages: what is due does not wait for the next one. */

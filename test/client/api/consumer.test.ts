@@ -122,22 +122,122 @@ describe("run", () => {
     });
     await until("all messages", () => values.includes("4"));
     assert.deepEqual(values, ["0", "1", "2", "3", "3", "4"]);
-    assert.deepEqual(crashes, [true]);
+    assert.deepEqual(crashes, []);
   });
 
-  it("ends loudly when a message cannot be worked on", async () => {
+  it("emits CRASH when the retries are used up, and restarts at the same message", async () => {
     const topic = await newTopic();
-    await sendAll(topic, ["poison"]);
-    const consumer = consumerOf(topic, { retry: { retries: 1 } });
-    const crashed = new Promise<Error>((resolve) => {
-      consumer.on("consumer.crash", ({ payload }) => {
-        if (!payload.restart) resolve(payload.error);
-      });
+    await sendAll(topic, ["good", "poison", "last"]);
+    const seen: string[] = [];
+    await using consumer = consumerOf(topic, { retry: { retries: 2, initialRetryTime: 1 } });
+    consumer.on("consumer.crash", ({ payload }) => void seen.push(`restart ${payload.restart}`));
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      eachMessage: ({ message }) => {
+        seen.push(String(message.value));
+        if (message.offset === 1 && seen.length < 10) throw new Error("not yet");
+      },
+    });
+    await until("the end", () => seen.includes("last") || seen.includes("restart false"));
+    const round = ["poison", "poison", "poison", "restart true"];
+    assert.deepEqual(seen, ["good", ...round, ...round, "poison", "last"]);
+  });
+
+  it("commits the messages before one that keeps failing", async () => {
+    const topic = await newTopic();
+    await sendAll(topic, numbers(4));
+    const committed: number[] = [];
+    await using consumer = consumerOf(topic);
+    consumer.on("consumer.commit_offsets", ({ payload }) => {
+      committed.push(payload.offsets[0]!.offset);
     });
     await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      eachMessage: ({ message }) => assert.notEqual(message.offset, 3),
+    });
+    await until("the commit", () => committed.includes(3));
+  });
+
+  for (const where of ["consumer", "client"]) {
+    it(`stops if restartOnFailure of the ${where} returns false`, async () => {
+      const topic = await newTopic();
+      await sendAll(topic, ["poison"]);
+      const seen: string[] = [];
+      const restartOnFailure = async (error: Error) => seen.push(error.message) < 2;
+      const retry = { retries: 0, restartOnFailure };
+      const client = new Kafka({ brokers: node.bootstrapServers, retry });
+      await using consumer =
+        where === "client" ? client.consumer({ groupId: topic }) : consumerOf(topic, { retry });
+      const stopped = new Promise((resolve) => consumer.on("consumer.stop", resolve));
+      await consumer.subscribe({ topic, fromBeginning: true });
+      await consumer.run({ eachMessage: () => Promise.reject(new Error("never")) });
+      await stopped;
+      assert.deepEqual(seen, ["never", "never"]);
+    });
+  }
+
+  it("can be disconnected inside restartOnFailure", async () => {
+    const topic = await newTopic();
+    await sendAll(topic, ["poison"]);
+    const disconnected = Promise.withResolvers<void>();
+    const restartOnFailure = async () => {
+      disconnected.resolve(await consumer.disconnect());
+      return false;
+    };
+    const consumer = consumerOf(topic, { retry: { retries: 0, restartOnFailure } });
+    await consumer.subscribe({ topic, fromBeginning: true });
     await consumer.run({ eachMessage: () => Promise.reject(new Error("never")) });
-    assert.equal((await crashed).message, "never");
+    await disconnected.promise;
+  });
+
+  it("commits uncommittedOffsets() that are passed to commitOffsetsIfNecessary()", async () => {
+    const topic = await newTopic();
+    await sendAll(topic, numbers(3));
+    const seen = Promise.withResolvers<unknown[]>();
+    await using consumer = consumerOf(topic);
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      autoCommit: false,
+      eachBatch: async ({ batch, resolveOffset, uncommittedOffsets, commitOffsetsIfNecessary }) => {
+        resolveOffset(1);
+        try {
+          const before = uncommittedOffsets();
+          await commitOffsetsIfNecessary(before);
+          seen.resolve([before, uncommittedOffsets(), batch.offsetLagLow()]);
+        } catch (error) {
+          seen.reject(error);
+        }
+      },
+    });
+    const before = { topics: [{ topic, partitions: [{ partition: 0, offset: 2 }] }] };
+    assert.deepEqual(await seen.promise, [before, { topics: [] }, 2]);
     await consumer.disconnect();
+    assert.deepEqual(await read(topic, topic, 1), ["2"]);
+  });
+
+  it("commits at autoCommitThreshold in commitOffsetsIfNecessary() without autoCommit", async () => {
+    const topic = await newTopic();
+    await sendAll(topic, numbers(3));
+    const committed: number[] = [];
+    const done = Promise.withResolvers<void>();
+    await using consumer = consumerOf(topic);
+    consumer.on("consumer.commit_offsets", ({ payload }) => {
+      committed.push(payload.offsets[0]!.offset);
+    });
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      autoCommit: false,
+      autoCommitThreshold: 2,
+      eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary }) => {
+        for (const { offset } of batch.messages) {
+          resolveOffset(offset);
+          await commitOffsetsIfNecessary();
+        }
+        done.resolve();
+      },
+    });
+    await done.promise;
+    assert.deepEqual(committed, [2]);
   });
 
   it("works on several partitions at once, and on one of them in order", async () => {
