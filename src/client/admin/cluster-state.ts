@@ -166,7 +166,7 @@ export async function describeFeatures(requests: AdminRequests): Promise<Describ
     .sort((a, b) => (a.feature < b.feature ? -1 : 1));
 }
 
-const upgradeTypes = { upgrade: 1, "safe-downgrade": 2, "unsafe-downgrade": 3 } as const;
+export const upgradeTypes = { upgrade: 1, "safe-downgrade": 2, "unsafe-downgrade": 3 } as const;
 export type FeatureUpdate = {
   readonly feature: string;
   readonly level: number;

@@ -7,6 +7,7 @@ import type { ClientError } from "../client-error.ts";
 import type { AclEntry, AclFilter } from "./acls.ts";
 import * as acls from "./acls.ts";
 import { acceptAll } from "./answers.ts";
+import { checkArguments, checkDeleteFilters } from "./argument-rules.ts";
 import { describeCluster } from "./cluster-state.ts";
 import type { ConfigResourceType as ResourceName, DescribedConfig } from "./configs.ts";
 import { alterConfigs, ConfigResourceType, describeConfigs } from "./configs.ts";
@@ -39,12 +40,6 @@ function typeOf(code: number): ResourceName {
   throw new TypeError(`there is no resource type ${code}: take one of ConfigResourceTypes`);
 }
 
-function numberOf(offset: SeekEntry["offset"]): number {
-  const number = Number(offset);
-  if (Number.isSafeInteger(number)) return number;
-  throw new TypeError(`an offset is a whole number, not ${String(offset)}`);
-}
-
 function entryOf({ name, value, source }: Pick<DescribedConfig, "name" | "value" | "source">) {
   return { configName: name, configValue: value, configSource: source };
 }
@@ -58,13 +53,12 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** True when all have been made; false when one was there already. */
-  async createTopics({
-    topics,
-    validateOnly = false,
-  }: {
+  async createTopics(options: {
     readonly topics: readonly NewTopic[];
     readonly validateOnly?: boolean;
   }): Promise<boolean> {
+    checkArguments("createTopics", options);
+    const { topics, validateOnly = false } = options;
     const plans = topics.map((topic) => ({
       topic: topic.topic,
       partitions: topic.numPartitions,
@@ -83,15 +77,14 @@ export class KafkaAdmin extends OwnAdminCalls {
     return !created.some(isThere);
   }
 
-  async deleteTopics({ topics }: { readonly topics: readonly string[] }): Promise<void> {
+  async deleteTopics(options: { readonly topics: readonly string[] }): Promise<void> {
+    checkArguments("deleteTopics", options);
+    const { topics } = options;
     acceptAll(await deleteTopics(await this.requests(), topics));
   }
 
   /** `count`: how many there are to be. */
-  async createPartitions({
-    topicPartitions,
-    validateOnly = false,
-  }: {
+  async createPartitions(options: {
     readonly topicPartitions: readonly {
       readonly topic: string;
       readonly count: number;
@@ -99,6 +92,8 @@ export class KafkaAdmin extends OwnAdminCalls {
     }[];
     readonly validateOnly?: boolean;
   }): Promise<boolean> {
+    checkArguments("createPartitions", options);
+    const { topicPartitions, validateOnly = false } = options;
     const plans = topicPartitions.map(({ topic, count, assignments }) => ({
       ...{ topic, count, assignment: assignments },
     }));
@@ -107,9 +102,11 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** Left out: of all topics. */
-  async fetchTopicMetadata({ topics }: { readonly topics?: readonly string[] } = {}): Promise<{
+  async fetchTopicMetadata(options: { readonly topics?: readonly string[] } = {}): Promise<{
     readonly topics: readonly TopicMetadata[];
   }> {
+    checkArguments("fetchTopicMetadata", options);
+    const { topics } = options;
     const found = await describeTopics(await this.requests(), topics ?? null);
     acceptAll(found);
     return {
@@ -124,6 +121,7 @@ export class KafkaAdmin extends OwnAdminCalls {
 
   /** `offset` and `high` are the next one to be written, `low` is the first that is there. */
   async fetchTopicOffsets(topic: string): Promise<readonly TopicOffset[]> {
+    checkArguments("fetchTopicOffsets", { topic });
     const [low, high] = [
       await this.#offsetsAt(topic, "earliest"),
       await this.#offsetsAt(topic, "latest"),
@@ -138,6 +136,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     topic: string,
     timestamp?: number,
   ): Promise<readonly PartitionOffset[]> {
+    checkArguments("fetchTopicOffsetsByTimestamp", { topic, timestamp });
     const ends = await this.#offsetsAt(topic, "latest");
     if (timestamp === undefined) return ends;
     const found = await this.#offsetsAt(topic, timestamp);
@@ -163,15 +162,14 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** All before these offsets goes; -1: all that is there now. */
-  async deleteTopicRecords({
-    topic,
-    partitions,
-  }: {
+  async deleteTopicRecords(options: {
     readonly topic: string;
     readonly partitions: readonly SeekEntry[];
   }): Promise<void> {
+    checkArguments("deleteTopicRecords", options);
+    const { topic, partitions } = options;
     const wanted = partitions.map(({ partition, offset }) => {
-      return { topic, partition, offset: numberOf(offset) };
+      return { topic, partition, offset: Number(offset) };
     });
     acceptAll(await deleteRecords(await this.requests(), wanted));
   }
@@ -190,18 +188,17 @@ export class KafkaAdmin extends OwnAdminCalls {
   async describeGroups(
     groupIds: readonly string[],
   ): Promise<{ readonly groups: readonly DescribedGroup[] }> {
+    checkArguments("describeGroups", { groupIds });
     return { groups: await describeGroups(await this.requests(), groupIds) };
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<void> {
+    checkArguments("deleteGroups", { groupIds });
     acceptAll(await deleteGroups(await this.requests(), groupIds));
   }
 
   /** Without topics: of all that the group has committed something for. */
-  async fetchOffsets({
-    groupId,
-    topics,
-  }: {
+  async fetchOffsets(options: {
     readonly groupId: string;
     readonly topics?: readonly string[];
   }): Promise<
@@ -210,6 +207,8 @@ export class KafkaAdmin extends OwnAdminCalls {
       readonly partitions: readonly (PartitionOffset & { readonly metadata: string })[];
     }[]
   > {
+    checkArguments("fetchOffsets", options);
+    const { groupId, topics } = options;
     const [group] = await fetchGroupOffsets(await this.requests(), [groupId]);
     acceptAll(group === undefined ? [] : [group]);
     const offsets = group?.offsets ?? [];
@@ -224,31 +223,27 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** The group must have no members. */
-  async setOffsets({
-    groupId,
-    topic,
-    partitions,
-  }: {
+  async setOffsets(options: {
     readonly groupId: string;
     readonly topic: string;
     readonly partitions: readonly SeekEntry[];
   }): Promise<void> {
+    checkArguments("setOffsets", options);
+    const { groupId, topic, partitions } = options;
     const offsets = partitions.map(({ partition, offset }) => {
-      return { topic, partition, offset: numberOf(offset) };
+      return { topic, partition, offset: Number(offset) };
     });
     acceptAll(await setGroupOffsets(await this.requests(), groupId, offsets));
   }
 
   /** To the end of the topic, or to its beginning. */
-  async resetOffsets({
-    groupId,
-    topic,
-    earliest = false,
-  }: {
+  async resetOffsets(options: {
     readonly groupId: string;
     readonly topic: string;
     readonly earliest?: boolean;
   }): Promise<void> {
+    checkArguments("resetOffsets", options);
+    const { groupId, topic, earliest = false } = options;
     const partitions = await this.#offsetsAt(topic, earliest ? "earliest" : "latest");
     await this.setOffsets({ groupId, topic, partitions });
   }
@@ -269,10 +264,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     return { ...cluster, controller: controller < 0 ? null : controller };
   }
 
-  async describeConfigs({
-    resources,
-    includeSynonyms = false,
-  }: {
+  async describeConfigs(options: {
     readonly resources: readonly ResourceToDescribe[];
     readonly includeSynonyms?: boolean;
   }): Promise<{
@@ -282,6 +274,8 @@ export class KafkaAdmin extends OwnAdminCalls {
       readonly configEntries: readonly ConfigEntry[];
     }[];
   }> {
+    checkArguments("describeConfigs", options);
+    const { resources, includeSynonyms = false } = options;
     const wanted = resources.map(({ type, name, configNames }) => ({
       ...{ type: typeOf(type), name },
       ...(configNames === undefined || configNames.length === 0 ? {} : { keys: configNames }),
@@ -303,10 +297,7 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** Those that are not named stay as they are, which kafkajs would reset. A value of null brings the default back. */
-  async alterConfigs({
-    resources,
-    validateOnly = false,
-  }: {
+  async alterConfigs(options: {
     readonly resources: readonly {
       readonly type: number;
       readonly name: string;
@@ -314,6 +305,8 @@ export class KafkaAdmin extends OwnAdminCalls {
     }[];
     readonly validateOnly?: boolean;
   }): Promise<void> {
+    checkArguments("alterConfigs", options);
+    const { resources, validateOnly = false } = options;
     const changes = resources.map(({ type, name, configEntries }) => ({
       ...{ type: typeOf(type), name },
       configs: configEntries.map((entry) => ({
@@ -326,7 +319,9 @@ export class KafkaAdmin extends OwnAdminCalls {
 
   // ------------------------------------------------------------ ACLs and reassignments
 
-  async createAcls({ acl }: { readonly acl: readonly AclEntry[] }): Promise<boolean> {
+  async createAcls(options: { readonly acl: readonly AclEntry[] }): Promise<boolean> {
+    checkArguments("createAcls", options);
+    const { acl } = options;
     const errors = await acls.createAcls(await this.requests(), acl);
     acceptAll(errors.map((error) => ({ error })));
     return true;
@@ -334,24 +329,24 @@ export class KafkaAdmin extends OwnAdminCalls {
 
   /** What is left out is any. */
   async describeAcls(filter: AclFilter = {}): Promise<readonly AclEntry[]> {
+    checkArguments("describeAcls", filter);
     return await acls.describeAcls(await this.requests(), filter);
   }
 
   /** Gives those that are gone. */
-  async deleteAcls({
-    filters,
-  }: {
+  async deleteAcls(options: {
     readonly filters: readonly AclFilter[];
   }): Promise<readonly AclEntry[]> {
+    checkArguments("deleteAcls", options);
+    const { filters } = options;
+    checkDeleteFilters(filters);
     const results = await acls.deleteAcls(await this.requests(), filters);
     acceptAll(results);
     return results.flatMap(({ deleted }) => deleted);
   }
 
   /** Resolves when the cluster has begun; `replicas: null` calls off what is under way. */
-  async alterPartitionReassignments({
-    topics,
-  }: {
+  async alterPartitionReassignments(options: {
     readonly topics: readonly {
       readonly topic: string;
       readonly partitionAssignment: readonly {
@@ -360,6 +355,8 @@ export class KafkaAdmin extends OwnAdminCalls {
       }[];
     }[];
   }): Promise<void> {
+    checkArguments("alterPartitionReassignments", options);
+    const { topics } = options;
     const moves = topics.flatMap(({ topic, partitionAssignment }) =>
       partitionAssignment.map((each) => ({ topic, ...each })),
     );
@@ -367,14 +364,16 @@ export class KafkaAdmin extends OwnAdminCalls {
   }
 
   /** Left out: all that are under way. */
-  async listPartitionReassignments({
-    topics,
-  }: {
-    readonly topics?: readonly {
-      readonly topic: string;
-      readonly partitions: readonly number[];
-    }[];
-  } = {}): Promise<readonly OngoingReassignment[]> {
+  async listPartitionReassignments(
+    options: {
+      readonly topics?: readonly {
+        readonly topic: string;
+        readonly partitions: readonly number[];
+      }[];
+    } = {},
+  ): Promise<readonly OngoingReassignment[]> {
+    checkArguments("listPartitionReassignments", options);
+    const { topics } = options;
     const wanted = topics?.flatMap(({ topic, partitions }) =>
       partitions.map((partition) => ({ topic, partition })),
     );

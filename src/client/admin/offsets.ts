@@ -20,7 +20,7 @@ const listApi = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 const deleteApi = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
 
 /** What ListOffsets calls them (KIP-79, KIP-734, KIP-405, KIP-1005, KIP-1023). */
-const special = {
+export const specialTimes = {
   latest: -1n,
   earliest: -2n,
   "max-timestamp": -3n,
@@ -28,7 +28,7 @@ const special = {
   "latest-tiered": -5n,
   "earliest-pending-upload": -6n,
 } as const;
-export type OffsetAt = keyof typeof special | number;
+export type OffsetAt = keyof typeof specialTimes | number;
 
 export type WantedOffset = TopicPartition & { readonly at: OffsetAt };
 export type FoundOffset = TopicPartition & {
@@ -53,7 +53,7 @@ export async function listOffsets(
       name,
       partitions: partitions.map(({ partition, at }) => ({
         partitionIndex: partition,
-        timestamp: typeof at === "number" ? BigInt(at) : special[at],
+        timestamp: typeof at === "number" ? BigInt(at) : specialTimes[at],
       })),
     }));
     const body = {

@@ -9,6 +9,7 @@ import type { ClientEvent } from "../api/event-listeners.ts";
 import { EventListeners } from "../api/event-listeners.ts";
 import type { Session } from "../api/session.ts";
 import { acceptAll } from "./answers.ts";
+import { checkArguments } from "./argument-rules.ts";
 import type {
   DescribedFeature,
   DescribedQuorum,
@@ -115,10 +116,12 @@ export class OwnAdminCalls {
   }
 
   async addVoter(voter: QuorumVoter, listeners: readonly VoterListener[]): Promise<void> {
+    checkArguments("addVoter", { ...voter, listeners });
     await clusterState.addVoter(await this.requests(), voter, listeners);
   }
 
   async removeVoter(voter: QuorumVoter): Promise<void> {
+    checkArguments("removeVoter", voter);
     await clusterState.removeVoter(await this.requests(), voter);
   }
 
@@ -131,11 +134,13 @@ export class OwnAdminCalls {
     updates: readonly FeatureUpdate[],
     options: { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
+    checkArguments("updateFeatures", { ...options, updates });
     acceptAll(await clusterState.updateFeatures(await this.requests(), updates, options));
   }
 
   /** One that is gone for good need not be waited for any more. */
   async unregisterBroker(nodeId: number): Promise<void> {
+    checkArguments("unregisterBroker", { nodeId });
     await clusterState.unregisterBroker(await this.requests(), nodeId);
   }
 
@@ -147,6 +152,7 @@ export class OwnAdminCalls {
 
   /** One that does not answer has its error. */
   async describeLogDirs(filter: DirectoryFilter = {}): Promise<readonly LogDirectory[]> {
+    checkArguments("describeLogDirs", filter);
     return await describeLogDirs(await this.requests(), filter);
   }
 
@@ -155,6 +161,7 @@ export class OwnAdminCalls {
     nodeId: number,
     moves: readonly (TopicPartition & { readonly path: string })[],
   ): Promise<void> {
+    checkArguments("alterReplicaLogDirs", { nodeId, moves });
     acceptAll(await alterReplicaLogDirs(await this.requests(), nodeId, moves));
   }
 
@@ -165,6 +172,7 @@ export class OwnAdminCalls {
     wanted: readonly WantedOffset[],
     options: { readonly readCommitted?: boolean } = {},
   ): Promise<readonly FoundOffset[]> {
+    checkArguments("listOffsets", { ...options, wanted });
     return await listOffsets(await this.requests(), wanted, options);
   }
 
@@ -173,21 +181,25 @@ export class OwnAdminCalls {
     type: "preferred" | "unclean",
     partitions: readonly TopicPartition[] | null = null,
   ): Promise<readonly ChangedPartition[]> {
+    checkArguments("electLeaders", { type, partitions });
     return await electLeaders(await this.requests(), type, partitions);
   }
 
   /** State, members, committed offsets and lag, with a few questions for each broker. */
   async describeGroupProgress(groupIds: readonly string[]): Promise<readonly GroupProgress[]> {
+    checkArguments("describeGroupProgress", { groupIds });
     return await describeProgress(await this.requests(), groupIds);
   }
 
   /** As if the group had never read them. */
   async deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
+    checkArguments("deleteOffsets", { groupId, partitions });
     acceptAll(await deleteGroupOffsets(await this.requests(), groupId, partitions));
   }
 
   /** Where a share group begins in each partition that it reads. */
   async describeShareOffsets(groupId: string): Promise<readonly ShareOffset[]> {
+    checkArguments("describeShareOffsets", { groupId });
     return await describeShareOffsets(await this.requests(), groupId);
   }
 
@@ -196,29 +208,34 @@ export class OwnAdminCalls {
     groupId: string,
     offsets: readonly Omit<ShareOffset, "lag">[],
   ): Promise<void> {
+    checkArguments("setShareOffsets", { groupId, offsets });
     acceptAll(await setShareOffsets(await this.requests(), groupId, offsets));
   }
 
   /** As if the share group had never read these topics. It must have no members. */
   async deleteShareOffsets(groupId: string, topics: readonly string[]): Promise<void> {
+    checkArguments("deleteShareOffsets", { groupId, topics });
     acceptAll(await deleteShareOffsets(await this.requests(), groupId, topics));
   }
 
   // ------------------------------------------------------------ transactions
 
   async listTransactions(filter: TransactionFilter = {}): Promise<ListedTransactions> {
+    checkArguments("listTransactions", filter);
     return await transactions.listTransactions(await this.requests(), filter);
   }
 
   async describeTransactions(
     transactionalIds: readonly string[],
   ): Promise<readonly DescribedTransaction[]> {
+    checkArguments("describeTransactions", { transactionalIds });
     return await transactions.describeTransactions(await this.requests(), transactionalIds);
   }
 
   async describeProducers(
     partitions: readonly TopicPartition[],
   ): Promise<readonly PartitionProducers[]> {
+    checkArguments("describeProducers", { partitions });
     return await transactions.describeProducers(await this.requests(), partitions);
   }
 
@@ -227,11 +244,13 @@ export class OwnAdminCalls {
     partitions: readonly TopicPartition[],
     olderThan = LONGEST_TRANSACTION_MS,
   ): Promise<readonly HangingTransaction[]> {
+    checkArguments("findHangingTransactions", { partitions });
     return await findHangingTransactions(await this.requests(), partitions, olderThan);
   }
 
   /** In that partition alone, whatever its coordinator knows. */
   async abortTransaction(transaction: TransactionToAbort): Promise<void> {
+    checkArguments("abortTransaction", transaction);
     await transactions.abortTransaction(await this.requests(), transaction);
   }
 
@@ -239,6 +258,7 @@ export class OwnAdminCalls {
 
   /** Null: all there are. */
   async describeScramUsers(users: readonly string[] | null = null): Promise<readonly ScramUser[]> {
+    checkArguments("describeScramUsers", { users });
     return await describeScramUsers(await this.requests(), users);
   }
 
@@ -247,6 +267,7 @@ export class OwnAdminCalls {
     readonly upsertions?: readonly NewScramUser[];
     readonly deletions?: readonly ScramDeletion[];
   }): Promise<void> {
+    checkArguments("alterScramUsers", change);
     const { random } = this.#session.settings.ports;
     const upsertions = (change.upsertions ?? []).map((user) => {
       return { iterations: ITERATIONS, ...user, salt: random.bytes(SALT_BYTES) };
@@ -258,20 +279,25 @@ export class OwnAdminCalls {
   /** `strict`: only of those whom the filter names and nothing else. */
   async describeQuotas(
     filter: QuotaFilter = {},
-    { strict = false } = {},
+    options: { readonly strict?: boolean } = {},
   ): Promise<readonly DescribedQuota[]> {
-    return await describeQuotas(await this.requests(), filter, { isStrict: strict });
+    checkArguments("describeQuotas", options);
+    return await describeQuotas(await this.requests(), filter, {
+      isStrict: options.strict ?? false,
+    });
   }
 
   async alterQuotas(
     changes: readonly QuotaChange[],
     options: { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
+    checkArguments("alterQuotas", { ...options, changes });
     const errors = await alterQuotas(await this.requests(), changes, options);
     acceptAll(errors.map((error) => ({ error })));
   }
 
   async createDelegationToken(token: NewToken = {}): Promise<DelegationToken> {
+    checkArguments("createDelegationToken", token);
     return await tokens.createToken(await this.requests(), token);
   }
 
@@ -289,6 +315,7 @@ export class OwnAdminCalls {
   async describeDelegationTokens(
     owners: readonly string[] | null = null,
   ): Promise<readonly DelegationToken[]> {
+    checkArguments("describeDelegationTokens", { owners });
     return await tokens.describeTokens(await this.requests(), owners);
   }
 }

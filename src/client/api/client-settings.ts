@@ -17,7 +17,9 @@ import {
   anObject,
   anything,
   aText,
+  checkEntry,
   checkGiven,
+  needed,
 } from "./given-options.ts";
 import type {
   ClientLogger,
@@ -216,9 +218,9 @@ function tlsOf(options: TlsOptions): TlsDialOptions {
   if ((cert === undefined) !== (key === undefined)) {
     throw new TypeError("ssl: a certificate needs its key: set both cert and key, or none");
   }
-  const own = cert && key && { key: storeOf(key), certificates: storeOf(cert) };
+  const own = cert && key && { key: storeOf("key", key), certificates: storeOf("cert", cert) };
   return {
-    authorities: ca === undefined ? null : storeOf(ca),
+    authorities: ca === undefined ? null : storeOf("ca", ca),
     ...(own && { own: { ...own, keyPassword: passphrase } }),
     checksHost: rejectUnauthorized && (options.checkHostname ?? true),
     believesAnybody: !rejectUnauthorized,
@@ -228,11 +230,12 @@ function tlsOf(options: TlsOptions): TlsDialOptions {
 
 const utf8 = new TextDecoder();
 
-function storeOf(given: PemOrStore): StoreSource {
-  if (typeof given === "object" && "file" in given) {
-    return { file: given.file, password: given.password ?? null };
-  }
+const storeRules = { file: needed(anything), password: aText };
+
+function storeOf(name: string, given: PemOrStore): StoreSource {
   const texts = typeof given === "string" || given instanceof Uint8Array ? [given] : given;
+  if (!Array.isArray(texts)) checkEntry(`ssl: ${name}`, texts, storeRules);
+  if ("file" in texts) return { file: texts.file, password: texts.password ?? null };
   const text = texts.map((each) => (typeof each === "string" ? each : utf8.decode(each)));
   return { text: text.join("\n"), password: null };
 }

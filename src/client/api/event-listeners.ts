@@ -31,6 +31,9 @@ export class EventListeners<Events> {
     if (!this.#names.includes(name)) {
       throw new TypeError(`there is no event ${name}; there are: ${this.#names.join(", ")}`);
     }
+    if (typeof listener !== "function") {
+      throw new TypeError(`on("${name}"): the listener has to be a function`);
+    }
     const listeners = this.#listeners.get(name) ?? new Set();
     this.#listeners.set(name, listeners);
     listeners.add(listener as Listener<Events>);

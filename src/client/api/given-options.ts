@@ -5,7 +5,16 @@
 
 import { editDistance, nearestName } from "../../base/nearest-name.ts";
 
-export type Rule = { readonly wanted: string; readonly fits: (value: unknown) => boolean };
+export type Rule = {
+  readonly wanted: string;
+  readonly fits: (value: unknown) => boolean;
+  /** This and the next two apply to `checkEntry` only. */
+  readonly isNeeded?: true;
+  /** The value is an array of objects with these rules. */
+  readonly entries?: Rules;
+  /** Programs use the name by mistake for this one. */
+  readonly means?: string;
+};
 export type Rules = Readonly<Record<string, Rule>>;
 
 /** Throws a `TypeError` for an unknown option and for a value of the wrong kind. */
@@ -25,26 +34,26 @@ export function checkGiven(where: string, given: unknown, known: Rules): void {
   }
 }
 
-/** Letters that a slip may change, leave out or add. */
-const SLIP_MAX = 2;
-
 /**
- * The same for one of several things, such as a message or a partition. Programs pass on objects that have more
- * properties, so an unknown name is refused only if it's nearly a known one that is missing.
+ * Checks an argument of a method, or one of its entries. Programs pass on objects that have more properties, so an
+ * unknown name is rejected only if it's a slip for a known one that is missing. `null` is the same as left out.
  */
 export function checkEntry(where: string, given: unknown, known: Rules): void {
   if (typeof given !== "object" || given === null) throw new TypeError(`${where} is not an object`);
   const entry = given as Readonly<Record<string, unknown>>;
-  for (const name of Object.keys(entry)) {
+  for (const [name, value] of Object.entries(entry)) {
+    if (value === undefined || value === null || value === false) continue;
+    const meant = slipOf(name, known);
+    if (meant === undefined || entry[meant] !== undefined) continue;
+    throw new TypeError(`${where} has no ${name}; did you mean ${meant}?`);
+  }
+  for (const [name, rule] of Object.entries(known)) {
     const value = entry[name];
-    if (value === undefined) continue;
-    const rule = Object.hasOwn(known, name) ? known[name] : undefined;
-    if (rule === undefined) {
-      const nearest = slipOf(name, known);
-      if (nearest === undefined || entry[nearest] !== undefined) continue;
-      throw new TypeError(`${where} has no ${name}; did you mean ${nearest}?`);
-    }
-    if (!rule.fits(value)) throw new TypeError(`${where}: ${name} has to be ${rule.wanted}`);
+    if (value === undefined || (value === null && !rule.fits(null))) {
+      if (rule.isNeeded) throw new TypeError(`${where} needs ${name}`);
+    } else if (!rule.fits(value)) {
+      throw new TypeError(`${where}: ${name} has to be ${rule.wanted}`);
+    } else if (rule.entries !== undefined) checkEntries(`${where}: ${name}`, value, rule.entries);
   }
 }
 
@@ -53,12 +62,46 @@ export function checkEntries(where: string, given: unknown, known: Rules): void 
   given.forEach((entry, at) => checkEntry(`${where}[${at}]`, entry, known));
 }
 
-/** The known name that was meant; undefined: the name is of something else. */
+/** Results of `slipOf`, which is called for each extra property of each message. */
+const slips = new WeakMap<Rules, Map<string, string | undefined>>();
+const SLIPS_MAX = 256;
+
+/** The known name that was meant; undefined if the name is right, or stands for something else. */
 export function slipOf(name: string, known: Rules): string | undefined {
-  const nearest = nearestName(name, Object.keys(known));
-  const isSlip = nearest !== undefined && editDistance(name, nearest) <= SLIP_MAX;
-  return isSlip ? nearest : undefined;
+  if (Object.hasOwn(known, name)) return known[name]!.means;
+  const found = slips.get(known) ?? slips.set(known, new Map()).get(known)!;
+  if (!found.has(name)) {
+    if (found.size >= SLIPS_MAX) found.clear();
+    const near = Object.keys(known).filter((each) => isSlip(name, each));
+    const nearest = nearestName(name, near);
+    found.set(name, nearest && (known[nearest]!.means ?? nearest));
+  }
+  return found.get(name);
 }
+
+/** In names up to this length, two wrong letters make another word: `seq` is no slip for `key`. */
+const SHORT_NAME = 5;
+
+function isSlip(given: string, known: string): boolean {
+  const [a, b] = [given.toLowerCase(), known.toLowerCase()];
+  const letters = (name: string): string => name.split("").sort().join("");
+  const distance = editDistance(a, b);
+  return distance <= 1 || (distance === 2 && (b.length > SHORT_NAME || letters(a) === letters(b)));
+}
+
+export const needed = (rule: Rule): Rule => ({ ...rule, isNeeded: true });
+export const entriesOf = (entries: Rules): Rule => ({ ...anArray, entries });
+export const slipFor = (means: string): Rule => ({ ...anything, means });
+export const orNull = ({ wanted, fits }: Rule): Rule => ({
+  wanted: `${wanted}, or null`,
+  fits: (value) => value === null || fits(value),
+});
+
+/** For an option that the method doesn't have, and that it would be wrong to ignore. */
+export const leftOut = (advice: string): Rule => ({
+  wanted: `left out: ${advice}`,
+  fits: (value) => value === false,
+});
 
 const ofType = (type: string, wanted: string): Rule => ({
   wanted,
@@ -67,6 +110,12 @@ const ofType = (type: string, wanted: string): Rule => ({
 
 export const aText = ofType("string", "text");
 export const aBoolean = ofType("boolean", "true or false");
+/** Also accepts what JavaScript takes for the intended boolean. The text "false" would be true. */
+export const aFlag: Rule = {
+  wanted: "true or false",
+  fits: (value) =>
+    typeof value === "boolean" || [0, 1, "", "1", "true"].includes(value as number | string),
+};
 export const aFunction = ofType("function", "a function");
 export const anObject: Rule = {
   wanted: "an object",
@@ -97,9 +146,24 @@ export const aPartition: Rule = {
   },
 };
 
+/** `Number()` alone would take null, true and "" for offsets. */
+export const anOffset: Rule = {
+  wanted: "a whole number",
+  fits: (value) =>
+    (typeof value === "number" || typeof value === "string" || typeof value === "bigint") &&
+    value !== "" &&
+    Number.isSafeInteger(Number(value)),
+};
+
 export const oneOf = (...words: readonly unknown[]): Rule => ({
   wanted: `one of ${words.join(", ")}`,
   fits: (value) => words.includes(value),
+});
+
+/** Topics, groups and the like. A `Set` works too, a single text doesn't. */
+export const namesOf = (each: Rule): Rule => ({
+  wanted: `an array, each element ${each.wanted}`,
+  fits: (value) => (Array.isArray(value) || value instanceof Set) && [...value].every(each.fits),
 });
 
 export const listOf = (each: Rule): Rule => ({

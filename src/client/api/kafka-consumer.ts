@@ -19,7 +19,19 @@ import { EventListeners } from "./event-listeners.ts";
 import type { ConsumerOptions, PartitionOfTopic } from "./consumer-options.ts";
 import type { EachBatchPayload, EachMessagePayload } from "./consumer-work.ts";
 import { ConsumerWork, handlerOf, readMessages } from "./consumer-work.ts";
-import { aBoolean, aFunction, aNumberFrom, checkGiven } from "./given-options.ts";
+import {
+  aBoolean,
+  aFunction,
+  anOffset,
+  aNumberFrom,
+  aPartition,
+  aText,
+  checkEntries,
+  checkEntry,
+  checkGiven,
+  listOf,
+  needed,
+} from "./given-options.ts";
 import { GroupSession } from "./group-session.ts";
 import type { OffsetInput, TopicOffsets } from "./kafka-transaction.ts";
 import { offsetOf, offsetsOf } from "./kafka-transaction.ts";
@@ -59,6 +71,10 @@ const runRules = {
     fits: (value: unknown) => value === null || Number(value) > 0,
   },
 };
+
+const assignRules = { topic: needed(aText), partition: needed(aPartition), offset: anOffset };
+const offsetRules = { ...assignRules, offset: needed(anOffset) };
+const pauseRules = { topic: needed(aText), partitions: listOf(aPartition), partition: aPartition };
 
 export type OffsetToStore = PartitionOfTopic & {
   /** Of the next message to be read. */
@@ -128,6 +144,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
    * `run`.
    */
   assign(partitions: readonly Assignment[]): void {
+    checkEntries("assign: partitions", partitions, assignRules);
     if (this.#running !== undefined) throw new TypeError("assign before the consumer runs");
     this.#subscriptions.assign(partitions);
   }
@@ -222,11 +239,11 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
 
   /** No more of these topics, or of these partitions of them, until they are resumed. */
   pause(topics: readonly PartitionsOfTopic[]): void {
-    this.#mustRun("pause").pause(this.#chosen(topics));
+    this.#mustRun("pause").pause(this.#chosen("pause", topics));
   }
 
   resume(topics: readonly PartitionsOfTopic[]): void {
-    this.#mustRun("resume").resume(this.#chosen(topics));
+    this.#mustRun("resume").resume(this.#chosen("resume", topics));
   }
 
   paused(): PartitionOfTopic[] {
@@ -234,7 +251,10 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   }
 
   /** The next message of the partition is the one with this offset. Throws when the partition is another member's. */
-  seek({ topic, partition, offset }: PartitionOfTopic & { readonly offset: OffsetInput }): void {
+  seek(to: PartitionOfTopic & { readonly offset: OffsetInput }): void {
+    checkEntry("seek", to, offsetRules);
+    const { topic, offset } = to;
+    const partition = Number(to.partition);
     if (this.#mustRun("seek").seek({ topic, partition }, offsetOf(offset))) return;
     throw new ClientError(
       "refused",
@@ -245,11 +265,12 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
 
   /** Stores how far the group has read; left out: as far as this consumer has worked. */
   async commitOffsets(offsets?: readonly OffsetToStore[]): Promise<void> {
+    checkEntries("commitOffsets: offsets", offsets ?? [], offsetRules);
     const { offsets: worked } = this.#mustRun("commitOffsets");
     await worked.commit(
       true,
       offsets?.map(({ topic, partition, offset, metadata }) => ({
-        ...{ topic, partition, offset: offsetOf(offset) },
+        ...{ topic, partition: Number(partition), offset: offsetOf(offset) },
         ...(typeof metadata === "string" ? { metadata } : {}),
       })),
     );
@@ -400,18 +421,24 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     throw new ClientError("refused", "stopped", `${called} needs a consumer that runs`);
   }
 
-  #chosen(topics: readonly PartitionsOfTopic[]): TopicPartition[] {
+  #chosen(method: string, topics: readonly PartitionsOfTopic[]): TopicPartition[] {
+    checkEntries(`${method}: topics`, topics, pauseRules);
     return this.assignment().filter((each) =>
-      topics.some(
-        ({ topic, partitions }) =>
-          topic === each.topic && (partitions === undefined || partitions.includes(each.partition)),
-      ),
+      topics.some(({ topic, partition, partitions }) => {
+        const named = partitions ?? [partition ?? each.partition];
+        return topic === each.topic && named.map(Number).includes(each.partition);
+      }),
     );
   }
 }
 
-/** `partitions` left out: all of them. */
-export type PartitionsOfTopic = { readonly topic: string; readonly partitions?: readonly number[] };
+export type PartitionsOfTopic = {
+  readonly topic: string;
+  /** Default: all partitions. */
+  readonly partitions?: readonly number[];
+  /** A single partition, as `assignment()` and `paused()` return them. */
+  readonly partition?: number;
+};
 
 function asError(reason: unknown): Error {
   return reason instanceof Error ? reason : new Error(String(reason));

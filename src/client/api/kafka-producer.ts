@@ -11,13 +11,14 @@ import type { ProducerEvents } from "./client-events.ts";
 import { producerEvents } from "./client-events.ts";
 import type { ClientEvent } from "./event-listeners.ts";
 import { EventListeners } from "./event-listeners.ts";
+import { checkEntry } from "./given-options.ts";
 import type { Cluster } from "../cluster.ts";
 import { Producer } from "../producer.ts";
 import { TransactionalProducer } from "../transactions/transactional-producer.ts";
 import { KafkaTransaction, promised } from "./kafka-transaction.ts";
 import { MessageSender } from "./message-sender.ts";
 import type { RecordMetadata, TopicMessages } from "./messages-to-send.ts";
-import { checkMessages } from "./messages-to-send.ts";
+import { checkMessages, topicsOf } from "./messages-to-send.ts";
 import type { ProducerOptions } from "./producer-options.ts";
 import { coreOptionsOf, senderOptionsOf } from "./producer-options.ts";
 import type { Session } from "./session.ts";
@@ -26,6 +27,10 @@ type Connected = {
   readonly cluster: Cluster;
   readonly sender: MessageSender;
   readonly transactions: TransactionalProducer | undefined;
+};
+
+const disconnectRules = {
+  timeout: { wanted: "milliseconds", fits: (value: unknown) => !Number.isNaN(Number(value)) },
 };
 
 export class KafkaProducer {
@@ -61,7 +66,10 @@ export class KafkaProducer {
    * Waits for what has been sent, and closes the connections. With `timeout`: for so many milliseconds; what has no
    * answer by then is refused.
    */
-  async disconnect({ timeout = Infinity }: { readonly timeout?: number } = {}): Promise<void> {
+  async disconnect(options: { readonly timeout?: number } = {}): Promise<void> {
+    // As a listener it is passed a signal's name or an event.
+    if (typeof options === "object") checkEntry("disconnect", options, disconnectRules);
+    const { timeout = Infinity } = options;
     this.#isDisconnected = true;
     await this.#within(timeout, this.flush());
     const connected = this.#connected;
@@ -84,16 +92,14 @@ export class KafkaProducer {
    * `refused` when one was not taken, of the kind `unknown` when nobody can tell.
    */
   send(record: TopicMessages): Promise<RecordMetadata[]> {
-    return this.#send([record]);
+    return this.#send("send", record);
   }
 
   /** The same for several topics. */
-  sendBatch({
-    topicMessages,
-  }: {
+  sendBatch(batch: {
     readonly topicMessages: readonly TopicMessages[];
   }): Promise<RecordMetadata[]> {
-    return this.#send(topicMessages);
+    return this.#send("sendBatch", batch);
   }
 
   /** Sends at once what waits for more to join it, and resolves when everything sent so far is settled, well or not. */
@@ -114,7 +120,7 @@ export class KafkaProducer {
       throw new TypeError("transactions need kafka.producer({ transactionalId })");
     }
     await promised((done) => transactions.begin(done));
-    const transaction = new KafkaTransaction(cluster, transactions, sender);
+    const transaction = new KafkaTransaction(cluster, transactions, sender, this.#options);
     if (work === undefined) return transaction;
     let result: T;
     try {
@@ -140,8 +146,10 @@ export class KafkaProducer {
     return this.#connected?.transactions?.isFenced ?? false;
   }
 
-  #send(topics: readonly TopicMessages[]): Promise<RecordMetadata[]> {
+  #send(method: "send" | "sendBatch", given: object): Promise<RecordMetadata[]> {
+    let topics: readonly TopicMessages[];
     try {
+      topics = topicsOf(method, given, this.#options);
       if (this.#options.transactionalId !== undefined) {
         throw new TypeError("a transactional producer sends within transaction()");
       }

@@ -10,14 +10,18 @@ import type { TransactionalProducer } from "../transactions/transactional-produc
 import {
   anArray,
   anObject,
-  anything,
+  anOffset,
   aPartition,
   aText,
   checkEntries,
-  checkGiven,
+  checkEntry,
+  entriesOf,
+  needed,
 } from "./given-options.ts";
 import type { MessageSender } from "./message-sender.ts";
 import type { RecordMetadata, TopicMessages } from "./messages-to-send.ts";
+import { topicsOf } from "./messages-to-send.ts";
+import type { ProducerOptions } from "./producer-options.ts";
 
 /** Offsets come as numbers, texts or bigints; each is that of the next message to be read. */
 export type OffsetInput = number | string | bigint;
@@ -36,22 +40,29 @@ export type GroupMember = {
 };
 
 const sendOffsetsRules = { consumer: anObject, consumerGroupId: aText, topics: anArray };
-const topicRules = { topic: aText, partitions: anArray };
-export const placeRules = { partition: aPartition, offset: anything };
+const placeRules = { partition: needed(aPartition), offset: needed(anOffset) };
+const topicRules = { topic: needed(aText), partitions: needed(entriesOf(placeRules)) };
 
 export class KafkaTransaction {
   readonly #cluster: Cluster;
   readonly #core: TransactionalProducer;
   readonly #sender: MessageSender;
+  readonly #options: ProducerOptions;
   /** Whose offsets are part of it. */
   readonly #members = new Map<GroupMember, TopicPartition[]>();
   #isActive = true;
 
   /** @internal */
-  constructor(cluster: Cluster, core: TransactionalProducer, sender: MessageSender) {
+  constructor(
+    cluster: Cluster,
+    core: TransactionalProducer,
+    sender: MessageSender,
+    options: ProducerOptions,
+  ) {
     this.#cluster = cluster;
     this.#core = core;
     this.#sender = sender;
+    this.#options = options;
   }
 
   /** False once it is being ended. */
@@ -61,15 +72,13 @@ export class KafkaTransaction {
 
   /** Need not be waited for: `commit` does, and fails when this has. */
   send(record: TopicMessages): Promise<RecordMetadata[]> {
-    return this.#send([record]);
+    return this.#send("send", record);
   }
 
-  sendBatch({
-    topicMessages,
-  }: {
+  sendBatch(batch: {
     readonly topicMessages: readonly TopicMessages[];
   }): Promise<RecordMetadata[]> {
-    return this.#send(topicMessages);
+    return this.#send("sendBatch", batch);
   }
 
   /**
@@ -82,7 +91,7 @@ export class KafkaTransaction {
       | { readonly consumerGroupId: string; readonly topics: readonly TopicOffsets[] },
   ): Promise<void> {
     this.#mustBeActive();
-    checkGiven("sendOffsets", offsets, sendOffsetsRules);
+    checkEntry("sendOffsets", offsets, sendOffsetsRules);
     const isNamed = "consumer" in offsets || "consumerGroupId" in offsets;
     if (!isNamed) throw new TypeError("sendOffsets needs a consumer, or a consumerGroupId");
     const read =
@@ -144,9 +153,10 @@ export class KafkaTransaction {
     for (const [member, partitions] of this.#members) await member.returnToCommitted(partitions);
   }
 
-  #send(topics: readonly TopicMessages[]): Promise<RecordMetadata[]> {
+  #send(method: "send" | "sendBatch", given: object): Promise<RecordMetadata[]> {
     try {
       this.#mustBeActive();
+      const topics = topicsOf(method, given, this.#options);
       const sent = this.#sender.sendExpected(topics, (count) => this.#core.expect(count));
       // Whoever does not wait for it hears of its failure from the commit.
       sent.catch(() => {});
@@ -172,7 +182,6 @@ function ofGroup(groupId: string, topics: readonly TopicOffsets[]): OffsetsInTra
 export function offsetsOf(topics: readonly TopicOffsets[]) {
   checkEntries("topics", topics, topicRules);
   return topics.flatMap(({ topic, partitions }) => {
-    checkEntries(`partitions of ${topic}`, partitions, placeRules);
     return partitions.map(({ partition, offset }) => {
       return { topic, partition: Number(partition), offset: offsetOf(offset) };
     });
@@ -181,8 +190,7 @@ export function offsetsOf(topics: readonly TopicOffsets[]) {
 
 /** Throws a `TypeError` for what is none. */
 export function offsetOf(given: OffsetInput): number {
-  const offset = given === "" ? Number.NaN : Number(given);
-  if (Number.isSafeInteger(offset) && offset >= 0) return offset;
+  if (anOffset.fits(given) && Number(given) >= 0) return Number(given);
   throw new TypeError(`an offset has to be a whole number from 0 on, not ${String(given)}`);
 }
 

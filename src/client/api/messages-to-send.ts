@@ -2,7 +2,10 @@
 //
 // Lives on: anywhere (pure).
 
+import { codecNames } from "../../codec/compression.ts";
 import type { OutgoingRecord } from "../producer-batch.ts";
+import { anArray, anything, checkEntry, needed, slipOf } from "./given-options.ts";
+import type { ProducerOptions } from "./producer-options.ts";
 
 /** Texts are sent as UTF-8. */
 export type Content = string | Uint8Array;
@@ -34,12 +37,69 @@ export type RecordMetadata = {
   readonly baseOffset: number;
 };
 
+/** `checkMessages` has faster checks of the values. */
+const recordNames = { topic: anything, messages: anything };
+const messageNames = {
+  key: anything,
+  value: anything,
+  partition: anything,
+  headers: anything,
+  timestamp: anything,
+};
+const batchRules = { topicMessages: needed(anArray) };
+
+/** The topics in the argument of `send` or `sendBatch`. Throws a `TypeError` for options that would be ignored. */
+export function topicsOf(
+  method: "send" | "sendBatch",
+  given: object,
+  producer: ProducerOptions,
+): readonly TopicMessages[] {
+  if (typeof given !== "object" || given === null) {
+    throw new TypeError(`${method} needs an object with the messages`);
+  }
+  // kafkajs takes these with each call, and has numbers for codecs.
+  const { acks, compression } = given as { acks?: unknown; compression?: unknown };
+  const codec = typeof compression === "number" ? codecNames[compression] : compression;
+  checkMoved(method, "acks", acks, producer.acks ?? -1);
+  checkMoved(method, "compression", codec, producer.compression ?? "none");
+  if (method === "send") return [given as TopicMessages];
+  checkEntry(method, given, batchRules);
+  return (given as { topicMessages: readonly TopicMessages[] }).topicMessages;
+}
+
+function checkMoved(method: string, name: string, given: unknown, actual: unknown): void {
+  if (given === undefined || given === null || given === actual) return;
+  const [wanted, has] = [JSON.stringify(given), JSON.stringify(actual)];
+  throw new TypeError(
+    `${method}: ${name} is an option of kafka.producer(), and this producer has ${has}; use kafka.producer({ ${name}: ${wanted} })`,
+  );
+}
+
+/** Rejects misspelt names, and properties of a message that stand beside `messages`. */
+function checkRecordNames(record: TopicMessages): void {
+  for (const name in record) {
+    if (name === "topic" || name === "messages") continue;
+    checkEntry("send", record, recordNames);
+    if (!Object.hasOwn(messageNames, name) || Reflect.get(record, name) === undefined) continue;
+    const lacks = (message: Message): boolean => message?.[name as keyof Message] === undefined;
+    if (Array.isArray(record.messages) && record.messages.some(lacks)) {
+      throw new TypeError(`send to ${record.topic}: ${name} belongs in each message`);
+    }
+  }
+}
+
 /** Throws a `TypeError` for what cannot be sent, before anything of it has been. */
-export function checkMessages({ topic, messages }: TopicMessages): void {
+export function checkMessages(record: TopicMessages): void {
+  checkRecordNames(record);
+  const { topic, messages } = record;
   if (typeof topic !== "string" || topic === "") throw new TypeError("send needs a topic");
   if (!Array.isArray(messages)) throw new TypeError(`send to ${topic} needs an array of messages`);
   for (let at = 0; at < messages.length; at++) {
     const message = messages[at] as Message | null | undefined;
+    for (const name in message) {
+      if (name === "value" || name === "key" || slipOf(name, messageNames) === undefined) continue;
+      checkEntry(`messages[${at}] for ${topic}`, message, messageNames);
+    }
     const value = message?.value;
     const key = message?.key;
     if (message?.headers !== undefined)
@@ -74,7 +134,7 @@ function wrongValue(value: unknown): string {
 }
 
 function checkHeaders(headers: MessageHeaders, where: string): void {
-  if (typeof headers !== "object" || headers === null || Array.isArray(headers)) {
+  if (typeof headers !== "object" || headers === null || Symbol.iterator in headers) {
     throw new TypeError(`${where}: its headers have to be an object of texts or bytes`);
   }
   for (const [name, value] of Object.entries(headers)) {

@@ -4,6 +4,8 @@
 
 import type { SubscriptionChoice } from "../group/subscription.ts";
 import type { PartitionOfTopic } from "./consumer-options.ts";
+import type { Rule, Rules } from "./given-options.ts";
+import { aFlag, checkEntry, leftOut, namesOf, slipFor } from "./given-options.ts";
 import type { OffsetInput } from "./kafka-transaction.ts";
 import { offsetOf } from "./kafka-transaction.ts";
 
@@ -19,6 +21,21 @@ export type SubscribeOptions = {
 /** Left out: where the group has committed, else where `offsetReset` says. */
 export type Assignment = PartitionOfTopic & { readonly offset?: OffsetInput };
 
+const aTopic: Rule = {
+  wanted: "a name or a regular expression",
+  fits: (value) => value instanceof RegExp || (typeof value === "string" && value !== ""),
+};
+const byAssign = leftOut("use assign to read single partitions");
+const subscribeRules: Rules = {
+  topics: namesOf(aTopic),
+  topic: aTopic,
+  fromBeginning: aFlag,
+  offsetReset: slipFor("fromBeginning"),
+  partition: byAssign,
+  // A number is the partition count in the description of a topic.
+  partitions: { ...byAssign, fits: (value) => !Array.isArray(value) },
+};
+
 export class Subscriptions {
   /** Partitions in place of a share of topics. */
   assigned: readonly Assignment[] | undefined;
@@ -26,16 +43,17 @@ export class Subscriptions {
   readonly #patterns: RegExp[] = [];
   isFromBeginning = false;
 
-  add({ topics = [], topic, fromBeginning }: SubscribeOptions): void {
+  add(options: SubscribeOptions): void {
+    checkEntry("subscribe", options, subscribeRules);
+    const { topics, topic, fromBeginning } = options;
     if (this.assigned !== undefined)
       throw new TypeError("a consumer with assign has no subscriptions");
-    const given = topic === undefined ? topics : [...topics, topic];
+    const given = [...(topics ?? []), ...(topic ? [topic] : [])];
     if (given.length === 0)
       throw new TypeError('subscribe needs topics, as in { topics: ["orders"] }');
     for (const each of given) {
       if (each instanceof RegExp) this.#patterns.push(each);
-      else if (typeof each === "string" && each !== "") this.#names.add(each);
-      else throw new TypeError("a topic has to be a name or a regular expression");
+      else this.#names.add(each);
     }
     this.isFromBeginning ||= fromBeginning ?? false;
   }
@@ -44,7 +62,7 @@ export class Subscriptions {
     if (!this.isEmpty) throw new TypeError("either subscribe or assign, and assign once");
     if (partitions.length === 0) throw new TypeError("assign needs partitions");
     for (const { offset } of partitions) if (offset !== undefined) offsetOf(offset);
-    this.assigned = partitions;
+    this.assigned = partitions.map((each) => ({ ...each, partition: Number(each.partition) }));
   }
 
   get isEmpty(): boolean {
