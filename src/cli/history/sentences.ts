@@ -57,12 +57,13 @@ export function reasonOf(event: HistoryEvent): string | null {
   return isPlain ? null : (event.because ?? null);
 }
 
-const nodes = (ids: readonly number[]): string =>
+export const nodesText = (ids: readonly number[]): string =>
   ids.length === 0 ? "no node" : `${ids.length === 1 ? "node" : "nodes"} ${ids.join(", ")}`;
 
-function partitionsSentence({ leader, inSync, replicas }: PartitionsChanged): string {
+function partitionsSentence(change: PartitionsChanged): string {
+  const { leader, replicas } = change;
   const [led, leads] = leader;
-  if (led === null) return `created on ${nodes(replicas[1])}; ${ledBy(leads)}`;
+  if (led === null) return `created on ${nodesText(replicas[1])}; ${ledBy(leads)}`;
   if (leads === null) return "deleted";
   const parts: string[] = [];
   if (led !== leads) {
@@ -73,16 +74,24 @@ function partitionsSentence({ leader, inSync, replicas }: PartitionsChanged): st
         : `node ${leads} leads (before, ${before})`,
     );
   }
-  const gone = inSync[0].filter((id) => !inSync[1].includes(id));
-  const back = inSync[1].filter((id) => !inSync[0].includes(id));
-  const are = (ids: readonly number[]): string =>
-    `${nodes(ids)} ${ids.length === 1 ? "is" : "are"}`;
-  if (gone.length > 0) parts.push(`${are(gone)} not in sync any more`);
-  if (back.length > 0) parts.push(`${are(back)} in sync`);
+  parts.push(...inSyncParts(change));
   if (replicas[0].join() !== replicas[1].join()) {
-    parts.push(`its replicas are on ${nodes(replicas[1])} (before, on ${nodes(replicas[0])})`);
+    parts.push(
+      `its replicas are on ${nodesText(replicas[1])} (before, on ${nodesText(replicas[0])})`,
+    );
   }
   return parts.join("; ");
+}
+
+export function inSyncParts({ inSync: [before, after] }: PartitionsChanged): string[] {
+  const gone = before.filter((id) => !after.includes(id));
+  const back = after.filter((id) => !before.includes(id));
+  const are = (ids: readonly number[]): string =>
+    `${nodesText(ids)} ${ids.length === 1 ? "is" : "are"}`;
+  return [
+    ...(gone.length > 0 ? [`${are(gone)} not in sync any more`] : []),
+    ...(back.length > 0 ? [`${are(back)} in sync`] : []),
+  ];
 }
 
 function ledBy(leader: number | null): string {
@@ -137,20 +146,25 @@ export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan)
 /** To wait so long for one is worth a word, if most others were much faster. */
 const LONG_WAIT_MS = 1_500;
 
-export function heldUpBy({ halfMs, last }: Pick<RebalanceOver, "halfMs" | "last">) {
+/** Members that were slow to join again. If one timed out, the group waited for that one; a new one has nothing to poll. */
+export function heldUpBy({ halfMs, last, changes }: RebalanceOver) {
+  if (changes.some(({ did }) => did === "timed out")) return [];
+  const isNew = (id: string): boolean =>
+    changes.some(({ member, did }) => member === id && did === "joined");
   return last.filter(
-    ({ afterMs }) => afterMs >= LONG_WAIT_MS && (halfMs === null || afterMs >= 2 * halfMs),
+    ({ afterMs, member }) =>
+      afterMs >= LONG_WAIT_MS && (halfMs === null || afterMs >= 2 * halfMs) && !isNew(member),
   );
 }
 
 function overSentence(event: RebalanceOver): string {
-  const { tookMs, members, halfMs, last, changes, changeCount } = event;
+  const { tookMs, members, changes, changeCount } = event;
   const readers =
     members === 0 ? "it has no members any more" : `${counted(members, "member")} read`;
   const many = counted(changeCount, "member");
   const doings = new Set(changes.map(({ did }) => did));
   const meanwhile = changeCount > 1 ? `; ${many} ${[...doings].join(" or ")} meanwhile` : "";
-  const [late] = heldUpBy({ halfMs, last });
+  const [late] = heldUpBy(event);
   const waited =
     late === undefined ? "" : `; it waited ${spanText(late.afterMs)} for ${whoOf(late)}`;
   return `shared after ${spanText(tookMs)}, ${readers}${meanwhile}${waited}`;

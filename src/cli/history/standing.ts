@@ -45,7 +45,8 @@ export function partitionsAt(
     });
 }
 
-function numbersIn(ranges: string): number[] {
+/** 0, 1, 2, 3, 7 for `0-3,7`. */
+export function numbersIn(ranges: string): number[] {
   return ranges.split(",").flatMap((part) => {
     const [first = "", last = first] = part.split("-");
     const length = Number(last) - Number(first) + 1;

@@ -60,6 +60,8 @@ function episodeOf(run: readonly HistoryEvent[]): Episode {
     ...{ began, over, changes },
     joined: count("joined", "came back"),
     left: count("left", "timed out", "late"),
+    leftInOrder: count("left"),
+    silent: silentOf(began, changes),
     waits: longWaits(over),
     laggard: laggardOf(over),
   };
@@ -76,7 +78,12 @@ function episodeOf(run: readonly HistoryEvent[]): Episode {
   }
   return {
     ...span,
-    what: [mainSentence(facts), ...waitSentences(facts), ...lostSentences(facts)],
+    what: [
+      ...silentSentences(facts),
+      mainSentence(facts),
+      ...waitSentences(facts),
+      ...lateSentences(facts),
+    ],
     advice: adviceFor(facts),
   };
 }
@@ -89,11 +96,30 @@ type Facts = {
   readonly changes: readonly MemberChange[];
   readonly joined: number;
   readonly left: number;
+  /** Members that said they were leaving, as they do in a deploy. */
+  readonly leftInOrder: number;
+  /** Members whose session expired. */
+  readonly silent: readonly string[];
   readonly waits: readonly Waiting[];
   readonly laggard: Laggard | undefined;
 };
 
-const isDeploy = ({ joined, left }: Facts): boolean => Math.min(joined, left) >= 2;
+function isDeploy({ joined, left, leftInOrder }: Facts): boolean {
+  return Math.min(joined, leftInOrder) >= 2 && leftInOrder > left / 2;
+}
+
+function silentOf(began: readonly Began[], changes: readonly MemberChange[]): string[] {
+  const expired = began.filter(({ cause }) => cause === "session expired");
+  const timedOut = changes.filter(({ did }) => did === "timed out");
+  return [...new Set([...expired, ...timedOut].map(whoOf))];
+}
+
+function silentSentences({ silent }: Facts): string[] {
+  if (silent.length === 0) return [];
+  const names = namesInLine(silent, SLOW_SHOWN);
+  const whose = silent.length === 1 ? "its process" : "their processes";
+  return [`${names} stopped sending heartbeats: ${whose} may have died.`];
+}
 
 function mainSentence(facts: Facts): string {
   const { began, over, joined, left } = facts;
@@ -164,19 +190,21 @@ function waitSentences({ over, waits, laggard }: Facts): string[] {
   return [total, `All others had to wait for ${held.join(", ")}${rest}.`, ...often];
 }
 
-function lostSentences({ changes }: Facts): string[] {
-  const named = (did: MemberChange["did"]): string =>
-    namesInLine([...new Set(changes.filter((each) => each.did === did).map(whoOf))], SLOW_SHOWN);
-  const [silent, late] = [named("timed out"), named("late")];
-  return [
-    silent === "" ? "" : `Nothing was heard any more of ${silent}.`,
-    late === "" ? "" : `Left behind, because they did not come back in time: ${late}.`,
-  ].filter((sentence) => sentence !== "");
+function lateSentences({ changes }: Facts): string[] {
+  const late = [...new Set(changes.filter(({ did }) => did === "late").map(whoOf))];
+  if (late.length === 0) return [];
+  return [`Left behind, because they did not come back in time: ${namesInLine(late, SLOW_SHOWN)}.`];
 }
 
 function adviceFor(facts: Facts): string[] {
   const { changes, waits, began, laggard } = facts;
   const advice: string[] = [];
+  if (facts.silent.length > 0) {
+    advice.push(
+      "Check whether the process crashed, was killed or ran out of memory; if it still runs, look for long pauses and network " +
+        "errors. Close consumers when their process ends, or the group waits for session.timeout.ms.",
+    );
+  }
   if (isDeploy(facts)) {
     advice.push(
       "Give each consumer a group.instance.id of its own: one that is back within its session.timeout.ms gets its partitions " +
@@ -188,12 +216,6 @@ function adviceFor(facts: Facts): string[] {
     advice.push(
       `Let ${slowest} poll more often: it comes back only when it has worked off what it polled last. A smaller ` +
         "max.poll.records does that.",
-    );
-  }
-  if (changes.some(({ did }) => did === "timed out")) {
-    advice.push(
-      "Close consumers when their process ends, so that nobody waits for the end of their session; if they did not end, look " +
-        "in their logs for long pauses.",
     );
   }
   if (changes.some(({ did }) => did === "late")) {

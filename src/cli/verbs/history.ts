@@ -5,6 +5,7 @@
 import { wallMs } from "../../base/timers.ts";
 import { findHistory } from "../../client/admin/history.ts";
 import type { AdminRequests } from "../../client/admin/requests.ts";
+import { isInternalTopic } from "../../metadata/topic-names.ts";
 import type { CurveName, Curves } from "../../protocol/curves.ts";
 import { spans } from "../../protocol/curves.ts";
 import type { HistoryEvent } from "../../protocol/history-event.ts";
@@ -12,6 +13,7 @@ import type { HistoryQuery } from "../../protocol/history-query.ts";
 import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";
+import { byCause, summaryOf } from "../history/causes.ts";
 import { spanText } from "./times.ts";
 import { momentOf, momentText, periodOf } from "../history/moments.ts";
 import { reasonOf, sentenceOf, subjectOf } from "../history/sentences.ts";
@@ -30,7 +32,8 @@ export const command = verb({
     "--at": { what: "what held at that time, instead of what changed", value: "TIME" },
     "--from": { what: "not what is older", value: "TIME" },
     "--to": { what: "not what is newer", value: "TIME" },
-    "--limit": { what: `so many changes, the newest (default ${LIMIT})`, value: "N" },
+    "--limit": { what: `at most N lines, the newest (default ${LIMIT})`, value: "N" },
+    "--internal": { what: "also internal topics, such as __consumer_offsets" },
   },
   gives: {
     at: "when it changed; with --at, since when it held, null: since before the history begins",
@@ -40,8 +43,9 @@ export const command = verb({
     by: { what: "who asked for it: user, client id and address", isRare: true },
     event: { what: "the same for programs (docs/HISTORY.md)", isWide: true },
   },
-  more: `A TIME is one of today or yesterday like 10:00 (here, not in UTC), how long ago it was (90m, 2h), or a date like
-2026-01-31T08:00:00Z. Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
+  more: `As text, all partitions that one cause has changed share a line, and internal topics are left out. Other formats list
+every change. A TIME is a local time of day like 10:00, how long ago it was (90m, 2h), or a date like 2026-01-31T08:00:00Z.
+Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
   examples: [
     "history --topic orders --at 10:00",
     "history --group billing --from 2h",
@@ -76,10 +80,19 @@ export const command = verb({
       return show([...rows, ...measured(curves, atMs, about, timeText)]);
     }
     const limit = given.number("--limit", { min: 1 }) ?? LIMIT;
-    const { events, isCut, silent } = await ask(requests, { ...about, ...period, limit });
-    show(events.map((event) => rowOf(event, timeText)));
+    const isSummary = format === "text";
+    const query = { ...about, ...period, ...(!isSummary && { limit }) };
+    const { events, isCut, silent } = await ask(requests, query);
+    const showsInternal = !isSummary || given.has("--internal") || about.topic !== undefined;
+    const wanted = showsInternal ? events : events.filter((event) => !isInternal(event));
+    const lines = isSummary ? byCause(wanted) : wanted.map((event) => [event]);
+    show(lines.slice(-limit).map((line) => ({ ...rowOf(line[0]!, timeText), ...summaryOf(line) })));
     if (events.length === 0) say("nothing of that kind has changed in that time");
-    if (isCut) say(`there is more, which is older: --limit ${limit * 10} shows it`);
+    if (wanted.length < events.length) say("internal topics are left out: --internal shows them");
+    if (lines.length > limit || isCut) {
+      const way = lines.length >= limit ? `--limit ${limit * 10}` : "an earlier --to";
+      say(`there is more, which is older: ${way} shows it`);
+    }
     if (silent.length > 0) say(`node ${silent.join(", ")} did not answer: groups may be missing`);
   },
 });
@@ -106,6 +119,11 @@ async function ask(requests: AdminRequests, query: HistoryQuery) {
   const found = await findHistory(requests, query);
   if (found !== null) return found;
   throw new Complaint("these brokers keep no history; Gofka's nodes do");
+}
+
+function isInternal(event: HistoryEvent): boolean {
+  if (event.what === "partitions") return isInternalTopic(event.topic);
+  return event.what === "setting" && event.of === "topic" && isInternalTopic(event.name);
 }
 
 type TimeText = (ms: number) => string;

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { byCause, summaryOf } from "../../../src/cli/history/causes.ts";
 import { lagSentences } from "../../../src/cli/history/lag.ts";
 import { momentOf, momentText } from "../../../src/cli/history/moments.ts";
 import { sentenceOf } from "../../../src/cli/history/sentences.ts";
@@ -78,6 +79,33 @@ describe("the story of a group", () => {
     assert.doesNotMatch([...what, ...advice].join(" "), /deploy|group\.instance\.id/);
   });
 
+  it("says first that a process may have died, and blames no deploy or slow poll", () => {
+    const moves = [1, 2].flatMap((at) => [[at + 2, "joined"] as const, [at, "timed out"] as const]);
+    const events = [
+      rebalance(0, 3, "member joined"),
+      shared(43_000, moves, { took: 43_000, slow: 7, members: 3 }),
+      shared(
+        60_000,
+        [3, 4].map((at) => [at, "left"] as const),
+      ),
+    ];
+    const [{ what, advice }] = episodesOf(events) as [Episode];
+    assert.match(what[0]!, /^billing-1 on .*, billing-2 on .* may have died/);
+    assert.match(advice[0]!, /^Check whether/);
+    const all = [...what, ...advice, sentenceOf(events[1]!)].join(" ");
+    assert.doesNotMatch(all, /deploy|max\.poll\.records|billing-7/);
+  });
+
+  it("says so while the rebalance that a lost member began isn't over", () => {
+    const [{ what }] = episodesOf([rebalance(0, 1, "session expired")]) as [Episode];
+    assert.match(what[0]!, /^billing-1 on .* may have died/);
+  });
+
+  it("doesn't ask a member that has just joined to poll more often", () => {
+    const events = [rebalance(0, 1), shared(3_000, [[2, "joined"]], { took: 3_000, slow: 2 })];
+    assert.deepEqual(episodesOf(events)[0]!.advice, []);
+  });
+
   it("names who is among the last again and again", () => {
     const events = Array.from({ length: 10 }, (_, at) => {
       const over = shared(at * 20_000 + 5_000, [[at, "left"]], { took: 500 });
@@ -110,7 +138,7 @@ describe("the story of a group", () => {
       episodes[0]!.what[0]!,
       /because billing-2 on 10\.0\.0\.2 wants to read other topics/,
     );
-    assert.match(episodes[1]!.what.join(" "), /Nothing was heard any more of billing-1/);
+    assert.match(episodes[1]!.what[0]!, /^billing-1 on 10\.0\.0\.1 stopped sending heartbeats/);
     assert.match(episodes[1]!.advice.join(" "), /Close consumers/);
   });
 
@@ -153,6 +181,38 @@ describe("moments", () => {
     for (const bad of ["25:00", "10:75", "yesterday", ""]) {
       assert.throws(() => momentOf("--at", bad, noon), /--at/, bad);
     }
+  });
+});
+
+describe("changes with one cause", () => {
+  const lost = (atMs: number, topic: string, leader: number): HistoryEvent => ({
+    ...{ what: "partitions", topic, partitions: "0-1", atMs, because: "node 1 does not answer" },
+    leader: [1, leader],
+    inSync: [[1, 2], [2]],
+    replicas: [
+      [1, 2],
+      [1, 2],
+    ],
+  });
+
+  it("share a line that says which partitions have no leader", () => {
+    const events = ["a", "b", "c", "d"].map((topic, at) => lost(at, topic, at === 0 ? -1 : 2));
+    assert.deepEqual(byCause(events).map(summaryOf), [
+      {
+        about: "8 partitions of 4 topics",
+        what: "nobody leads a:0-1; node 2 leads 6 of them now; node 1 is not in sync any more",
+      },
+    ]);
+  });
+
+  it("keep the order of each partition's changes", () => {
+    const events = [lost(0, "a", 2), { ...lost(1, "b", 3), because: "another" }, lost(2, "b", 2)];
+    assert.deepEqual(byCause(events).flat(), events);
+  });
+
+  it("get a new line when they happen again, or much later", () => {
+    assert.equal(byCause([lost(0, "a", 2), lost(1, "b", 2), lost(2, "a", 2)]).length, 2);
+    assert.equal(byCause([lost(0, "a", 2), lost(3_600_000, "b", 2)]).length, 2);
   });
 });
 

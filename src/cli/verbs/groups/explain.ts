@@ -94,8 +94,9 @@ function presentOf({ state, members, partitions, lag }: GroupProgress): string {
       return "It has no members: nobody reads.";
     case "PreparingRebalance":
       return (
-        "It waits until all members have joined again. One that is busy with its records comes when it polls next, " +
-        "at the latest after its max.poll.interval.ms."
+        "It waits until all members have joined again. If the process of one has died, that takes until its " +
+        "session.timeout.ms is over. One that is busy with its records comes when it polls next, at the latest after its " +
+        "max.poll.interval.ms."
       );
     case "CompletingRebalance":
     case "Assigning":
