@@ -38,6 +38,16 @@ describe("a record that fails", () => {
     );
   });
 
+  test("names onFailure if the record can't be parsed", () => {
+    const builder = new StreamsBuilder();
+    const broken = { serialize: text.serialize, deserialize: () => JSON.parse("{") as string };
+    builder.stream("in", { key: text, value: broken }).to("out");
+    assert.throws(
+      () => new TopologyTestDriver(builder.build()).pipe("in", { value: "{" }),
+      /record in-0@0: .*JSON.*\. To skip such records, set onFailure: "continue"; .*deadLetterTopic/,
+    );
+  });
+
   test("is left out when the application says so, and can be kept", () => {
     const kinds: string[] = [];
     const driver = driving(failing, {

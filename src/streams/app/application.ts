@@ -26,6 +26,7 @@ import { offsetResets } from "./offset-resets.ts";
 import type { Outlet } from "./outlet.ts";
 import { PlainOutlet } from "./outlet.ts";
 import { partitionCountsOf } from "./partition-counts.ts";
+import { PatternWatch } from "./pattern-watch.ts";
 import type { Prepared } from "./prepare-topics.ts";
 import { TopicPreparation } from "./prepare-topics.ts";
 import { RecordSender } from "./record-sender.ts";
@@ -57,6 +58,8 @@ export type ApplicationEvents = {
   running(isRunning: boolean): void;
   failed(reason: unknown): void;
   warn(sentence: string): void;
+  /** Its patterns match other topics now. It has to be closed, and replaced with a new one. */
+  outdated?(): void;
 };
 
 export class Application {
@@ -76,6 +79,7 @@ export class Application {
   #globals: GlobalTables | undefined;
   #standbys: Standbys | undefined;
   #member: Member | undefined;
+  #patterns: PatternWatch | undefined;
   #probe: ReturnType<Cluster["ports"]["clock"]["startTimer"]> | undefined;
   #isPaused = false;
   #isClosed = false;
@@ -140,6 +144,7 @@ export class Application {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#leftState.stop();
+    this.#patterns?.stop();
     if (this.#probe !== undefined) this.#ports.cluster.ports.clock.stopTimer(this.#probe);
     const end = (): void => {
       this.#changelogs.close();
@@ -193,6 +198,10 @@ export class Application {
     ]);
     member.start();
     this.#leftState.start();
+    this.#patterns = new PatternWatch(this.#ports.cluster, this.#topology, this.#settings, () =>
+      this.#events.outdated?.(),
+    );
+    this.#patterns.look();
   }
 
   #consumer(plans: TaskPlans): GroupConsumer {
@@ -205,6 +214,8 @@ export class Application {
       plansFor: (counts) => this.#plansFor(counts, plans),
       states: () => this.#stateSums(),
       standingBy: (tasks, warmups) => {
+        // Another member may have found a new topic. Tasks stall while members disagree on their inputs.
+        this.#patterns?.look();
         this.#standbys?.want(tasks, warmups);
         if (warmups.length > 0 && !this.#isClosed) this.#lookAgain();
       },

@@ -5,9 +5,8 @@
 
 import { withLegacyNames } from "../topology/legacy-names.ts";
 import type { Topology } from "../topology/topology.ts";
-import { hasChangelog } from "./internal-topics.ts";
+import { internalTopicNamesOf } from "./internal-topics.ts";
 import type { ResolvedSettings } from "./settings.ts";
-import { changelogOf, repartitionTopicsOf } from "./task-plan.ts";
 
 export type ChosenNames = {
   readonly topology: Topology;
@@ -25,8 +24,8 @@ export function chooseNames(
   if (legacy === undefined) return { topology };
   if (generatedNames === "legacy") return { topology: legacy };
   const [kafkaTopics, legacyTopics] = [
-    topicsOf(topology, applicationId),
-    topicsOf(legacy, applicationId),
+    internalTopicNamesOf(topology, applicationId),
+    internalTopicNamesOf(legacy, applicationId),
   ];
   const kafkaOnly = kafkaTopics.filter((topic) => !legacyTopics.includes(topic));
   const legacyOnly = legacyTopics.filter((topic) => !kafkaTopics.includes(topic));
@@ -40,11 +39,4 @@ export function chooseNames(
     topology: legacy,
     doubt: `the application has state under the names of Gofka 0.1.0 (${ofLegacy.join(", ")}) and under those of Kafka Streams (${ofKafka.join(", ")}), and continues with the first. Set generatedNames to "legacy" or "kafka" to choose`,
   };
-}
-
-function topicsOf(topology: Topology, applicationId: string): string[] {
-  const changelogs = [...topology.stores.values()]
-    .filter((store) => hasChangelog(topology, store))
-    .map(({ name }) => changelogOf(applicationId, name));
-  return [...changelogs, ...repartitionTopicsOf({ topology, applicationId })];
 }

@@ -8,7 +8,7 @@ import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Topology } from "../topology/topology.ts";
 import type { PartitionCounts } from "./partition-counts.ts";
 import { sourceTopicsOf } from "./partition-counts.ts";
-import { changelogOf, fullNameOf, storesOf } from "./task-plan.ts";
+import { changelogOf, fullNameOf, repartitionTopicsOf, storesOf } from "./task-plan.ts";
 
 /** Rows are needed for so much longer than the store says, since the brokers' clocks are others. */
 const MORE_RETENTION_MS = 24 * 60 * 60 * 1_000;
@@ -46,7 +46,15 @@ export function internalTopicsOf(
         configs: { ...changelogConfigs(store), ...given },
       }));
   });
-  return [...repartitions, ...changelogs];
+  // Behind a pattern that no topic matches yet, the number of partitions is still open.
+  return [...repartitions, ...changelogs].filter(({ partitions }) => partitions > 0);
+}
+
+export function internalTopicNamesOf(topology: Topology, applicationId: string): string[] {
+  const changelogs = [...topology.stores.values()]
+    .filter((store) => hasChangelog(topology, store))
+    .map(({ name }) => changelogOf(applicationId, name));
+  return [...changelogs, ...repartitionTopicsOf({ topology, applicationId })];
 }
 
 /** One of its own: a table may be restored from the topic that it is made of. */

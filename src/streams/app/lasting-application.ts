@@ -1,5 +1,5 @@
 // An application that an error does not end, where somebody says so: it leaves its group, and begins anew from the last
-// commit after a pause.
+// commit after a pause. It also begins anew, without a pause, when its patterns match other topics.
 //
 // Lives on: anywhere (ports passed in).
 
@@ -49,6 +49,7 @@ export class LastingApplication {
       failed: (reason) => {
         if (application === this.#application) this.#failed(reason);
       },
+      outdated: () => this.#replace(),
     });
     return application;
   }
@@ -69,6 +70,13 @@ export class LastingApplication {
       this.#timer = this.#clock.startTimer(this.#pauseMs, () => this.#beginAgain());
       this.#pauseMs = Math.min(this.#pauseMs * 2, PAUSE_MS_MAX);
     });
+  }
+
+  #replace(): void {
+    if (this.#isAway) return;
+    this.#isAway = true;
+    this.#events.running(false);
+    this.#application.close(() => this.#beginAgain());
   }
 
   #beginAgain(): void {

@@ -73,26 +73,27 @@ function countIn(group: readonly string[], counts: PartitionCounts): number | un
   return group.map((topic) => counts.get(topic)).find((count) => count !== undefined);
 }
 
-/** The most partitions that records for these topics come from; undefined: that is not known of all. */
+/** The most partitions that records for these topics come from: 0 for a pattern without topics. Undefined: not known yet. */
 function greatestBefore(
   topology: Topology,
   group: readonly string[],
   counts: PartitionCounts,
 ): number | undefined {
-  let most = 0;
+  let most: number | undefined;
   for (const { nodes } of topology.subtopologies()) {
     const isWriter = nodes.some((name) => {
       const node = topology.nodes.get(name)!;
       return node.kind === "sink" && typeof node.topic === "string" && group.includes(node.topic);
     });
     if (!isWriter) continue;
+    most ??= 0;
     for (const topic of sourceTopicsOf(topology, nodes)) {
       const count = counts.get(topic);
       if (count === undefined) return undefined;
       most = Math.max(most, count);
     }
   }
-  return most === 0 ? undefined : most;
+  return most;
 }
 
 /** Topics that must have equally many; groups with a topic in common are one. */

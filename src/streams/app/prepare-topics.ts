@@ -10,17 +10,18 @@ import type { TopicPlan } from "../../client/admin.ts";
 import { Admin } from "../../client/admin.ts";
 import type { Cluster } from "../../client/cluster.ts";
 import { StreamsError } from "../streams-error.ts";
+import { withMatchingTopics } from "../topology/patterns.ts";
 import type { Topology } from "../topology/topology.ts";
 import { chooseNames } from "./choose-names.ts";
 import type { InternalTopic } from "./internal-topics.ts";
-import { internalTopicsOf } from "./internal-topics.ts";
+import { internalTopicNamesOf, internalTopicsOf } from "./internal-topics.ts";
 import type { PartitionCounts } from "./partition-counts.ts";
 import { partitionCountsOf, sourceTopicsOf } from "./partition-counts.ts";
 import { fullNameOf } from "./task-plan.ts";
 import type { ResolvedSettings } from "./settings.ts";
 
 export type Prepared = {
-  /** The topology to run: with the names that its state has. */
+  /** The topology to run: with the names that its state has, and the topics that its patterns match. */
   readonly topology: Topology;
   readonly counts: PartitionCounts;
   /** Those of the application, as they should be. */
@@ -86,7 +87,8 @@ export class TopicPreparation {
     const countOf = (topic: string): number | undefined =>
       this.#cluster.topic(topic)?.partitions.size;
     const exists = (topic: string): boolean => countOf(topic) !== undefined;
-    const { topology, doubt } = chooseNames(this.#given, this.#settings, exists);
+    const { topology: named, doubt } = chooseNames(this.#given, this.#settings, exists);
+    const topology = withMatchingTopics(named, this.#cluster.topicNames(), this.#settings);
     this.#topology = topology;
     const ownCountOf = (topic: string): number | undefined =>
       countOf(fullNameOf(this.#topology, applicationId, topic));
@@ -105,10 +107,7 @@ export class TopicPreparation {
       (name) =>
         `records that fail are to go to ${name}, which the cluster does not have: create it, or nothing can be committed when one does`,
     );
-    doubts.push(
-      ...(doubt === undefined ? this.#unused(wanted) : [doubt]),
-      ...this.#unequal(counts),
-    );
+    doubts.push(...(doubt === undefined ? this.#unused() : [doubt]), ...this.#unequal(counts));
     this.#done({ topology, counts, topics: wanted, doubts });
   }
 
@@ -157,9 +156,10 @@ export class TopicPreparation {
     });
   }
 
-  #unused(wanted: readonly InternalTopic[]): string[] {
-    const names = new Set(wanted.map(({ name }) => name));
-    const prefix = `${this.#settings.applicationId}-`;
+  #unused(): string[] {
+    const { applicationId } = this.#settings;
+    const names = new Set(internalTopicNamesOf(this.#topology, applicationId));
+    const prefix = `${applicationId}-`;
     return this.#cluster
       .topicNames()
       .filter((name) => name.startsWith(prefix) && /-(changelog|repartition)$/.test(name))

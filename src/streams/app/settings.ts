@@ -60,7 +60,7 @@ export type StreamsSettings = ErrorOptions & {
   /** By heartbeats a member learns that others have come or gone. A second when left out. */
   readonly heartbeatIntervalMs?: number;
   readonly maxPollIntervalMs?: number;
-  /** How often it is looked whether topics have grown or gone. A minute when left out. */
+  /** How often to look for topics that have grown, are gone, or newly match a pattern. Default: a minute. */
   readonly metadataMaxAgeMs?: number;
   readonly compression?: NonNullable<ProducerOptions["compression"]>;
 };

@@ -28,6 +28,8 @@ import type { ErrorOptions } from "../task/error-policy.ts";
 import { aVerdict, errorPolicy } from "../task/error-policy.ts";
 import { Silence } from "../task/silence.ts";
 import { Task } from "../task/task.ts";
+import type { PatternScope } from "../topology/patterns.ts";
+import { patternsOf, sourcesMatching } from "../topology/patterns.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkTopology } from "../topology/topology.ts";
 
@@ -79,7 +81,7 @@ export type Serdes<K, V> = { readonly key: Serde<K>; readonly value: Serde<V> };
 
 export class TopologyTestDriver {
   readonly #topology: Topology;
-  readonly #applicationId: string;
+  readonly #scope: PatternScope;
   readonly #state: TaskState;
   readonly #surroundings: TaskSurroundings;
   #task: Task;
@@ -107,7 +109,7 @@ export class TopologyTestDriver {
     const { emitIntervalMs = 0 } = options;
     const cache = cacheRoom(cacheBytesMax);
     this.#topology = topology;
-    this.#applicationId = applicationId;
+    this.#scope = { applicationId, deadLetterTopic: options.deadLetterTopic };
     this.#wallTimeMs = wallTimeMs;
     this.#commitEvery = options.commitEvery ?? 1;
     this.#silentAfterMs = options.silentAfterMs ?? Infinity;
@@ -149,8 +151,11 @@ export class TopologyTestDriver {
     for (const name of nodes) {
       const node = topology.nodes.get(name)!;
       if (node.kind !== "source") continue;
-      for (const topic of node.topics) {
-        const queue = task.addPartition(topic, 0);
+      const matched = [...this.#queues].filter(([, queue]) => queue.node === node);
+      for (const topic of node.pattern === undefined
+        ? node.topics
+        : matched.map(([each]) => each)) {
+        const queue = task.addPartition(topic, 0, node);
         queue.resume(this.#queues.get(topic)?.timeMs ?? -1);
         this.#queues.set(topic, queue);
       }
@@ -286,7 +291,7 @@ export class TopologyTestDriver {
   #changed(store: string, record: ChangelogRecord): void {
     const changelog = this.#topology.stores.get(store)?.changelog;
     if (changelog === undefined) return;
-    const topic = `${this.#applicationId}-${store}-changelog`;
+    const topic = `${this.#scope.applicationId}-${store}-changelog`;
     const { headers = [], isStampedWhenSent } = changelog;
     const timestamp = isStampedWhenSent === true ? NaN : record.timestamp;
     this.#take({ topic, ...record, timestamp, headers });
@@ -303,11 +308,11 @@ export class TopologyTestDriver {
   #feedBack(): void {
     const records = this.#toFeedBack;
     this.#toFeedBack = [];
-    const prefix = `${this.#applicationId}-`;
+    const prefix = `${this.#scope.applicationId}-`;
     for (const record of records) {
       const own = record.topic.startsWith(prefix) ? record.topic.slice(prefix.length) : "";
       const topic = this.#topology.repartitionTopics.has(own) ? own : record.topic;
-      if (this.#queues.has(topic)) this.#add(topic, record);
+      if (this.#findQueue(topic) !== undefined) this.#add(topic, record);
     }
   }
 
@@ -317,10 +322,19 @@ export class TopologyTestDriver {
     this.#queueOf(topic).add([{ offset, key, value, timestamp, headers }]);
   }
 
+  /** A topic that matches a pattern gets its queue with its first record. */
+  #findQueue(topic: string): PartitionQueue | undefined {
+    if (!this.#queues.has(topic)) {
+      const [source] = sourcesMatching(this.#topology, topic, this.#scope);
+      if (source !== undefined) this.#queues.set(topic, this.#task.addPartition(topic, 0, source));
+    }
+    return this.#queues.get(topic);
+  }
+
   #queueOf(topic: string): PartitionQueue {
-    const queue = this.#queues.get(topic);
+    const queue = this.#findQueue(topic);
     if (queue !== undefined) return queue;
-    const topics = [...this.#queues.keys()].join(", ");
+    const topics = [...this.#queues.keys(), ...patternsOf(this.#topology)].join(", ");
     throw new RangeError(`the topology does not read ${topic}, only ${topics}`);
   }
 

@@ -96,11 +96,8 @@ export class Plan {
     for (const step of this.#steps) step.write(topology);
     for (const [name, legacy] of this.names.legacy) topology.legacyNames.set(name, legacy);
     topology.copartitioned.push(...this.#copartitioned);
-    const topicsOf = (source: string): readonly string[] => {
-      const node = topology.nodes.get(source);
-      return node?.kind === "source" ? node.topics : [];
-    };
-    topology.merged.push(...this.#merged.filter((some) => some.flatMap(topicsOf).length > 1));
+    // Which topics a pattern matches is known only at the start.
+    topology.merged.push(...this.#merged);
     return topology;
   }
 }

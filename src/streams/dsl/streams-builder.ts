@@ -47,20 +47,21 @@ export class StreamsBuilder {
     this.#plan = new Plan({ streamOf: (flow) => new Stream(flow), isOptimized });
   }
 
-  /** Without serdes keys and values are bytes. */
-  stream(topics: string | readonly string[]): Stream<Uint8Array, Uint8Array>;
-  stream<K, V>(topics: string | readonly string[], options: SourceOptions<K, V>): Stream<K, V>;
+  /** Reads a topic, several, or all that match a pattern. Without serdes, keys and values are bytes. */
+  stream(topics: Topics): Stream<Uint8Array, Uint8Array>;
+  stream<K, V>(topics: Topics, options: SourceOptions<K, V>): Stream<K, V>;
   stream(
-    topics: string | readonly string[],
+    topics: Topics,
     options: SourceOptions<unknown, unknown> = { key: bytes, value: bytes },
   ): unknown {
     const plan = this.#plan;
-    const named = typeof topics === "string" ? [topics] : topics;
-    checkSource(`stream("${named.join(", ")}")`, options);
+    const named = readOf(topics);
+    const label = named.pattern?.toString() ?? `"${named.topics.toSorted().join(", ")}"`;
+    checkSource(`stream(${label})`, options);
     const own = plan.names.operator("KSTREAM-SOURCE-", options.name);
     const make = (): Source => ({ flow: this.#source(own, named, options), options });
     // A topic is read once, however many streams are made of it.
-    const source = plan.shared(undefined, named.toSorted().join(), make);
+    const source = plan.shared(undefined, label, make);
     return new Stream(
       isAlike(source.options, options) ? source.flow : this.#source(own, named, options),
     );
@@ -68,7 +69,7 @@ export class StreamsBuilder {
 
   #source(
     name: string,
-    topics: readonly string[],
+    read: Read,
     { key, value, timestampOf, offsetReset }: SourceOptions<unknown, unknown>,
   ): Flow<unknown, unknown> {
     const plan = this.#plan;
@@ -76,7 +77,7 @@ export class StreamsBuilder {
       name,
       parents: [],
       write: (topology) =>
-        topology.addSource(name, { topics, key, value, timestampOf, offsetReset }),
+        topology.addSource(name, { ...read, key, value, timestampOf, offsetReset }),
     });
     return { plan, step, key, value, isMarked: false, sources: [name] };
   }
@@ -86,12 +87,14 @@ export class StreamsBuilder {
     topic: string,
     options: SourceOptions<K, V> & StoreOption & HistoryOption,
   ): Table<K, V> {
+    checkTopic("table()", topic);
     checkSource(`table("${topic}")`, options, ["store", "history"]);
     return sourceTable(this.#plan, topic, options);
   }
 
   /** One that every instance has whole, for joins by any key. */
   globalTable<K, V>(topic: string, options: SourceOptions<K, V> & StoreOption): GlobalTable<K, V> {
+    checkTopic("globalTable()", topic);
     checkSource(`globalTable("${topic}")`, options, ["store"]);
     return globalTable(this.#plan, topic, options);
   }
@@ -99,6 +102,20 @@ export class StreamsBuilder {
   build(): Topology {
     return this.#plan.build();
   }
+}
+
+type Topics = string | readonly string[] | RegExp;
+type Read = Pick<SourceNode, "topics" | "pattern">;
+
+function readOf(given: Topics): Read {
+  if (given instanceof RegExp) return { topics: [], pattern: given };
+  const topics = [given].flat();
+  if (topics.every((topic) => typeof topic === "string")) return { topics };
+  throw new TypeError("stream() takes a topic's name, an array of names, or a RegExp");
+}
+
+function checkTopic(where: string, topic: unknown): void {
+  if (typeof topic !== "string") throw new TypeError(`${where} takes the name of one topic`);
 }
 
 type Source = {

@@ -21,6 +21,9 @@ import { SinkProcessor } from "./sink-processor.ts";
 import type { Failure, SourceRecord, TaskSurroundings } from "./surroundings.ts";
 import { WaitingOperators } from "./waiting-operators.ts";
 
+const WAY_OUT =
+  '. To skip such records, set onFailure: "continue"; to keep them, set deadLetterTopic too';
+
 export class Task implements Host {
   readonly surroundings: TaskSurroundings;
   /** By name; what processors call their store. */
@@ -82,8 +85,7 @@ export class Task implements Host {
   // ------------------------------------------------------------ records
 
   /** `topic`: without the application's id if it is one of its own. */
-  addPartition(topic: string, partition: number): PartitionQueue {
-    const node = this.#sourceOf(topic);
+  addPartition(topic: string, partition: number, node = this.#sourceOf(topic)): PartitionQueue {
     const queue = new PartitionQueue(topic, partition, node, {
       failed: (reason, place, source) => {
         this.place = place;
@@ -305,7 +307,8 @@ export class Task implements Host {
     if (verdict === "continue") return this.surroundings.dropped("it failed", operator, place);
     const where = place && ` with the record ${place.topic}-${place.partition}@${place.offset}`;
     const told = reason instanceof Error ? reason.message : String(reason);
-    throw new StreamsError(`${operator} failed${where ?? ""}: ${told}`, { cause: reason });
+    const wayOut = place === undefined ? "" : WAY_OUT;
+    throw new StreamsError(`${operator} failed${where ?? ""}: ${told}${wayOut}`, { cause: reason });
   }
 }
 

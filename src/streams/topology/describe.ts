@@ -34,7 +34,7 @@ function describePart(topology: Topology, { id, nodes, isGlobal }: Subtopology):
 function headline(node: TopologyNode): string {
   switch (node.kind) {
     case "source":
-      return `Source: ${node.name} (topics: [${[...node.topics].sort().join(", ")}])`;
+      return `Source: ${node.name} (topics: ${node.pattern?.source ?? `[${node.topics.toSorted().join(", ")}]`})`;
     case "processor":
       return `Processor: ${node.name} (stores: [${node.stores.join(", ")}])`;
     case "sink":

@@ -61,6 +61,7 @@ class Chart {
   #originsOf(name: string): readonly string[] {
     const node = this.#topology.nodes.get(name)!;
     if (node.kind !== "source") return [this.#idOf(`node ${name}`)];
+    if (node.pattern !== undefined) return [this.#topic(String(node.pattern))];
     return node.topics.map((topic) => this.#topic(topic));
   }
 

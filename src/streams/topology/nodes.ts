@@ -14,6 +14,8 @@ export type SourceNode = {
   readonly kind: "source";
   readonly name: string;
   readonly topics: readonly string[];
+  /** Reads all topics whose names match. `topics` is empty then. */
+  readonly pattern?: RegExp | undefined;
   readonly key: Serde<unknown>;
   readonly value: Serde<unknown>;
   /** Left out: the record's own. A negative one means that the record is skipped. */

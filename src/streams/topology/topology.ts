@@ -55,7 +55,10 @@ export class Topology {
   readonly storeAliases = new Map<string, string>();
 
   addSource(name: string, source: Given<SourceNode>): void {
-    if (source.topics.length === 0) throw new RangeError(`the source ${name} needs a topic`);
+    const hasTopics = source.topics.length > 0;
+    if (hasTopics === (source.pattern !== undefined)) {
+      throw new RangeError(`the source ${name} needs a topic or a pattern, and not both`);
+    }
     for (const topic of source.topics) {
       const other = this.#readerOf(topic);
       if (other === undefined) continue;
