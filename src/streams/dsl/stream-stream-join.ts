@@ -161,8 +161,8 @@ type Join = {
 
 function twoSided({ left, right, kind, window, joiner, names, stores }: Join): PlanStep {
   const unmatched = kind === "inner" ? undefined : stores.unmatched;
-  const leftWindowed = windowing(left, names.windowed.left, stores.left);
-  const rightWindowed = windowing(right, names.windowed.right, stores.right);
+  const leftWindowed = windowing(left, names.windowed.left, stores.left, kind !== "inner");
+  const rightWindowed = windowing(right, names.windowed.right, stores.right, kind === "outer");
   const common = { window, joiner, unmatched };
   const sides = [
     joining(left, leftWindowed, names.joins.left, {
@@ -187,13 +187,18 @@ function twoSided({ left, right, kind, window, joiner, names, stores }: Join): P
   });
 }
 
-function windowing({ plan, step: before }: Untyped, name: string, store: AnyStore): PlanStep {
+function windowing(
+  { plan, step: before }: Untyped,
+  name: string,
+  store: AnyStore,
+  isOuter = false,
+): PlanStep {
   return plan.add({
     name,
     parents: [before],
     write: (topology) => {
       topology.addStore(store);
-      const create = (): Processor => new JoinWindowing(store);
+      const create = (): Processor => new JoinWindowing(store, isOuter);
       topology.addProcessor(name, { parents: [before.name], create, stores: [store.name] });
     },
   });

@@ -1,5 +1,6 @@
 // One side of a join of two streams. A record meets those of the other side that are near enough in time, and each pair
-// is joined when its second record comes. In left and outer joins those without a partner wait until none can come.
+// is joined when its second record comes. In left and outer joins those without a partner wait until none can come. A
+// record that has gone on alone is removed from its store, so that a late partner can't give it a second result.
 //
 // Lives on: anywhere (pure).
 
@@ -19,14 +20,17 @@ export type JoinWindow = {
 
 export type Joiner<K, L, R, V> = (left: L, right: R, key: K) => V;
 
-/** Keeps the records of a side for the other one; they go on first. */
+/** Keeps the records of a side for the other one. */
 export class JoinWindowing<K, V> implements Processor<K, V, K, V> {
   readonly #definition: StoreDefinition<JoinStore<K, V>>;
+  readonly #isOuter: boolean;
   #context!: OperatorContext<K, V>;
   #store!: JoinStore<K, V>;
 
-  constructor(definition: StoreDefinition<JoinStore<K, V>>) {
+  /** `isOuter`: stores each record before it goes on, because the join may remove it at once. */
+  constructor(definition: StoreDefinition<JoinStore<K, V>>, isOuter: boolean) {
     this.#definition = definition;
+    this.#isOuter = isOuter;
   }
 
   init(context: OperatorContext<K, V>): void {
@@ -35,9 +39,10 @@ export class JoinWindowing<K, V> implements Processor<K, V, K, V> {
   }
 
   process(record: StreamRecord<K, V>): void {
-    this.#context.forward(record);
+    if (!this.#isOuter) this.#context.forward(record);
     const { key, value, timestamp } = record;
     if (key !== null) this.#store.add(key, value, timestamp);
+    if (this.#isOuter) this.#context.forward(record);
   }
 }
 
@@ -74,8 +79,14 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
     this.#context = context;
     this.#partners = context.store(partners);
     this.#unmatched = unmatched && context.store(unmatched);
-    this.#unmatched?.advance(this.#partners.recordTimeMs);
-    if (this.#unmatched !== undefined) this.#waitForTime(this.#unmatched);
+    if (this.#unmatched === undefined) return;
+    this.#unmatched.joinStores[this.#otherSide] = this.#partners;
+    this.#unmatched.advance(this.#partners.recordTimeMs);
+    this.#waitForTime(this.#unmatched);
+  }
+
+  get #otherSide(): Side {
+    return this.#given.side === "left" ? "right" : "left";
   }
 
   #waitForTime(unmatched: UnmatchedStore<K, unknown, unknown>): void {
@@ -94,14 +105,14 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
 
   process(record: StreamRecord<K, unknown>): void {
     const { key, value, timestamp } = record;
-    const { isOuter } = this.#given;
+    const { isOuter, window } = this.#given;
     this.#unmatched?.advance(timestamp);
     if (key === null && value !== null && isOuter) return this.#sendAlone(record);
     if (key === null || value === null) return this.#context.drop("it has no key or no value");
     if (timestamp === this.#unmatched?.streamTimeMs) this.#sendClosed();
     if (this.#sendPairs(record) || !isOuter) return;
-    // Late ones are not kept: they would be the next to go anyway.
-    const isLate = timestamp + this.#afterMs < this.#unmatched!.streamTimeMs;
+    // Kafka Streams leaves out the grace here, and so reports "no partner" while one can still come.
+    const isLate = timestamp + this.#afterMs + window.graceMs < this.#unmatched!.streamTimeMs;
     if (isLate) this.#sendAlone(record);
     else this.#unmatched!.add(this.#given.side, record);
   }
@@ -116,7 +127,7 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
     let hasPartner = false;
     for (const partner of this.#partners.partnersOf(key, range)) {
       hasPartner = true;
-      this.#unmatched?.remove(side === "left" ? "right" : "left", key, partner.timestamp);
+      this.#unmatched?.remove(this.#otherSide, key, partner.timestamp);
       const joined = this.#join(side, value, partner.value, key);
       const later = Math.max(timestamp, partner.timestamp);
       this.#context.forward({ key, value: joined, timestamp: later, headers });
@@ -133,6 +144,8 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
   }
 
   #sendAlone(record: StreamRecord<K, unknown>, side = this.#given.side): void {
+    if (record.key !== null)
+      this.#unmatched!.joinStores[side]!.remove(record.key, record.timestamp);
     const value = this.#join(side, record.value, null, record.key);
     this.#context.forward({ ...record, value });
   }

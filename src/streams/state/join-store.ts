@@ -14,6 +14,8 @@ import type { StoreDefinition } from "./store-definition.ts";
 export interface JoinStore<K, V> {
   /** A `null` is not kept. */
   add(key: K, value: V | null, timestamp: number): void;
+  /** Removes all records with this key and timestamp. */
+  remove(key: K, timestamp: number): void;
   /** In the order of their timestamps. */
   partnersOf(key: K, range: TimeRange): Iterable<TimedValue<V>>;
   /** The latest timestamp that was added; -1 before the first. */
@@ -77,6 +79,12 @@ class JoinRows<K, V> implements JoinStore<K, V> {
       this.#sequence = Math.max(this.#sequence, readUint32(key, this.#keys.restOf(key)));
       return;
     }
+  }
+
+  remove(key: K, timestamp: number): void {
+    const range = { fromMs: timestamp, toMs: timestamp };
+    const rows = [...this.#rows.ofKey(this.#key.serialize(key), range)];
+    for (const row of rows) this.#rows.put(row.key, null, timestamp);
   }
 
   *partnersOf(key: K, range: TimeRange): Iterable<TimedValue<V>> {

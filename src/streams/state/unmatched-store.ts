@@ -8,6 +8,7 @@ import type { RecordHeader, StreamRecord } from "../record.ts";
 import type { Serde } from "../serdes.ts";
 import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
 import { CountedReader, CountedWriter } from "./counted-bytes.ts";
+import type { JoinStore } from "./join-store.ts";
 import { textOf } from "./key-text.ts";
 import type { Row, Rows } from "./rows.ts";
 import type { StoreDefinition } from "./store-definition.ts";
@@ -17,6 +18,8 @@ export type Unmatched<K, V> = StreamRecord<K, V> & { readonly side: Side };
 
 export interface UnmatchedStore<K, L, R> {
   readonly streamTimeMs: number;
+  /** All records of each side. Each side's operator sets the store that it has: that of its partners. */
+  readonly joinStores: Partial<Record<Side, JoinStore<K, unknown>>>;
   advance(timestamp: number): void;
   /** The time of the first one that waits; Infinity: none does. */
   firstMs(side: Side): number;
@@ -61,6 +64,7 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
   readonly #serdes: UnmatchedStoreOptions<K, L, R>;
   /** In the order of their rows, those of each side for themselves: one may have to wait longer than the other. */
   readonly #waiting = { left: newHeap(), right: newHeap() };
+  readonly joinStores = {};
   streamTimeMs: number;
 
   constructor(rows: Rows, serdes: UnmatchedStoreOptions<K, L, R>) {

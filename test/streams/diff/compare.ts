@@ -5,6 +5,8 @@
 //   thinks that there are some, and it remembers the wrong one: they come late, though never lost, if several wait or if
 //   `before` and `after` differ. Ours come at once, and a partner that comes still later finds them gone. They also have
 //   their own headers here, and there those of the record that was processed when they were sent.
+// - Kafka Streams may report no partner for such a record, and then a pair. Here it has one or the other: a record that is out
+//   of order waits until the grace ends, and one that has gone on alone has no pairs.
 // - A left join that waits for late updates of a table. Kafka Streams fails for a record without a key; here it goes on
 //   alone.
 // - Headers of sessions: their updates have none in Kafka Streams, and ours those of the record that they came of, like
@@ -33,11 +35,10 @@ export function differenceOf(one: Case, java: Written, ours: Written): string | 
   }
   const leaveOut = exceptionsOf(one);
   const comparable = (line = ""): string => leaveOut.reduce((rest, each) => each(rest), line);
-  const at = one.inputs.findIndex(
-    (_, n) => comparable(java.lines[n]) !== comparable(ours.lines[n]),
-  );
+  const expected = waitsForPartners(one) ? withoutSecondResults(java, ours) : java.lines;
+  const at = one.inputs.findIndex((_, n) => comparable(expected[n]) !== comparable(ours.lines[n]));
   if (at !== -1) return `input ${at}`;
-  return waitsForPartners(one) ? lateness(java, ours) : undefined;
+  return waitsForPartners(one) ? lateness(one, java, ours) : undefined;
 }
 
 /** What of a line is not compared. */
@@ -110,16 +111,38 @@ function alone(line: string): string[] {
   return withoutHeaders(line).split(" ").filter(isAlone);
 }
 
-/** Each has to come, and no later than it does in Kafka Streams, unless a late partner finds it there first. */
-function lateness(java: Written, ours: Written): string | undefined {
+/** The lines of Kafka Streams without pairs that we lack because one of their records has gone on alone. */
+function withoutSecondResults(java: Written, ours: Written): string[] {
+  const gone: string[] = [];
+  return java.lines.map((line, at) => {
+    gone.push(...alone(ours.lines[at]!));
+    const own = ours.lines[at]!.split(" ");
+    const isSecond = (text: string): boolean => {
+      if (own.includes(text)) own.splice(own.indexOf(text), 1);
+      else return gone.some((each) => hasPair(text, each));
+      return false;
+    };
+    return without(isSecond)(line);
+  });
+}
+
+/** Each has to come, and no later than it does in Kafka Streams, unless a late partner finds it first or the grace isn't over. */
+function lateness({ topology, inputs }: Case, java: Written, ours: Written): string | undefined {
+  const hasGrace = topology.some(({ withinMs, graceMs }) => withinMs !== undefined && graceMs! > 0);
   const waiting: string[] = [];
+  const withinGrace: string[] = [];
   for (const [at, line] of java.lines.entries()) {
     waiting.push(...alone(ours.lines[at]!));
     for (const text of alone(line)) {
       const found = waiting.indexOf(text);
-      if (found === -1) return `input ${at}: ${text} is missing`;
-      waiting.splice(found, 1);
+      if (found !== -1) waiting.splice(found, 1);
+      else if (hasGrace && text.endsWith(`@${inputs[at]!.ts}`)) withinGrace.push(text);
+      else return `input ${at}: ${text} is missing`;
     }
+  }
+  for (const text of withinGrace) {
+    if (waiting.includes(text)) waiting.splice(waiting.indexOf(text), 1);
+    else if (!hasPair(ours.lines.join(" "), text)) return `${text} is missing`;
   }
   const all = java.lines.join(" ");
   const tooMany = waiting.find((text) => !hasPair(all, text));
