@@ -177,10 +177,7 @@ export class PromisingProducer {
   send(topic: string, input: RecordInput): Promise<Sent> {
     const { partition } = input;
     const record = recordOf(input, this.cluster.ports.clock);
-    const sent = deliveryOf(topic, (hear) => {
-      if (partition === undefined) this.router.send(topic, record, hear);
-      else this.producer.send(topic, partition, record, (delivery) => hear(delivery, partition));
-    });
+    const sent = deliveryOf(topic, (hear) => this.router.send(topic, record, hear, partition));
     this.underWay.add(sent);
     const forget = () => void this.underWay.delete(sent);
     sent.then(forget, forget);

@@ -11,6 +11,8 @@ import type { Producer } from "./producer.ts";
 
 type Routed = {
   readonly record: OutgoingRecord;
+  /** Undefined: the router chooses it. */
+  readonly partition: number | undefined;
   /** `index`: the partition, -1 when it never came to one. */
   readonly delivered: (delivery: DeliveryReport, index: number) => void;
 };
@@ -30,25 +32,35 @@ export class RecordRouter {
     this.sticky = new StickyPartitions(fnv1a32(cluster.options.clientId));
   }
 
-  send(topic: string, record: OutgoingRecord, delivered: Routed["delivered"]): void {
+  /** A record with a `partition` waits behind earlier ones too, or it would overtake them. */
+  send(
+    topic: string,
+    record: OutgoingRecord,
+    delivered: Routed["delivered"],
+    partition?: number,
+  ): void {
+    const routed = { record, partition, delivered };
     const waiting = this.waiting.get(topic);
-    if (waiting !== undefined) waiting.push({ record, delivered });
-    else if (this.cluster.topic(topic) === undefined) this.ask(topic, [{ record, delivered }]);
-    else this.route(topic, { record, delivered });
+    if (waiting !== undefined) waiting.push(routed);
+    else if (partition === undefined && this.cluster.topic(topic) === undefined)
+      this.ask(topic, [routed]);
+    else this.route(topic, routed);
   }
 
-  private route(topic: string, { record, delivered }: Routed): void {
-    const partitionCount = this.cluster.topic(topic)!.partitions.size;
-    const index =
-      record.key === undefined || record.key === null
-        ? this.sticky.pick(
-            topic,
-            partitionCount,
-            (at) => this.producer.hasOpenBatch(topic, at),
-            (at) => this.cluster.hasLeader(topic, at),
-          )
-        : partitionOfKey(record.key, partitionCount);
+  private route(topic: string, { record, partition, delivered }: Routed): void {
+    const index = partition ?? this.choose(topic, record);
     this.producer.send(topic, index, record, (delivery) => delivered(delivery, index));
+  }
+
+  private choose(topic: string, { key }: OutgoingRecord): number {
+    const partitionCount = this.cluster.topic(topic)!.partitions.size;
+    if (key !== undefined && key !== null) return partitionOfKey(key, partitionCount);
+    return this.sticky.pick(
+      topic,
+      partitionCount,
+      (at) => this.producer.hasOpenBatch(topic, at),
+      (at) => this.cluster.hasLeader(topic, at),
+    );
   }
 
   private ask(topic: string, waiting: Routed[], attempt = 1): void {
@@ -62,7 +74,7 @@ export class RecordRouter {
       const code = String(this.cluster.refusalOf(topic) ?? "no leader");
       for (const routed of waiting) {
         if (isKnown) this.route(topic, routed);
-        else routed.delivered({ kind: "refused", code }, -1);
+        else routed.delivered({ kind: "refused", code }, routed.partition ?? -1);
       }
     });
   }

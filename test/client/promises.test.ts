@@ -15,6 +15,21 @@ function stageWith(partitions = 3) {
   return { stage, broker, client: new Client(stage.ports, options) };
 }
 
+test("a record with a partition doesn't overtake one that waits for metadata", async () => {
+  const { stage, client } = stageWith(1);
+  const producer = client.producer();
+  const sent = await stage.settled(
+    Promise.all([
+      producer.send("words", { key: "k", value: "one" }),
+      producer.send("words", { partition: 0, value: "two" }),
+    ]),
+  );
+  assert.deepEqual(
+    sent.map(({ offset }) => offset),
+    [0, 1],
+  );
+});
+
 test("records by key come to one partition, and are read back with everything they had", async () => {
   const { stage, client } = stageWith();
   const producer = client.producer();

@@ -90,8 +90,7 @@ export class RecordSender {
       } else told(deliveryFailure(report, topic, this.cluster), -1);
       for (const wake of this.wake.splice(0)) wake();
     };
-    if (partition === undefined) this.router.send(topic, record, delivered);
-    else this.producer.send(topic, partition, record, delivered);
+    this.router.send(topic, record, delivered, partition);
   }
 
   /** From then on, records that can't be delivered fail instead of being retried. */

@@ -170,8 +170,7 @@ export class TransactionalProducer {
       delivered(delivery, index);
       this.settle(undefined, 1);
     };
-    if (partition === undefined) this.router.send(topic, record, hear);
-    else this.producer.send(topic, partition, record, (delivery) => hear(delivery, partition));
+    this.router.send(topic, record, hear, partition);
   }
 
   /** So many records are about to be written; gives why they must not be. */
