@@ -83,7 +83,7 @@ const unplaced = { headers: [], partition: undefined, timestampMs: undefined };
 
 // ------------------------------------------------------------ text
 
-type ReadLine = (line: Line) => RecordToSend | string;
+type ReadLine = (line: Line) => InputItem["record"];
 
 async function* textItems(
   { given, chunks, signal, say }: Source,
@@ -121,6 +121,7 @@ function textReader(given: Given, common: Common): ReadLine {
     const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const cut = delimiter.length === 0 ? -1 : line.indexOf(delimiter);
     if (delimiter.length > 0 && cut < 0) {
+      if (line.toString().trim() === "") return undefined;
       return `it has no ${JSON.stringify(delimiter.toString())} between key and value`;
     }
     const value = decode(cut < 0 ? line : line.subarray(cut + delimiter.length));

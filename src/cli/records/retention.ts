@@ -97,9 +97,12 @@ export class Retention {
   /** Undefined: no record is older than the topic's own retention. */
   get report(): string | undefined {
     if (this.ageMs < this.ownMs) return undefined;
-    if (this.isFixed) return `${this.why}, and will be deleted`;
-    const raised = `it now keeps records for ${spanText(this.raisedMs)}`;
     const { topic, ownMs } = this;
+    if (this.isFixed) {
+      const again = `gofka topics delete ${topic}, and begin again with --config ${RETENTION_KEY}=-1`;
+      return `${this.why}, and will be deleted; to keep them, ${again}`;
+    }
+    const raised = `it now keeps records for ${spanText(this.raisedMs)}`;
     return `${this.why}, so ${raised}; gofka topics alter ${topic} --set ${RETENTION_KEY}=${ownMs} deletes them`;
   }
 

@@ -71,7 +71,10 @@ describe("topics that move", () => {
     const { out } = await there("topics describe copied imported --format json");
     assert.equal(out.match(new RegExp(`"retention.ms": "${48 * day}"`, "g"))?.length, 2);
     const chosen = await run(`${copy.replace("copied", "short")} --config retention.ms=${day}`);
-    assert.match(chosen.err, /older than its retention of 1 d, and will be deleted\n$/);
+    assert.match(
+      chosen.err,
+      /older than its retention of 1 d, and will be deleted; .*retention\.ms=-1/,
+    );
   });
 
   it("are not exported into a folder that has them, or a part of them, already", async (t) => {

@@ -83,7 +83,7 @@ describe("what people write", () => {
     const wanted = [{ group: "=sum", topic: "-orders", partition: 3, offset: 7 }];
     assert.deepEqual(offsetsInFile("x.csv", `sep=;\r\n${rows}`, ["=sum"]), wanted);
     const broken = () => offsetsInFile("x.csv", "=sum,-orders,3,7.5", ["=sum"]);
-    assert.throws(broken, /line 1 is not topic,partition,offset/);
+    assert.throws(broken, /line 1 is not group,topic,partition,offset: "7.5" isn't a whole number/);
     assert.throws(() => offsetsInFile("x.csv", "\n", ["a"]), /x\.csv has no offsets/);
   });
 });

@@ -124,6 +124,18 @@ describe("records by command", () => {
     assert.equal(out, "aé1\nbé2\ncé3\n");
   });
 
+  it("keep their order when only some name a partition", async () => {
+    const stdin = '{"key":"a","value":"1"}\n{"value":"2","partition":0}\n{"value":"3"}\n';
+    await run("produce mixed --format json", { stdin });
+    assert.equal((await run("consume mixed --until end")).out, "1\n2\n3\n");
+  });
+
+  it("aren't made of blank lines where each line has a key", async () => {
+    const stdin = "a:1\n  \nb:2\n\n";
+    const { code, err } = await run("produce gaps --key-delimiter :", { stdin });
+    assert.deepEqual([code, err], [0, "2 records written to gaps\n"]);
+  });
+
   it("are split at a byte that isn't ASCII", async (t) => {
     const file = join(scratchDirectory(t), "bytes");
     writeFileSync(file, Buffer.from("k\xfev\n", "latin1"));

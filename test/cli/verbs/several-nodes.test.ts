@@ -46,6 +46,18 @@ describe("gofka against three nodes", () => {
     assert.match((await run("partitions reassign orders:7 --brokers 1")).err, /no partition 7/);
   });
 
+  it("names what a plan has wrong in a dry run", async () => {
+    await run("topics create planned --assignment 1");
+    const partitions = [
+      { topic: "Planned", partition: 0, replicas: [2] },
+      { topic: "planned", partition: 0, replicas: [7] },
+    ];
+    const stdin = JSON.stringify({ partitions });
+    const { code, out } = await run("partitions reassign --from-file - --dry-run", { stdin });
+    assert.equal(code, 1);
+    assert.match(out, /there is no partition 0 of "Planned"\n.*there is no broker 7\n$/);
+  });
+
   it("calls off a move to a node that does not come back", async () => {
     await run("topics create stuck --assignment 1");
     node(3).pause();

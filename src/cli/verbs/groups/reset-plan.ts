@@ -148,10 +148,14 @@ export function offsetsInFile(
     // Some programs write whole numbers as 3.0.
     const isNumber = /^\d{1,16}(?:\.0+)?$/;
     if (group === undefined || !topic || !isNumber.test(partition) || !isNumber.test(offset)) {
-      const wanted = one === undefined ? "group,topic,partition,offset" : "topic,partition,offset";
-      throw notUnderstood(
-        `${file}, line ${number} is not ${wanted}: "${cells.join().slice(0, 80)}"`,
-      );
+      const hasGroup = one === undefined || (names.includes("group") && cells.length > 3);
+      const wanted = columns.slice(hasGroup ? 0 : 1).join();
+      const odd = [partition, offset].find((cell) => cell !== "" && !isNumber.test(cell));
+      const what =
+        odd === undefined
+          ? `"${cells.join().slice(0, 80)}"`
+          : `"${odd.slice(0, 80)}" isn't a whole number`;
+      throw notUnderstood(`${file}, line ${number} is not ${wanted}: ${what}`);
     }
     if (!groups.includes(group)) {
       throw notUnderstood(`${file}, line ${number} is for group "${group}", which was not named`);

@@ -11,6 +11,7 @@ import {
 import type { AdminRequests, TopicPartition } from "../../../client/admin/requests.ts";
 import type { DescribedTopic } from "../../../client/admin/topics.ts";
 import { describeTopics } from "../../../client/admin/topics.ts";
+import { ClientError } from "../../../client/client-error.ts";
 import type { Call } from "../../frame/call.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
@@ -77,9 +78,11 @@ export const command = verb({
       .filter(({ from, to }) => from.join() !== to.join());
     if (rows.length === 0) say("all replicas are where they should be");
     if (given.has("--dry-run") || rows.length === 0) {
+      const { brokers } = await describeCluster(requests);
+      const nodeIds = brokers.map(({ nodeId }) => nodeId);
       return showChanges(
         call,
-        rows.map((row) => ({ ...row, error: null })),
+        rows.map((row) => ({ ...row, error: foreseenError(row, nodeIds) })),
       );
     }
     const shown = { isWide: false, columns: terminal.columns };
@@ -101,6 +104,20 @@ export const command = verb({
 
 function keyOf({ topic, partition }: TopicPartition): string {
   return `${topic} ${partition}`;
+}
+
+/** The protocol has no dry run, so a plan from a file is checked here. */
+function foreseenError(
+  { topic, partition, from, to }: TopicPartition & Record<"from" | "to", readonly number[]>,
+  nodeIds: readonly number[],
+): ClientError | null {
+  if (from.length === 0) {
+    const about = `there is no partition ${partition} of "${topic}"`;
+    return new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", about);
+  }
+  const missing = to.find((nodeId) => !nodeIds.includes(nodeId) && !from.includes(nodeId));
+  if (missing === undefined) return null;
+  return new ClientError("refused", "INVALID_REPLICA_ASSIGNMENT", `there is no broker ${missing}`);
 }
 
 async function planOf(
