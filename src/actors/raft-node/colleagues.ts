@@ -15,8 +15,9 @@ import { votersOf } from "./core/state.ts";
 import type { Args, RaftNodeSelf } from "./events.ts";
 import type { RaftNodeSettings } from "./messages.ts";
 import { FollowerTimes } from "./follower-times.ts";
+import { arePinned, electsEmptyLog, isOfOtherQuorum } from "./other-quorum.ts";
 import { QuorumHealth } from "./quorum-health.ts";
-import { fromWire, toWire } from "./wire-form.ts";
+import { fromWire, isPinnedIn, toWire } from "./wire-form.ts";
 
 const CHANNEL = "raft";
 
@@ -37,6 +38,10 @@ export class Colleagues {
   #leaderId: number | null = null;
   /** Where this node listens. */
   #port = 0;
+  /** A node whose log has pinned the voters has been heard: the cluster exists, and must not be begun again. */
+  #isClusterKnown = false;
+  /** Nodes of another quorum that the log has named. */
+  readonly #strangers = new Set<number>();
 
   constructor(
     settings: RaftNodeSettings,
@@ -140,7 +145,8 @@ export class Colleagues {
   }
 
   send(nodeId: number, message: RaftMessage): void {
-    const said = toWire(message.kind === "observe" ? this.#withPort(message) : message);
+    const fields = toWire(message.kind === "observe" ? this.#withPort(message) : message);
+    const said = { ...fields, isPinned: arePinned(this.#watched) };
     const lane = message.kind === "snapshotChunk" ? this.#laneOfBulk(nodeId) : "control";
     this.#out.peer({ do: "send", lane, nodeId, channel: CHANNEL, message: said });
   }
@@ -167,7 +173,7 @@ export class Colleagues {
     this.#out.peer({ do: "dial", lane: "control", nodeId, address: { host, port } });
   }
 
-  /** What a node says, as a step takes it; undefined when it makes no sense. */
+  /** What a node says, as a step takes it; undefined when it makes no sense or is to be ignored. */
   understand(
     { nodeId: from, directoryId, message: said }: Args<"peerMessage">,
     raft: RaftState,
@@ -178,11 +184,25 @@ export class Colleagues {
       this.#out.log("error", "ignored an invalid Raft message from another node", { nodeId: from });
       return undefined;
     }
-    if (message.kind === "leaderIs") this.#dialLeader(message);
     const isId = directoryId !== null && writeUuid(new Uint8Array(16), 0, directoryId);
     const disk = isId ? directoryId : null;
     const received: Received = { event: "received", from, directoryId: disk, message };
+    if (!this.#admits(raft, received, isPinnedIn(said))) return undefined;
+    if (message.kind === "leaderIs") this.#dialLeader(message);
     this.times.note(received, raft, nowMs);
     return received;
+  }
+
+  #admits(raft: RaftState, received: Received, isPinned: boolean | undefined): boolean {
+    const { from: peer, message } = received;
+    this.#isClusterKnown ||= isPinned === true;
+    if (this.#isClusterKnown && electsEmptyLog(raft, message)) return false;
+    if (!isOfOtherQuorum(raft, received, isPinned)) return true;
+    if (this.#strangers.has(peer)) return false;
+    this.#strangers.add(peer);
+    const event =
+      'ignoring a node that belongs to another quorum with this cluster id: see "Recover from a lost majority" in docs/OPERATIONS.md';
+    this.#out.log("error", event, { peer });
+    return false;
   }
 }

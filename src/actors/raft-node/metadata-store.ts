@@ -76,7 +76,9 @@ function logSettings(segmentBytes: number): LogSettings {
   };
 }
 
-export function* openStore(settings: RaftNodeSettings, nowMs: number): Routine<OpenedStore> {
+type StoreSettings = Pick<RaftNodeSettings, "directory" | "segmentBytes" | "nodeId" | "voters">;
+
+export function* openStore(settings: StoreSettings, nowMs: number): Routine<OpenedStore> {
   const { directory, segmentBytes } = settings;
   const notes: string[] = [];
   yield* makeSafeDirectory(directory);
@@ -127,18 +129,29 @@ export function* openStore(settings: RaftNodeSettings, nowMs: number): Routine<O
 /** Who votes has to be known before the first step, committed or not. */
 function* votersInLog(log: Log, from: number): Routine<VotersAt[]> {
   const sets: VotersAt[] = [];
+  yield* walkLog(log, from, (bytes, position) => {
+    const voters = votersIn(bytes, position);
+    const offset = baseOffsetOf(bytes, position);
+    if (voters !== null && offset >= from) sets.push({ offset, voters });
+  });
+  return sets;
+}
+
+/** Visits each batch from the one that holds offset `from` to the end of the log. */
+export function* walkLog(
+  log: Log,
+  from: number,
+  visit: (bytes: Uint8Array, position: number) => void,
+): Routine<void> {
   let at = Math.max(from, log.logStartOffset);
   while (at < log.logEndOffset) {
     const bytes = yield* log.read(at, READ_BYTES, log.logEndOffset, true);
     if (bytes.length === 0) need(failure("corrupt", `the metadata log ends at ${at}`));
     for (let position = 0; position < bytes.length; position += batchSizeAt(bytes, position)) {
-      const voters = votersIn(bytes, position);
-      const offset = baseOffsetOf(bytes, position);
-      if (voters !== null && offset >= from) sets.push({ offset, voters });
+      visit(bytes, position);
       at = nextOffsetOf(bytes, position);
     }
   }
-  return sets;
 }
 
 /** With its name on disk, and those of the directories above it, until a start has got that far. */

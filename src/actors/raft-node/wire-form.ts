@@ -62,6 +62,12 @@ export function fromWire(value: unknown): RaftMessage | undefined {
   }
 }
 
+/** Whether the sender's log has pinned the voters; undefined for nodes of earlier releases. */
+export function isPinnedIn(message: unknown): boolean | undefined {
+  const { isPinned } = message as Fields;
+  return typeof isPinned === "boolean" ? isPinned : undefined;
+}
+
 function appendFrom(term: number, fields: Fields): MessageOf<"append"> | undefined {
   const { round, from, prevEpoch, commitEnd, batches: blobs } = fields;
   if (!isCount(round) || !isCount(from) || !isCount(commitEnd) || !isEpoch(prevEpoch)) {

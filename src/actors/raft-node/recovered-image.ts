@@ -1,0 +1,67 @@
+// The metadata that a cluster continues with after it has lost a majority of its voters (recovery.ts).
+//
+// Lives on: anywhere (pure).
+
+import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
+import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+
+// The lost voters may have committed changes that the survivor never got. Clients ignore metadata with epochs below
+// those they have seen, and two producers with one id would have their records taken for duplicates.
+const EPOCHS_SKIPPED = 1_000;
+const PRODUCER_IDS_SKIPPED = 1_000_000;
+
+/** `whole`: a remaining replica has every acknowledged record. `behind`: none was in sync. `gone`: none remains. */
+export type Prospect = "whole" | "behind" | "gone";
+
+export function prospectOf(partition: PartitionRegistration, lost: readonly number[]): Prospect {
+  if (partition.replicas.every((id) => lost.includes(id))) return "gone";
+  return wholeReplicas(partition, lost).length > 0 ? "whole" : "behind";
+}
+
+function wholeReplicas(
+  { isr, eligibleLeaderReplicas }: PartitionRegistration,
+  lost: readonly number[],
+): readonly number[] {
+  return [...isr, ...(eligibleLeaderReplicas ?? [])].filter((id) => !lost.includes(id));
+}
+
+export function recoveredRecords(
+  image: MetadataImage,
+  lost: readonly number[],
+): readonly MetadataRecord[] {
+  const records = image.snapshot().records.flatMap((record): MetadataRecord[] => {
+    const { kind, value } = record;
+    if (kind === "ProducerIdsRecord") return [];
+    if (kind === "RegisterBrokerRecord" && lost.includes(value.brokerId)) {
+      return [{ kind, value: { ...value, fenced: true } }];
+    }
+    if (kind !== "PartitionRecord") return [record];
+    return [{ kind, value: { ...value, ...withoutLost(value, lost), ...laterEpochs(value) } }];
+  });
+  const nextProducerId = image.nextProducerId + PRODUCER_IDS_SKIPPED;
+  const value = { brokerId: -1, brokerEpoch: -1, nextProducerId };
+  return [...records, { kind: "ProducerIdsRecord", value }];
+}
+
+function laterEpochs({ leaderEpoch, partitionEpoch }: PartitionRegistration) {
+  return {
+    leaderEpoch: leaderEpoch + EPOCHS_SKIPPED,
+    partitionEpoch: partitionEpoch + EPOCHS_SKIPPED,
+  };
+}
+
+/**
+ * Without this the survivor would leave the in-sync set to the lost nodes as it starts, and the partition would wait
+ * for them for ever. The controller elects an eligible replica, or else the first of the last known ones.
+ */
+function withoutLost(
+  partition: PartitionRegistration,
+  lost: readonly number[],
+): Partial<PartitionRegistration> {
+  const remaining = partition.replicas.filter((id) => !lost.includes(id));
+  if (remaining.length === partition.replicas.length) return {};
+  if (remaining.length === 0) return { leader: -1 };
+  const whole = wholeReplicas(partition, lost);
+  const lastKnownElr = whole.length > 0 ? whole : remaining;
+  return { leader: -1, isr: [], eligibleLeaderReplicas: whole, lastKnownElr };
+}

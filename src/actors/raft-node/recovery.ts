@@ -1,0 +1,144 @@
+// The way back from a lost majority: a stopped voter becomes the only one with a vote. The other voters' entries are
+// vacated, so each gets its vote back once it has caught up (ADR 0027).
+//
+// The whole change is one snapshot, so a crash leaves the old state or the new one. The snapshot lies far beyond the
+// log's end and term: a node that turns up with its old log gets it in place of all that it has.
+//
+// Lives on: the thread of `gofka cluster quorum recover` (over the Disk port).
+
+import { failure, need } from "../../base/outcome.ts";
+import type { MetadataImage } from "../../metadata/image.ts";
+import { Replay } from "../../metadata/replay.ts";
+import { encodeSnapshot } from "../../metadata/snapshot-file.ts";
+import { encodeMetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { Routine } from "../../runtime/routine.ts";
+import { disk } from "../../runtime/routine.ts";
+import { readSmallFile } from "../../storage/disk-steps.ts";
+import type { MetaProperties } from "../../storage/meta-properties.ts";
+import { decodeMetaProperties, META_PROPERTIES_FILE } from "../../storage/meta-properties.ts";
+import { addEntries } from "./applier.ts";
+import type { VoterSet } from "./core/voters.ts";
+import { isVacant, isVoter, LOST_DIRECTORY, majorityOf, voterOf } from "./core/voters.ts";
+import type { CommittedEntry } from "./messages.ts";
+import type { OpenedStore } from "./metadata-store.ts";
+import { METADATA_TOPIC, openStore, walkLog } from "./metadata-store.ts";
+import type { Prospect } from "./recovered-image.ts";
+import { prospectOf, recoveredRecords } from "./recovered-image.ts";
+import { Snapshots } from "./snapshots.ts";
+
+const TERMS_SKIPPED = 10_000;
+const OFFSETS_SKIPPED = 100_000_000;
+const META_PROPERTIES_BYTES_MAX = 64 * 1024;
+/** Nothing is appended, so any size will do. */
+const SEGMENT_BYTES = 1024 * 1024 * 1024;
+
+export type Survivor = {
+  /** First directory of `log.dirs`: its id is the voter's. */
+  readonly dataDirectory: string;
+  readonly metadataLogDirectory: string;
+  /** Ids of the nodes whose data is gone. */
+  readonly lost: readonly number[];
+};
+
+export type RecoveryPlan = {
+  readonly nodeId: number;
+  /** Term and offset at which the log ends. The survivor with the highest ones has lost the least. */
+  readonly term: number;
+  readonly logEnd: number;
+  readonly voters: VoterSet;
+  /** Names such as `orders-0`. */
+  readonly partitions: Readonly<Record<Prospect, readonly string[]>>;
+  readonly carryOut: (nowMs: number) => Routine<void>;
+};
+
+/** Repairs the log as a start would, and changes nothing else. Raises `refused` where a recovery is wrong. */
+export function* planRecovery(survivor: Survivor, nowMs: number): Routine<RecoveryPlan> {
+  const { lost } = survivor;
+  const own = yield* identityOf(survivor);
+  const { nodeId, directoryId } = own;
+  const directory = `${survivor.metadataLogDirectory}/${METADATA_TOPIC}-0`;
+  const settings = { directory, nodeId, voters: [], segmentBytes: SEGMENT_BYTES };
+  const store = yield* openStore(settings, nowMs);
+  const { log } = store;
+  const voters = store.voterSets.at(-1)?.voters ?? store.snapshot?.voters ?? [];
+  const image = yield* imageOf(store);
+  const objection = objectionTo(survivor, own, voters, image);
+  if (objection !== undefined) need(failure("refused", objection));
+  const id = {
+    endOffset: log.logEndOffset + OFFSETS_SKIPPED,
+    epoch: store.vote.term + TERMS_SKIPPED,
+  };
+  const next = voters.map((voter) => ({
+    ...voter,
+    directoryId: voter.nodeId === nodeId ? directoryId : LOST_DIRECTORY,
+  }));
+  return {
+    ...{ nodeId, voters, term: store.lastEpoch, logEnd: log.logEndOffset },
+    partitions: prospectsOf(image, lost),
+    *carryOut(atMs) {
+      const records = recoveredRecords(image, lost).map((record) => encodeMetadataRecord(record));
+      const snapshots = new Snapshots(directory, log, store.snapshots);
+      yield* snapshots.install(id, encodeSnapshot(id, records, atMs, next), atMs);
+      yield* log.close();
+    },
+  };
+}
+
+function* identityOf({ dataDirectory, metadataLogDirectory }: Survivor): Routine<MetaProperties> {
+  const path = `${dataDirectory}/${META_PROPERTIES_FILE}`;
+  const bytes = yield* readSmallFile(path, META_PROPERTIES_BYTES_MAX);
+  if (bytes === null) return need(failure("refused", `there is no ${path}`));
+  const entries = yield* disk("list", { path: metadataLogDirectory });
+  if (!entries.some(({ name }) => name === `${METADATA_TOPIC}-0`)) {
+    const hint = "name the first directory of log.dirs, and metadata.log.dir if it is set";
+    need(failure("refused", `${metadataLogDirectory} has no metadata log: ${hint}`));
+  }
+  return need(decodeMetaProperties(bytes));
+}
+
+/** With the entries that this node doesn't know to be committed: the lost voters may have acknowledged them. */
+function* imageOf({ log, snapshot }: OpenedStore): Routine<MetadataImage> {
+  const from = snapshot?.id.endOffset ?? 0;
+  const entries: CommittedEntry[] = [];
+  yield* walkLog(log, from, (bytes, position) => addEntries(entries, bytes, position, from));
+  const replay = new Replay();
+  for (const record of [...(snapshot?.records ?? []), ...entries.map((entry) => entry.record)]) {
+    const problem = replay.next(record);
+    if (problem !== undefined) need(failure("corrupt", `the metadata log has ${problem}`));
+  }
+  return replay.image;
+}
+
+function objectionTo(
+  { dataDirectory, lost }: Survivor,
+  { nodeId, directoryId }: MetaProperties,
+  voters: VoterSet,
+  image: MetadataImage,
+): string | undefined {
+  if (voters.length === 0) {
+    return `the metadata log of node ${nodeId} names no voters: the node is new or alone, or not all voters have ever been up. Start the other nodes`;
+  }
+  if (voterOf(voters, nodeId) === undefined) return `node ${nodeId} is not a voter`;
+  if (lost.includes(nodeId)) return `${dataDirectory} belongs to node ${nodeId}, which isn't lost`;
+  if ((image.brokers().get(nodeId)?.logDirs.indexOf(directoryId) ?? 0) > 0) {
+    return `${dataDirectory} is not the first directory of log.dirs`;
+  }
+  const unknown = lost.find((id) => voterOf(voters, id) === undefined && !image.brokers().has(id));
+  if (unknown !== undefined) return `the cluster has no node ${unknown}`;
+  const remaining = voters
+    .filter((voter) => !isVacant(voter) && !lost.includes(voter.nodeId))
+    .filter((voter) => voter.nodeId !== nodeId || isVoter(voters, nodeId, directoryId))
+    .map((voter) => voter.nodeId);
+  if (remaining.length < majorityOf(voters)) return undefined;
+  return `the remaining voters (${remaining.join(", ")}) are a majority: start them, no recovery is needed`;
+}
+
+function prospectsOf(image: MetadataImage, lost: readonly number[]): RecoveryPlan["partitions"] {
+  const names: Record<Prospect, string[]> = { whole: [], behind: [], gone: [] };
+  for (const { name, partitions } of image.topics()) {
+    for (const partition of partitions) {
+      names[prospectOf(partition, lost)].push(`${name}-${partition.partitionId}`);
+    }
+  }
+  return names;
+}
