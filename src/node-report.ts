@@ -46,12 +46,25 @@ export type NodeReport = {
   readonly metadata: MetadataReport | null;
 };
 
-export type NodeStanding = {
+export type MetadataStanding = {
+  /** Leader of the metadata; -1: none is known. */
+  readonly leaderId: number;
+  readonly lacksVote: boolean;
+  /** Paths of the data directories whose disks are full or hang. */
+  readonly blockedDirectories: readonly string[];
+};
+
+const unknownStanding: MetadataStanding = {
+  leaderId: -1,
+  lacksVote: false,
+  blockedDirectories: [],
+};
+
+export type NodeStanding = MetadataStanding & {
+  readonly nodeId: number;
   readonly phase: NodePhase;
   /** While it runs; null: it has not answered. */
   readonly workers: readonly (BrokerStanding | null)[];
-  /** Of the metadata; -1: nobody is known. */
-  readonly leaderId: number;
 };
 
 type Nothing = Record<string, never>;
@@ -61,7 +74,7 @@ export type ReportRequests = {
   readMetadata: Call<Nothing, MetadataReport>;
   ping: Call<Nothing, null>;
   standing: BrokerProtocol["standing"];
-  quorum: Call<Nothing, { readonly leaderId: number }>;
+  quorum: Call<Nothing, MetadataStanding>;
 };
 
 const WITHIN_MS = 30_000;
@@ -93,7 +106,11 @@ export function reportRequests(
       worker.askFromOutside(brokerRef(worker.index), "standing", {}, WITHIN_MS, done),
     quorum: (_, done) =>
       worker.askFromOutside<RaftReading | null>(raftNodeRef(), "read", {}, WITHIN_MS, (raft) =>
-        done(raft.ok ? success({ leaderId: raft.value?.leaderId ?? -1 }) : raft),
+        worker.askFromOutside(controllerRef(), "blockedDirectories", {}, WITHIN_MS, (blocked) => {
+          if (!raft.ok || !blocked.ok) return done(raft.ok ? blocked : raft);
+          const { leaderId, lacksVote } = raft.value ?? unknownStanding;
+          done(success({ leaderId, lacksVote, blockedDirectories: blocked.value }));
+        }),
       ),
     readGroups: (_, done) => worker.askFromOutside(meter, "readGroups", {}, WITHIN_MS, done),
     readMetadata: (_, done) =>
@@ -150,13 +167,14 @@ export function* isAlive({ phase, all, aside }: AskWorkers): Steps<{ phase: Node
 }
 
 /** Whether clients should come. Asked often, so it costs next to nothing. */
-export function* standingOf({ phase, all, aside }: AskWorkers): Steps<NodeStanding> {
-  if (phase !== "running") return { phase, workers: [], leaderId: -1 };
+export function* standingOf({ nodeId, phase, all, aside }: AskWorkers): Steps<NodeStanding> {
+  if (phase !== "running") return { nodeId, phase, workers: [], ...unknownStanding };
   const workers = yield* takeAll(all("standing"));
   const quorum = yield* take(aside("quorum"));
   return {
+    nodeId,
     phase,
     workers: workers.map((each) => (each.ok ? each.value : null)),
-    leaderId: quorum.ok ? quorum.value.leaderId : -1,
+    ...(quorum.ok ? quorum.value : unknownStanding),
   };
 }

@@ -14,8 +14,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} partitions have no leader"
-          description: "They can be neither read nor written. Start the nodes that have their replicas; GofkaNodeGone names them."
+          summary: "{{ $value }} partitions are offline"
+          description: "They can be neither read nor written. Start the nodes or mount the disks that have their replicas: `gofka cluster health` names them."
       - alert: GofkaTooFewReplicas
         expr: "sum by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0"
         for: 1m
@@ -30,13 +30,41 @@ groups:
         annotations:
           summary: "{{ $value }} partitions have a replica that is not in sync"
           description: "A node is gone, or too slow for what the others write: see gofka_follower_lag_records, and its disk and threads."
+      - alert: GofkaReplicasOffline
+        expr: "kafka_log_logmanager_offlinelogdirectorycount > 0 and kafka_server_replicamanager_offlinereplicacount > 0"
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has replicas on a disk that it can't use"
+          description: "A disk has failed, isn't mounted or was taken out of log.dirs. Mount or replace it, and restart the node."
+      - alert: GofkaTopicsShortOfReplicas
+        expr: "max by (job) (gofka_topics_short_of_replicas) > 0"
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} topics have fewer replicas than the settings ask for"
+          description: "Losing one node may stop them. `gofka cluster health` names them, and the command that adds replicas."
+      - alert: GofkaVoteMissing
+        expr: "gofka_quorum_vote_missing > 0"
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has no vote in the metadata quorum"
+          description: "The quorum survives one failure fewer. Start all other voters; if that doesn't help, run `gofka cluster quorum add` with this node's id."
+      - alert: GofkaVoterMissing
+        expr: "max by (job, voter) (gofka_quorum_voter_caught_up) == 0"
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Voter {{ $labels.voter }} is down, behind or without its vote"
+          description: "The quorum survives one failure fewer. Start the node. If it is gone for good, run `gofka cluster quorum remove` with its id."
       - alert: GofkaNoController
         expr: "sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1"
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} nodes are the active controller, and it has to be one"
-          description: "Topics cannot be changed, and lost leaders are not replaced. Start most of the nodes in controller.quorum.voters; if they run, see whether they reach each other."
+          description: "Topics cannot be changed, and lost leaders are not replaced. Start most of the nodes in controller.quorum.voters; if they run, see whether they reach each other. If their disks are lost, see `gofka cluster quorum recover --help`."
       - alert: GofkaRecordsMayBeLost
         expr: "max by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0"
         for: 0m
@@ -72,6 +100,13 @@ groups:
         annotations:
           summary: "{{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
           description: "Writes will be refused soon. Shorten retention, or make room."
+      - alert: GofkaDiskBlocked
+        expr: "gofka_disk_blocked > 0"
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.directory }} on {{ $labels.instance }} takes no records"
+          description: "Its disk is full or hangs, and other replicas lead its partitions. Make room, or replace the disk."
       - alert: GofkaDirectoryOffline
         expr: "kafka_log_logmanager_logdirectoryoffline > 0"
         for: 1m

@@ -61,6 +61,10 @@ export const nouns: Readonly<Record<string, Noun>> = {
       health: () => import("./verbs/cluster/health.ts"),
       wait: () => import("./verbs/cluster/wait.ts"),
       quorum: () => import("./verbs/cluster/quorum.ts"),
+      "quorum add": () => import("./verbs/cluster/quorum-add.ts"),
+      "quorum remove": () => import("./verbs/cluster/quorum-remove.ts"),
+      "quorum recover": () => import("./verbs/cluster/quorum-recover.ts"),
+      unregister: () => import("./verbs/cluster/unregister.ts"),
       features: () => import("./verbs/cluster/features.ts"),
       configs: () => import("./verbs/cluster/configs.ts"),
       alter: () => import("./verbs/cluster/alter.ts"),
@@ -127,6 +131,14 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
 };
+
+/** Makes one word of a verb that is typed as two, such as `quorum add`. */
+export function withVerbJoined(words: readonly string[]): readonly string[] {
+  const [noun = "", first, second, ...rest] = words;
+  const joined = `${first} ${second}`;
+  const isKnown = Object.hasOwn(nouns, noun) && Object.hasOwn(nouns[noun]!.verbs, joined);
+  return isKnown ? [noun, joined, ...rest] : words;
+}
 
 /** Commands of one word. */
 export const singles: Readonly<Record<string, { readonly what: string; readonly load: Load }>> = {

@@ -73,22 +73,23 @@ export function quorumProblems(reader: ConfigReader, nodeId: number): readonly s
   }
   const isNamed = voters.some((voter) => voter.nodeId === nodeId);
   if (isNamed === isController) return [];
+  if (!isNamed && reader.boolean(AUTO_JOIN)) return [];
   return [
     isNamed
       ? `${VOTERS} names node ${nodeId}, which is no controller: add controller to its process.roles`
       : `${VOTERS} does not name node ${nodeId}, which is a controller by process.roles: ` +
-        `add it there, take controller out of its roles, or set ${BOOTSTRAP} instead`,
+        `add it there, take controller out of its roles, or set ${AUTO_JOIN}=true to join these voters`,
   ];
 }
 
-function parseAddress(text: string): Address | string {
+/** `name`: the setting or option, for the message. */
+export function parseAddress(text: string, name = BOOTSTRAP): Address | string {
   const match =
     /^(?:\[(?<v6>[0-9a-fA-F:.]+(?:%[\w.-]*)?)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(text);
   const { v6, host, port } = match?.groups ?? {};
-  if (match === null)
-    return `${BOOTSTRAP}: ${text} is not of the form host:port${bracketsAdvice(text)}`;
+  if (match === null) return `${name}: ${text} is not of the form host:port${bracketsAdvice(text)}`;
   if (Number(port) === 0 || Number(port) > 65535) {
-    return `${BOOTSTRAP}: ${port} in ${text} is no port number`;
+    return `${name}: ${port} in ${text} is no port number`;
   }
   return { host: v6 ?? host ?? "", port: Number(port) };
 }

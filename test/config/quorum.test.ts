@@ -59,6 +59,13 @@ describe("controller.quorum.voters", () => {
     assert.match(problemsOf(broker), /names node 1, which is no controller/);
   });
 
+  test("need not name a controller that joins by itself", () => {
+    const joining = { "controller.quorum.auto.join.enable": "true", "node.id": "9" };
+    const { joins, clusterId } = quorumOf({ ...joining, "controller.quorum.voters": three });
+    const first = quorumOf({ "node.id": "1", "controller.quorum.voters": three });
+    assert.deepEqual([joins, clusterId], [true, first.clusterId]);
+  });
+
   test("does not name a broker that is no controller", () => {
     const properties = {
       "node.id": "9",

@@ -111,12 +111,15 @@ describe("the HTTP port", () => {
 });
 
 describe("a node that is not ready", () => {
-  const worker = { isFenced: false, replicas: 7, behind: 0, failedDirectories: [] };
-  const well = { phase: "running", workers: [worker, worker], leaderId: 1 } as const;
+  const worker = { isFenced: false, replicas: 7, behind: 0, offline: 0, failedDirectories: [] };
+  const quorum = { nodeId: 2, leaderId: 1, lacksVote: false, blockedDirectories: [] };
+  const well = { ...quorum, phase: "running", workers: [worker, worker] } as const;
   const reasons: [NodeStanding, RegExp][] = [
     [{ ...well, phase: "starting", workers: [], leaderId: -1 }, /^the node is starting$/],
     [{ ...well, workers: [worker, null] }, /^worker 1 does not answer$/],
     [{ ...well, leaderId: -1 }, /controller\.quorum\.voters/],
+    [{ ...well, lacksVote: true }, /no vote yet.* gofka cluster quorum add 2$/],
+    [{ ...well, workers: [{ ...worker, offline: 2 }] }, /^2 of its 7 replicas are offline/],
     [{ ...well, workers: [{ ...worker, isFenced: true }] }, /fenced/],
     [
       { ...well, workers: [worker, { ...worker, behind: 3 }] },
@@ -127,6 +130,7 @@ describe("a node that is not ready", () => {
 
   it("says why, one reason at a time", () => {
     assert.deepEqual(reasonsAgainst(well), []);
+    assert.deepEqual(reasonsAgainst({ ...well, blockedDirectories: ["/a"] }), []);
     for (const [standing, reason] of reasons) {
       const told = reasonsAgainst(standing);
       assert.equal(told.length, 1);

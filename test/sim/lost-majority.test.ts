@@ -5,7 +5,10 @@ import { describe, it } from "node:test";
 import type { RecoveryPlan } from "../../src/actors/raft-node/recovery.ts";
 import { planRecovery } from "../../src/actors/raft-node/recovery.ts";
 import { Producer } from "../../src/client/producer.ts";
-import { ListOffsetsRequest, ListOffsetsResponse } from "../../src/protocol/messages/02-list-offsets.ts";
+import {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from "../../src/protocol/messages/02-list-offsets.ts";
 import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
 import {
   DescribeQuorumRequest,
@@ -198,7 +201,9 @@ describe("recovery from a lost majority", () => {
     stage.cluster.pass(20_000);
     assert.deepEqual(stage.recordsOnceWell(), [10, 10, 10]);
     for (const nodeId of [1, 2, 3]) {
-      const { topics } = stage.cluster.ask(stage.cluster.client(nodeId), metadata, { topics: null });
+      const { topics } = stage.cluster.ask(stage.cluster.client(nodeId), metadata, {
+        topics: null,
+      });
       assert.deepEqual(topics.map(({ name }) => name).sort(), ["orders", "recovered"]);
     }
   });

@@ -24,9 +24,9 @@ export const alerts: readonly Alert[] = [
     severity: "critical",
     for: "1m",
     expr: "max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0",
-    summary: "{{ $value }} partitions have no leader",
+    summary: "{{ $value }} partitions are offline",
     whatToDo:
-      "They can be neither read nor written. Start the nodes that have their replicas; GofkaNodeGone names them.",
+      "They can be neither read nor written. Start the nodes or mount the disks that have their replicas: `gofka cluster health` names them.",
   },
   {
     name: "GofkaTooFewReplicas",
@@ -46,13 +46,49 @@ export const alerts: readonly Alert[] = [
       "A node is gone, or too slow for what the others write: see gofka_follower_lag_records, and its disk and threads.",
   },
   {
+    name: "GofkaReplicasOffline",
+    severity: "critical",
+    for: "5m",
+    expr: "kafka_log_logmanager_offlinelogdirectorycount > 0 and kafka_server_replicamanager_offlinereplicacount > 0",
+    summary: "{{ $labels.instance }} has replicas on a disk that it can't use",
+    whatToDo:
+      "A disk has failed, isn't mounted or was taken out of log.dirs. Mount or replace it, and restart the node.",
+  },
+  {
+    name: "GofkaTopicsShortOfReplicas",
+    severity: "warning",
+    for: "15m",
+    expr: "max by (job) (gofka_topics_short_of_replicas) > 0",
+    summary: "{{ $value }} topics have fewer replicas than the settings ask for",
+    whatToDo:
+      "Losing one node may stop them. `gofka cluster health` names them, and the command that adds replicas.",
+  },
+  {
+    name: "GofkaVoteMissing",
+    severity: "warning",
+    for: "5m",
+    expr: "gofka_quorum_vote_missing > 0",
+    summary: "{{ $labels.instance }} has no vote in the metadata quorum",
+    whatToDo:
+      "The quorum survives one failure fewer. Start all other voters; if that doesn't help, run `gofka cluster quorum add` with this node's id.",
+  },
+  {
+    name: "GofkaVoterMissing",
+    severity: "warning",
+    for: "5m",
+    expr: "max by (job, voter) (gofka_quorum_voter_caught_up) == 0",
+    summary: "Voter {{ $labels.voter }} is down, behind or without its vote",
+    whatToDo:
+      "The quorum survives one failure fewer. Start the node. If it is gone for good, run `gofka cluster quorum remove` with its id.",
+  },
+  {
     name: "GofkaNoController",
     severity: "critical",
     for: "1m",
     expr: "sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1",
     summary: "{{ $value }} nodes are the active controller, and it has to be one",
     whatToDo:
-      "Topics cannot be changed, and lost leaders are not replaced. Start most of the nodes in controller.quorum.voters; if they run, see whether they reach each other.",
+      "Topics cannot be changed, and lost leaders are not replaced. Start most of the nodes in controller.quorum.voters; if they run, see whether they reach each other. If their disks are lost, see `gofka cluster quorum recover --help`.",
   },
   {
     name: "GofkaRecordsMayBeLost",
@@ -99,6 +135,15 @@ export const alerts: readonly Alert[] = [
     summary:
       "{{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} left",
     whatToDo: "Writes will be refused soon. Shorten retention, or make room.",
+  },
+  {
+    name: "GofkaDiskBlocked",
+    severity: "critical",
+    for: "1m",
+    expr: "gofka_disk_blocked > 0",
+    summary: "{{ $labels.directory }} on {{ $labels.instance }} takes no records",
+    whatToDo:
+      "Its disk is full or hangs, and other replicas lead its partitions. Make room, or replace the disk.",
   },
   {
     name: "GofkaDirectoryOffline",

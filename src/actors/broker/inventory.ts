@@ -2,9 +2,11 @@
 //
 // Lives on: worker thread (part of the broker actor).
 
+import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
 import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";
+import { offlineReason } from "./directories.ts";
 import { knownBrokers } from "./known-brokers.ts";
 import type { BrokerStanding, Inventory } from "./messages.ts";
 import { Registrations } from "./registrations.ts";
@@ -14,18 +16,25 @@ export function* standingOf(b: BrokerState): Routine<BrokerStanding> {
   const { image, settings, partitions, directories } = b;
   const registrations = new Registrations(b);
   const pace = new Pace(b.environment);
+  const self = image?.brokers().get(settings.nodeId);
   let behind = 0;
+  let offline = 0;
   for (const own of partitions.values()) {
-    const { isr = [], addingReplicas = [] } = registrations.of(own) ?? {};
+    const registration = registrations.of(own);
+    const { isr = [], addingReplicas = [] } = registration ?? {};
+    // A new partition has no directory for a moment, and one that was moved by hand lies in another.
+    const isListed = registration && self && isInOfflineDirectory(registration, self);
+    offline += Number(isListed === true && offlineReason(own) !== null);
     // One that a partition is still getting is not needed yet.
     const isMissed = !isr.includes(settings.nodeId) && !addingReplicas.includes(settings.nodeId);
     behind += Number(isMissed);
     if (pace.isDue()) yield* giveWay();
   }
   return {
-    isFenced: image?.brokers().get(settings.nodeId)?.fenced !== false,
+    isFenced: self?.fenced !== false,
     replicas: partitions.size,
     behind,
+    offline,
     failedDirectories: directories.flatMap(({ path, failure }) => (failure ? [path] : [])),
   };
 }

@@ -54,6 +54,8 @@ export type BrokerStanding = {
   readonly replicas: number;
   /** Those that are not in sync. */
   readonly behind: number;
+  /** Those whose data directory has failed or is missing. */
+  readonly offline: number;
   /** Data directories that have failed. */
   readonly failedDirectories: readonly string[];
 };

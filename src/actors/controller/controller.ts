@@ -157,8 +157,20 @@ export class Controller implements OwnHandlers {
     const { heartbeatsMissed, silentMs } = this.#others;
     const heard = { heartbeatsMissed, silentMs: isActive ? silentMs : new Map<number, number>() };
     const own = { isActive, snapshots, operations: this.#operations, ...heard };
-    const reading = readingOf(image, elections, own, new Pace(this.#environment));
+    const told = { ...own, blockedDirectories: this.#blockedPaths };
+    const context = this.#contextOf(image);
+    const reading = readingOf(context, elections, told, new Pace(this.#environment));
     this.#out.run(this.#answer(reading, replyTo));
+  }
+
+  onBlockedDirectories(_: Args<"blockedDirectories">, replyTo: Answer<"blockedDirectories">): void {
+    this.#out.reply(replyTo, this.#blockedPaths);
+  }
+
+  get #blockedPaths(): readonly string[] {
+    return this.#settings.directories
+      .filter(({ directoryId }) => this.#ownDirectories.blocked.includes(directoryId))
+      .map(({ path }) => path);
   }
 
   *#answer<R>(routine: Routine<R>, replyTo: ReplyTo<R>): Routine<void> {

@@ -46,7 +46,14 @@ export type ControllerReading = {
   }[];
   readonly topics: number;
   readonly partitions: number;
+  /** Without a leader, or led by an only replica whose directory is offline. */
   readonly offlinePartitions: number;
+  /** Topics with fewer replicas than the settings ask for, although there are brokers for more. */
+  readonly topicsShortOfReplicas: number;
+  /** Directories that have replicas of this node, and that it can't use. */
+  readonly missingDirectories: number;
+  /** Paths of this node's directories whose disks are full or hang. */
+  readonly blockedDirectories: readonly string[];
   /** Led by another than the first of their replicas. */
   readonly notPreferredPartitions: number;
   readonly lastAppliedOffset: number;
@@ -68,6 +75,8 @@ export type ControllerProtocol = OperationProtocol & {
    * worker which hangs itself is noticed.
    */
   directoriesSeen: Cast<{ workerIndex: number; blocked: readonly string[] }>;
+  /** Paths of this node's data directories whose disks are full or hang. */
+  blockedDirectories: Call<Record<string, never>, readonly string[]>;
   /** One of this node's data directories has failed. */
   directoryFailed: Cast<{ directoryId: string }>;
 

@@ -2,12 +2,17 @@
 //
 // Lives on: the metadata worker (part of the controller).
 
-import type { MetadataImage } from "../../metadata/image.ts";
+import { brokerText } from "../../config/sources.ts";
+import type { MetadataImage, TopicState } from "../../metadata/image.ts";
+import { ResourceType } from "../../metadata/image.ts";
+import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
+import { wantedReplicas } from "../../metadata/wanted-replicas.ts";
 import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
 import type { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";
 import type { ControllerReading } from "./messages.ts";
+import type { PlanContext } from "./plan.ts";
 
 /** Partitions that got a leader from outside the in-sync set (`ControllerMetricsChanges`). */
 export class Elections {
@@ -26,23 +31,36 @@ export class Elections {
   }
 }
 
-type Own = Pick<ControllerReading, "isActive" | "heartbeatsMissed" | "snapshots" | "operations"> & {
+type Own = Pick<
+  ControllerReading,
+  "isActive" | "heartbeatsMissed" | "snapshots" | "operations" | "blockedDirectories"
+> & {
   readonly silentMs: ReadonlyMap<number, number>;
 };
 
 /** In turns between which others have theirs: there may be very many partitions. */
 export function* readingOf(
-  image: MetadataImage,
+  context: PlanContext,
   elections: Elections,
   { silentMs, ...own }: Own,
   pace: Pace,
 ): Routine<ControllerReading> {
+  const { image, nodeId } = context;
+  const self = image.brokers().get(nodeId);
+  const missing = new Set<string | undefined>();
   let offline = 0;
+  let short = 0;
   let notPreferred = 0;
-  for (const { partitions } of image.topics()) {
-    for (const { leader, replicas } of partitions) {
-      if (leader < 0) offline += 1;
+  for (const topic of image.topics()) {
+    short += Number(isShortOfReplicas(context, topic));
+    for (const partition of topic.partitions) {
+      const { leader, replicas, directories } = partition;
+      const leading = image.brokers().get(leader);
+      if (leading === undefined || isInOfflineDirectory(partition, leading)) offline += 1;
       else if (leader !== replicas[0]) notPreferred += 1;
+      if (self !== undefined && isInOfflineDirectory(partition, self)) {
+        missing.add(directories[replicas.indexOf(nodeId)]);
+      }
       if (pace.isDue()) yield* giveWay();
     }
   }
@@ -59,10 +77,25 @@ export function* readingOf(
     topics: image.topicCount,
     partitions: image.partitionCount,
     offlinePartitions: offline,
+    topicsShortOfReplicas: short,
+    missingDirectories: missing.size,
     notPreferredPartitions: notPreferred,
     lastAppliedOffset: image.lastOffset,
     uncleanElections: elections.unclean,
     electionsFromEligible: elections.fromEligible,
     features: [...image.features()],
   };
+}
+
+/** The cluster's own topics have settings of their own, and get their replicas by themselves. */
+function isShortOfReplicas({ image, config }: PlanContext, topic: TopicState): boolean {
+  if (topic.isInternal) return false;
+  const own = image.configsOf(ResourceType.TOPIC, topic.name)["min.insync.replicas"];
+  const wanted = wantedReplicas({
+    defaultFactor: Number(brokerText(config, "default.replication.factor")),
+    minInSync: Number(own ?? brokerText(config, "min.insync.replicas")),
+    isMinInSyncOwn: own !== undefined,
+  });
+  const possible = Math.min(wanted, image.brokers().size);
+  return topic.partitions.some(({ replicas }) => replicas.length < possible);
 }

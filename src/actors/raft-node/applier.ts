@@ -150,7 +150,12 @@ export class Applier {
 }
 
 /** The records of the batch at `at` from offset `from` on; a control batch has none. */
-export function addEntries(entries: CommittedEntry[], bytes: Uint8Array, at: number, from: number): void {
+export function addEntries(
+  entries: CommittedEntry[],
+  bytes: Uint8Array,
+  at: number,
+  from: number,
+): void {
   if (isControl(bytes, at)) return;
   for (const { offset, value } of recordsOf(bytes, at)) {
     if (value === null) {

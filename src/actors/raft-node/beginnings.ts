@@ -117,6 +117,7 @@ export function readingOf({
   const voters = votersOf(raft);
   const { voters: committed } = raft.voterHistory.before(highWatermark);
   const votes = (id: number): boolean => voters.some((voter) => voter.nodeId === id);
+  const wantsVote = raft.joins || (raft.isController && votes(nodeId));
   const others = role.name === "leader" ? [...role.progress.keys()] : [];
   return {
     role: role.name === "follower" && !votes(nodeId) ? "observer" : role.name,
@@ -130,7 +131,7 @@ export function readingOf({
     logBytes: log.sizeBytes,
     segments: log.segmentCount,
     voters: voters.length,
-    lacksVote: raft.isController && votes(nodeId) && !isVoter(committed, nodeId, raft.directoryId),
+    lacksVote: wantsVote && !isVoter(committed, nodeId, raft.directoryId),
     voterStates: states,
     observers: others.filter((id) => !votes(id)).length,
     isChangingVoters: role.name === "leader" && role.change !== null,

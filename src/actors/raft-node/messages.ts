@@ -97,7 +97,7 @@ export type RaftReading = {
   /** The latest of this node's own making; 0: it has made none since it began. */
   readonly snapshot: { readonly bytes: number; readonly atMs: number };
   readonly voters: number;
-  /** This node is a voter, but its disk was replaced and has no vote yet. */
+  /** This node is to vote and has no vote yet: its disk was replaced, or it joins. */
   readonly lacksVote: boolean;
   /** Known to the leader, all three of them. */
   readonly voterStates: readonly VoterReading[];

@@ -3,7 +3,12 @@
 //
 // Lives on: main thread.
 
+import { failure, success } from "../../base/outcome.ts";
+import { AdminRequests } from "../../client/admin/requests.ts";
+import { ClientError } from "../../client/client-error.ts";
 import { GOFKA_VERSION, latestGofkaVersion } from "../../metadata/features.ts";
+import { lookAtCluster } from "../verbs/cluster/look.ts";
+import { askNodes } from "./ask-nodes.ts";
 import type { FoundProcess } from "./node-process.ts";
 import { findProcess } from "./node-process.ts";
 import { isUnderReplicated, viewPartitions } from "./partition-view.ts";
@@ -17,6 +22,7 @@ const NOT_ALL_WELL = 3;
 const PARTITIONS_SHOWN = 20;
 /** Most nodes run, so one leads in a moment if none does. */
 const ELECTION_WITHIN_MS = 5_000;
+const LOOK_WITHIN_MS = 3_000;
 
 export async function showStatus(
   plan: ClusterPlan,
@@ -48,7 +54,26 @@ export async function showStatus(
   const allRun = shown.every(({ nodeId }) => found.get(nodeId)?.state === "running");
   if (quorum === undefined) return NOT_ALL_WELL;
   const areReplicated = await showPartitions(plan, running);
-  return allRun && areReplicated ? 0 : NOT_ALL_WELL;
+  const isHealthy = await showProblems(running);
+  // Nodes that weren't asked about may be down.
+  const isWell = isHealthy || running.length < plan.nodes.length;
+  return allRun && areReplicated && isWell ? 0 : NOT_ALL_WELL;
+}
+
+/** What `gofka cluster health` finds: votes, disks and missing replicas aren't in the tables. */
+async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
+  const look = await askNodes(running, async (client) => {
+    try {
+      return success(await lookAtCluster(new AdminRequests(client, { timeoutMs: LOOK_WITHIN_MS })));
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      return failure("refused", error.message);
+    }
+  });
+  const { problems, warnings } = look.ok ? look.value : { problems: [look.detail], warnings: [] };
+  for (const problem of problems) process.stdout.write(`${problem}\n`);
+  for (const warning of warnings) process.stdout.write(`warning: ${warning}\n`);
+  return problems.length === 0;
 }
 
 /** Who leads how many, and those that lack a replica; says whether there are none of these. */
@@ -88,7 +113,7 @@ function rowOf(
   quorum: QuorumView | undefined,
 ): string[] {
   const { nodeId } = node;
-  const lag = quorum?.members.find((member) => member.nodeId === nodeId)?.lag;
+  const lag = quorum?.members.findLast((member) => member.nodeId === nodeId)?.lag;
   const isLeader = quorum?.leaderId === nodeId;
   const broker = quorum?.aliveBrokers.includes(nodeId) === true ? "alive" : "fenced";
   return [

@@ -5,7 +5,7 @@
 import type { OptionKinds } from "../options.ts";
 import { logLevels } from "../options.ts";
 import type { Noun } from "../nouns.ts";
-import { nouns, others, singles } from "../nouns.ts";
+import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
 import type { Closable } from "./call.ts";
 import { makeCall } from "./call.ts";
 import { optionsOf, readGiven, shortNames } from "./given.ts";
@@ -25,7 +25,7 @@ export async function candidatesFor(
   terminal: Terminal,
 ): Promise<readonly string[]> {
   const typed = words.at(-1) ?? "";
-  const offered = await offeredAt(words.slice(0, -1), typed, terminal);
+  const offered = await offeredAt(withVerbJoined(words.slice(0, -1)), typed, terminal);
   if (offered[0] === FILES) return offered;
   return offered.filter((each) => each.startsWith(typed) && harmless.test(each));
 }
@@ -60,7 +60,9 @@ async function offeredAt(
   }
   const load = Object.hasOwn(noun.verbs, second) ? noun.verbs[second] : undefined;
   if (load === undefined) return [];
-  return await offeredBy((await load()).command, before.slice(2), typed, terminal);
+  const offered = await offeredBy((await load()).command, before.slice(2), typed, terminal);
+  const longer = Object.keys(noun.verbs).filter((name) => name.startsWith(`${second} `));
+  return before.length > 2 ? offered : [...offered, ...longer.map((name) => name.split(" ")[1]!)];
 }
 
 /** One that reads its words itself, as far as its options tell what it takes. */

@@ -6,7 +6,7 @@ import { isStartRefused } from "../../base/start-refused.ts";
 import { nearestName } from "../../base/nearest-name.ts";
 import { startIsOver } from "../../runtime/threads/compile-cache.ts";
 import type { Noun } from "../nouns.ts";
-import { nouns, others, singles } from "../nouns.ts";
+import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
 import type { Closable } from "./call.ts";
 import { makeCall } from "./call.ts";
 import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
@@ -29,10 +29,10 @@ export async function runTyped(
       terminal.write(found.map((each) => `${each}\n`).join(""));
       return ExitCode.DONE;
     }
-    const found = await find(words);
+    const found = await find(withVerbJoined(words));
     if (found === "help") {
       const { helpFor } = await import("./help.ts");
-      terminal.write(await helpFor(words));
+      terminal.write(await helpFor(withVerbJoined(words)));
       return ExitCode.DONE;
     }
     running.changes = found.command.changes === true;

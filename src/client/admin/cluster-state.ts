@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (ports passed in).
 
+import { ZERO_UUID } from "../../base/uuid.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
@@ -98,6 +99,10 @@ async function describeByMetadata(requests: AdminRequests): Promise<DescribedClu
 
 export type QuorumMember = {
   readonly nodeId: number;
+  /** Null: the broker doesn't say (before Kafka 3.9), or the voter is known by its id alone. */
+  readonly directoryId: string | null;
+  /** Where a voter listens for other controllers. */
+  readonly listeners: readonly VoterListener[];
   readonly votes: boolean;
   readonly logEndOffset: number;
   /** When it last fetched, and when it last had all; null: not known. */
@@ -125,6 +130,8 @@ export async function describeQuorum(requests: AdminRequests): Promise<Described
   const timeOf = (ms: number): number | null => (ms < 0 ? null : ms);
   const memberOf = (votes: boolean) => (replica: Replica) => ({
     nodeId: replica.replicaId,
+    directoryId: replica.replicaDirectoryId === ZERO_UUID ? null : replica.replicaDirectoryId,
+    listeners: answer.nodes.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? [],
     votes,
     logEndOffset: replica.logEndOffset,
     lastFetchMs: timeOf(replica.lastFetchTimestamp),

@@ -33,6 +33,8 @@ export type LogDirectory = {
   /** Of the volume; null: not told. */
   readonly totalBytes: number | null;
   readonly usableBytes: number | null;
+  /** The broker puts no new partitions here. */
+  readonly isCordoned: boolean;
   readonly replicas: readonly ReplicaInDirectory[];
   readonly error: ClientError | null;
 };
@@ -44,8 +46,9 @@ export async function describeLogDirs(
 ): Promise<LogDirectory[]> {
   // All partitions of a topic cannot be asked for without their numbers, so all there are come.
   const wanted = topics === null ? undefined : new Set(topics);
+  const body = { topics: topics?.length === 0 ? [] : null };
   const ask = async (nodeId: number) =>
-    accept(await requests.broker(nodeId, describeApi, { topics: null }, { mayRepeat: true }));
+    accept(await requests.broker(nodeId, describeApi, body, { mayRepeat: true }));
   const answers = await requests.everyBroker(async (nodeId) =>
     brokers === null || brokers.includes(nodeId) ? await ask(nodeId) : undefined,
   );
@@ -61,7 +64,7 @@ export type DirectoryFilter = {
   readonly topics?: readonly string[] | null;
 };
 
-const silent = { path: "", totalBytes: null, usableBytes: null, replicas: [] };
+const silent = { path: "", totalBytes: null, usableBytes: null, isCordoned: false, replicas: [] };
 
 function directoryOf(
   nodeId: number,
@@ -85,6 +88,7 @@ function directoryOf(
     path: result.logDir,
     totalBytes: known(result.totalBytes),
     usableBytes: known(result.usableBytes),
+    isCordoned: result.isCordoned,
     replicas,
     error: errorIn(result, result.logDir),
   };

@@ -24,13 +24,27 @@ const ready: Route = {
   answer: async (_, ask) => {
     const asked = await ask("standing", {});
     const reasons = asked.ok ? reasonsAgainst(asked.value) : [asked.detail];
+    const warnings = asked.ok ? warningsOf(asked.value) : [];
+    const more = warnings.length > 0 ? { warnings } : {};
     return reasons.length === 0
-      ? json(200, { status: "ready" })
-      : json(503, { status: "not ready", reasons });
+      ? json(200, { status: "ready", ...more })
+      : json(503, { status: "not ready", reasons, ...more });
   },
 };
 
-export function reasonsAgainst({ phase, workers, leaderId }: NodeStanding): readonly string[] {
+/**
+ * A full disk by itself leaves a node ready. Disks of all nodes tend to fill up together, and then no node could be
+ * reached to read or delete records.
+ */
+function warningsOf({ blockedDirectories }: NodeStanding): readonly string[] {
+  return blockedDirectories.map(
+    (path) => `the data directory ${path} takes no records: its disk is full or hangs`,
+  );
+}
+
+/** Only this node's own state: otherwise one node's trouble would take all nodes out of service. */
+export function reasonsAgainst(standing: NodeStanding): readonly string[] {
+  const { nodeId, phase, workers, leaderId, lacksVote } = standing;
   if (phase !== "running") return [`the node is ${phase}`];
   const known = workers.flatMap((each) => each ?? []);
   const reasons = workers.flatMap((each, index) =>
@@ -39,6 +53,11 @@ export function reasonsAgainst({ phase, workers, leaderId }: NodeStanding): read
   if (leaderId < 0) {
     reasons.push("no controller is known: too few of the nodes in controller.quorum.voters answer");
   }
+  if (lacksVote) {
+    reasons.push(
+      `this node has no vote yet; if it doesn't get one by itself, run gofka cluster quorum add ${nodeId}`,
+    );
+  }
   if (known.some(({ isFenced }) => isFenced)) {
     reasons.push("this broker is fenced: the controller does not send clients to it");
   }
@@ -46,6 +65,12 @@ export function reasonsAgainst({ phase, workers, leaderId }: NodeStanding): read
   for (const path of failed) reasons.push(`the data directory ${path} is offline`);
   const behind = known.reduce((sum, each) => sum + each.behind, 0);
   const replicas = known.reduce((sum, each) => sum + each.replicas, 0);
+  const offline = known.reduce((sum, each) => sum + each.offline, 0);
+  if (offline > 0) {
+    reasons.push(
+      `${offline} of its ${replicas} replicas are offline: their data directory has failed, isn't mounted or isn't in log.dirs`,
+    );
+  }
   if (behind > 0) reasons.push(`${behind} of its ${replicas} replicas are not in sync`);
   return reasons;
 }

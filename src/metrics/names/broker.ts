@@ -133,8 +133,11 @@ const logManager: readonly Metric[] = [
   ),
   gauge(
     "kafka_log_logmanager_offlinelogdirectorycount",
-    "Data directories that have failed.",
-    (facts, put) => put("", directoriesOf(facts).filter(({ failed }) => failed).length),
+    "Data directories that have failed, or that have replicas and are missing.",
+    (facts, put) => {
+      const failed = directoriesOf(facts).filter((directory) => directory.failed).length;
+      put("", Math.max(failed, facts.controller?.missingDirectories ?? 0));
+    },
   ),
   ...distribution(
     "kafka_log_logflushstats_logflushrateandtimems",

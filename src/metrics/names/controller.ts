@@ -74,7 +74,7 @@ const kafkaController: readonly Metric[] = [
   controllerGauge("globalpartitioncount", "Partitions of the cluster.", (told) => told.partitions),
   controllerGauge(
     "offlinepartitionscount",
-    "Partitions that nobody leads.",
+    "Partitions without a leader, or whose only replica is in an offline data directory.",
     (told) => told.offlinePartitions,
   ),
   controllerGauge(

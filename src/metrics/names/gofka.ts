@@ -179,7 +179,44 @@ const ofDisk = (name: string, help: string, of: "freeBytes" | "totalBytes"): Met
     }
   });
 
+const redundancy: readonly Metric[] = [
+  gauge(
+    "gofka_quorum_vote_missing",
+    "Whether this node is to vote and has no vote yet: its disk was replaced, or it joins.",
+    ({ raft }, put) => {
+      if (raft !== null) put("", Number(raft.lacksVote));
+    },
+  ),
+  gauge(
+    "gofka_quorum_voter_caught_up",
+    "Whether a voter answers, has its vote and has all metadata.",
+    ({ raft }, put) => {
+      for (const { nodeId, state } of raft?.voterStates ?? []) {
+        put(labels({ voter: nodeId }), Number(state === "caughtUp"));
+      }
+    },
+    { when: "from the active controller" },
+  ),
+  gauge(
+    "gofka_topics_short_of_replicas",
+    "Topics with fewer replicas than default.replication.factor or min.insync.replicas, although there are brokers for more.",
+    ({ controller }, put) => {
+      if (controller !== null) put("", controller.topicsShortOfReplicas);
+    },
+  ),
+];
+
 const disks: readonly Metric[] = [
+  gauge(
+    "gofka_disk_blocked",
+    "Whether a data directory takes no records because its disk is full or hangs. Always 0 on a node without others.",
+    (facts, put) => {
+      const blocked = facts.controller?.blockedDirectories ?? [];
+      for (const { path } of directoriesOf(facts)) {
+        put(labels({ directory: path }), Number(blocked.includes(path)));
+      }
+    },
+  ),
   ofDisk("gofka_disk_free_bytes", "Room left where a data directory lies.", "freeBytes"),
   ofDisk("gofka_disk_size_bytes", "All room there.", "totalBytes"),
   gauge(
@@ -257,6 +294,7 @@ export const gofkaMetrics: readonly Metric[] = [
   followers,
   unsent,
   ...times,
+  ...redundancy,
   ...disks,
   ...process,
 ];

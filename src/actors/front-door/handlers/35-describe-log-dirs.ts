@@ -5,7 +5,7 @@
 // - v2: flexible
 // - v3: an error of the whole request
 // - v4: space on the volume (KIP-827)
-// - v5: whether the directory takes no more partitions; ours always takes them
+// - v5: whether the directory takes no more partitions: here, while its disk is full or hangs
 //
 // Lives on: anywhere (part of the front door).
 
@@ -17,6 +17,7 @@ import {
 import { ask, askAll, askEffect } from "../../../runtime/routine.ts";
 import { onCluster } from "../../../security/need.ts";
 import { brokerRef } from "../../broker/messages.ts";
+import { controllerRef } from "../../controller/messages.ts";
 import type { PartitionProtocol } from "../../partition/messages.ts";
 import { findReplica } from "../lookup.ts";
 import { mergedTopics } from "../merged-topics.ts";
@@ -45,11 +46,13 @@ export const describeLogDirs = handler({
       return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, results: [] };
     }
     const topicsIn = yield* describeTopics(context, wantedOf(context, request));
+    const blocked = yield* ask(controllerRef(), "blockedDirectories", {}, config.requestTimeoutMs);
     const results = asked.value.directories.map((directory) => {
       const { path: logDir, failed, totalBytes, freeBytes: usableBytes } = directory;
       if (failed) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir, topics: [] };
       const topics = topicsIn(logDir);
-      return { errorCode: ErrorCode.NONE, logDir, topics, totalBytes, usableBytes };
+      const isCordoned = blocked.ok && blocked.value.includes(logDir);
+      return { errorCode: ErrorCode.NONE, logDir, topics, totalBytes, usableBytes, isCordoned };
     });
     return { errorCode: ErrorCode.NONE, results };
   },

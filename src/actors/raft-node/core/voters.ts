@@ -18,7 +18,7 @@ export const LOST_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAQ";
  * The voter's disk was lost, and no other has its vote yet. Majorities are counted without it, as if the voter
  * had been removed; its entry only remembers that the node is to vote again.
  */
-export function isVacant({ directoryId }: Voter): boolean {
+export function isVacant({ directoryId }: Pick<Voter, "directoryId">): boolean {
   return directoryId === LOST_DIRECTORY;
 }
 

@@ -4,11 +4,15 @@
 
 import { describeCluster, describeQuorum } from "../../../client/admin/cluster-state.ts";
 import { AdminRequests } from "../../../client/admin/requests.ts";
+import type { DescribedTopic } from "../../../client/admin/topics.ts";
 import { describeTopics } from "../../../client/admin/topics.ts";
 import { ClientError } from "../../../client/client-error.ts";
 import { counted } from "../../frame/counted.ts";
 import { namesInLine } from "../choose.ts";
+import { diskProblems } from "./disk-problems.ts";
+import { aboutShortTopics, shortTopics } from "./few-replicas.ts";
 import { silentBrokers } from "./silent-brokers.ts";
+import { isLeaderless, NO_LEADER, voterProblems } from "./voters.ts";
 
 export type Look = {
   readonly brokers: number;
@@ -20,83 +24,109 @@ export type Look = {
   readonly notPreferred: number;
   /** What is not well, a sentence each. */
   readonly problems: readonly string[];
+  /** Risks that this cluster has no means to remove. */
+  readonly warnings: readonly string[];
 };
 
-/** A voter that has not fetched for so long does not take part. */
-const SILENT_MS = 10_000;
-const QUORUM_WITHIN_MS = 5_000;
+type Partition = DescribedTopic["partitions"][number] & { readonly name: string };
+
+const ANSWER_WITHIN_MS = 5_000;
 
 export async function lookAtCluster(requests: AdminRequests): Promise<Look> {
+  const timeoutMs = Math.min(requests.timeoutMs, ANSWER_WITHIN_MS);
+  const brief = new AdminRequests(requests.cluster, { timeoutMs });
   const [{ brokers }, topics, quorum] = await Promise.all([
     describeCluster(requests),
     describeTopics(requests, null),
-    quorumProblems(requests),
+    quorumProblems(brief),
   ]);
   const partitions = topics.flatMap(({ name, partitions: some }) =>
     some.map((each) => ({ ...each, name: `${name}-${each.partition}` })),
   );
-  const offline = partitions.filter(({ leader }) => leader < 0).map(({ name }) => name);
-  const lacking = partitions
-    .filter(({ leader, isr, replicas }) => leader >= 0 && isr.length < replicas.length)
-    .map(({ name }) => name);
   const fenced = brokers.filter(({ isFenced }) => isFenced);
-  const silent = await silentBrokers(
-    requests,
-    brokers.filter(({ isFenced }) => !isFenced),
-  );
+  const unfenced = brokers.filter(({ isFenced }) => !isFenced);
+  const silent = await silentBrokers(requests, unfenced);
+  const serving = unfenced
+    .map(({ nodeId }) => nodeId)
+    .filter((id) => !silent.some(({ nodeId }) => nodeId === id));
+  const [disks, short] = await Promise.all([
+    diskProblems(brief, serving).catch(unanswered("disks")),
+    shortTopics(brief, topics, serving[0]).then(
+      (found) => aboutShortTopics(found, brokers.length),
+      (error: unknown) => ({ problems: unanswered("settings")(error), warnings: [] }),
+    ),
+  ]);
   const known = new Set(brokers.map(({ nodeId }) => nodeId));
   const gone = new Set(
     partitions.flatMap(({ replicas }) => replicas).filter((nodeId) => !known.has(nodeId)),
   );
+  const { problems: ofPartitions, ...names } = aboutPartitions(partitions, serving);
   const problems = [
     ...quorum,
     ...silent.map(({ nodeId, why }) => `broker ${nodeId} does not answer: ${why}`),
     ...fenced.map(({ nodeId }) => `broker ${nodeId} is fenced: it is down, or not ready yet`),
     ...[...gone].sort((a, b) => a - b).map((nodeId) => `broker ${nodeId} is down and has replicas`),
+    ...disks,
+    ...ofPartitions,
+    ...short.problems,
   ];
-  if (offline.length > 0) {
-    problems.push(
-      `${counted(offline.length, "partition")} without a leader: ${namesInLine(offline, 5)}`,
-    );
-  }
-  if (lacking.length > 0) {
-    problems.push(
-      `${counted(lacking.length, "partition")} with replicas behind: ${namesInLine(lacking, 5)}`,
-    );
-  }
   return {
-    brokers: brokers.length - fenced.length - silent.length,
+    brokers: serving.length,
     fenced: fenced.length,
     topics: topics.map(({ name }) => name),
     partitions: partitions.length,
-    ...{ offline, lacking, problems },
+    ...{ ...names, problems, warnings: short.warnings },
     notPreferred: partitions.filter(({ leader, replicas }) => leader !== replicas[0]).length,
   };
 }
 
-export const NO_LEADER = "no controller leads the metadata, so nothing can be created or changed";
-
-/** So a broker answers that finds nobody whom it could ask, or it looks for one for too long. */
-export function isLeaderless(error: unknown): boolean {
-  if (!(error instanceof ClientError)) return false;
-  return error.code === "NOT_LEADER_OR_FOLLOWER" || error.code === "timeout";
+/** An only replica keeps its leader while its directory is offline, so leaders alone don't tell (ADR 0013). */
+function aboutPartitions(partitions: readonly Partition[], serving: readonly number[]) {
+  const namesOf = (holds: (partition: Partition) => boolean): readonly string[] =>
+    partitions.filter(holds).map(({ name }) => name);
+  const sentence = (names: readonly string[], what: string, advice = ""): readonly string[] =>
+    names.length === 0
+      ? []
+      : [`${counted(names.length, "partition")} ${what}: ${namesInLine(names, 5)}${advice}`];
+  const leaderless = namesOf(({ leader }) => leader < 0);
+  const unreadable = namesOf(({ leader, offlineReplicas }) => offlineReplicas.includes(leader));
+  const lacking = namesOf(
+    ({ leader, isr, replicas }) => leader >= 0 && isr.length < replicas.length,
+  );
+  const problems = [
+    ...serving.flatMap((nodeId) =>
+      sentence(
+        namesOf(({ offlineReplicas }) => offlineReplicas.includes(nodeId)),
+        `with an offline replica on broker ${nodeId}`,
+        "; a disk there has failed, isn't mounted or isn't in log.dirs",
+      ),
+    ),
+    ...sentence(leaderless, "without a leader"),
+    ...sentence(unreadable, "that can't be read or written"),
+    ...sentence(lacking, "with replicas behind"),
+  ];
+  return { offline: [...leaderless, ...unreadable], lacking, problems };
 }
 
-async function quorumProblems({ cluster, timeoutMs }: AdminRequests): Promise<readonly string[]> {
-  const within = { timeoutMs: Math.min(timeoutMs, QUORUM_WITHIN_MS) };
+async function quorumProblems(requests: AdminRequests): Promise<readonly string[]> {
   try {
-    const { leaderId, members } = await describeQuorum(new AdminRequests(cluster, within));
-    if (leaderId < 0) return [NO_LEADER];
-    const latestMs = Math.max(...members.map(({ lastFetchMs }) => lastFetchMs ?? 0));
-    return members
-      .filter(({ nodeId, votes }) => votes && nodeId !== leaderId)
-      .filter(({ lastFetchMs }) => latestMs - (lastFetchMs ?? 0) > SILENT_MS)
-      .map(({ nodeId }) => `controller ${nodeId} does not follow the one that leads`);
+    const quorum = await describeQuorum(requests);
+    return quorum.leaderId < 0 ? [NO_LEADER] : voterProblems(quorum);
   } catch (error) {
     if (isLeaderless(error)) return [NO_LEADER];
-    // Who may not ask, or whose cluster has no such quorum, sees the rest all the same.
-    const isKnown = error instanceof ClientError && error.kind === "refused";
-    if (isKnown && error.code !== "stopped") return [];
+    if (isRefusal(error)) return [];
     throw error;
   }
 }
+
+/** A client that may not ask, or whose cluster doesn't know the request, sees the rest all the same. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof ClientError && error.kind === "refused" && error.code !== "stopped";
+}
+
+const unanswered =
+  (what: string) =>
+  (error: unknown): readonly string[] => {
+    if (!(error instanceof ClientError)) throw error;
+    return isRefusal(error) ? [] : [`the brokers don't report their ${what}: ${error.message}`];
+  };

@@ -2,13 +2,9 @@
 //
 // Lives on: main thread.
 
-import type { DescribedQuorum } from "../../../client/admin/cluster-state.ts";
-import { describeQuorum } from "../../../client/admin/cluster-state.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../times.ts";
-import { isLeaderless, NO_LEADER } from "./look.ts";
+import { quorumOf, voterProblems } from "./voters.ts";
 
 export const command = verb({
   what: "shows which controller leads the metadata, and how far the others are",
@@ -28,8 +24,10 @@ export const command = verb({
     },
   },
   isOne: true,
-  async run({ show, requests }) {
-    const { leaderId, leaderEpoch, highWatermark, members } = await quorumOf(await requests());
+  more: "gofka cluster quorum add, remove and recover change the voters.",
+  async run({ show, say, requests }) {
+    const quorum = await quorumOf(await requests());
+    const { leaderId, leaderEpoch, highWatermark, members } = quorum;
     const end = members.find(({ nodeId }) => nodeId === leaderId)?.logEndOffset ?? highWatermark;
     show([
       {
@@ -38,21 +36,13 @@ export const command = verb({
         committed: highWatermark,
         members: members.map(({ nodeId, votes, logEndOffset, lastFetchMs, lastCaughtUpMs }) => ({
           node: nodeId,
-          role: nodeId === leaderId ? "leader" : votes ? "voter" : "observer",
+          role: votes ? (nodeId === leaderId ? "leader" : "voter") : "observer",
           lag: Math.max(0, end - logEndOffset),
           lastFetch: isoTime(lastFetchMs),
           lastCaughtUp: isoTime(lastCaughtUpMs),
         })),
       },
     ]);
+    for (const problem of voterProblems(quorum)) say(problem);
   },
 });
-
-async function quorumOf(requests: AdminRequests): Promise<DescribedQuorum> {
-  try {
-    return await describeQuorum(requests);
-  } catch (error) {
-    if (!isLeaderless(error)) throw error;
-    throw new Complaint(`${NO_LEADER}; gofka cluster health shows who is missing`);
-  }
-}

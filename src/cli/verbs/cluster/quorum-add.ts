@@ -1,0 +1,99 @@
+// `gofka cluster quorum add`.
+//
+// Lives on: main thread.
+
+import { isVacant } from "../../../actors/raft-node/core/voters.ts";
+import { writeUuid } from "../../../base/uuid.ts";
+import type { VoterListener } from "../../../client/admin/cluster-state.ts";
+import { addVoter, removeVoter } from "../../../client/admin/cluster-state.ts";
+import { describeConfigs } from "../../../client/admin/configs.ts";
+import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { parseAddress } from "../../../config/quorum.ts";
+import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
+import type { Given } from "../../frame/given.ts";
+import { verb } from "../../frame/verb.ts";
+import {
+  checkMajorityWithout,
+  isFollowing,
+  nodeIdOf,
+  observerWith,
+  quorumOf,
+  voterWith,
+} from "./voters.ts";
+
+export const command = verb({
+  what: "gives a running controller a vote in the metadata quorum",
+  takes: "ID",
+  options: {
+    "--address": {
+      what: "where the other controllers reach it; not needed for a voter with a new disk",
+      value: "HOST:PORT",
+    },
+    "--directory-id": {
+      what: "directory.id in its meta.properties; needed only while an earlier release of Gofka leads",
+      value: "ID",
+    },
+    "--listener": { what: "the name of that listener (default CONTROLLER)", value: "NAME" },
+  },
+  changes: true,
+  more: `A voter whose disk was replaced gets its vote back by itself, unless an earlier release of Gofka or Apache Kafka
+leads the quorum. There this command moves the vote from the lost disk to the new one.`,
+  examples: ["cluster quorum add 4 --address 10.0.0.4:9093"],
+  async run({ given, say, requests: connect }) {
+    const nodeId = nodeIdOf(given.words[0]!);
+    const named = listenerIn(given);
+    const disk = given.text("--directory-id");
+    if (disk !== undefined && !writeUuid(new Uint8Array(16), 0, disk)) {
+      throw notUnderstood(`--directory-id takes the 22 characters of an id, not "${disk}"`);
+    }
+    const requests = await connect();
+    const quorum = await quorumOf(requests);
+    const voter = voterWith(quorum, nodeId);
+    if (voter !== undefined && isFollowing(quorum, voter)) {
+      if (voter.directoryId === null || disk === voter.directoryId) {
+        return say(`node ${nodeId} votes already`);
+      }
+      if (disk === undefined) {
+        return say(
+          `node ${nodeId} votes already, with directory ${voter.directoryId}; if its meta.properties has another directory.id, add --directory-id`,
+        );
+      }
+    }
+    const directoryId = disk ?? observerWith(quorum, nodeId)?.directoryId;
+    if (directoryId === undefined) {
+      throw new Complaint(`node ${nodeId} does not follow the quorum; start it first`);
+    }
+    if (directoryId === null) throw new Complaint("the voters of this cluster can't be changed");
+    await checkIsController(requests, nodeId);
+    const listeners = named === undefined ? (voter?.listeners ?? []) : [named];
+    if (listeners.length === 0) {
+      throw notUnderstood(
+        `--address is needed: where node ${nodeId} listens for other controllers`,
+      );
+    }
+    if (voter !== undefined && voter.directoryId !== null && !isVacant(voter)) {
+      checkMajorityWithout(quorum, nodeId);
+      await removeVoter(requests, { nodeId, directoryId: voter.directoryId });
+    }
+    await addVoter(requests, { nodeId, directoryId }, listeners);
+    say(`node ${nodeId} votes now`);
+  },
+});
+
+function listenerIn(given: Given): VoterListener | undefined {
+  const text = given.text("--address");
+  if (text === undefined) return undefined;
+  const address = parseAddress(text, "--address");
+  if (typeof address === "string") throw notUnderstood(address);
+  return { name: given.text("--listener") ?? "CONTROLLER", ...address };
+}
+
+/** Brokers follow the quorum too, and would count as voters that never stand for election. */
+async function checkIsController(requests: AdminRequests, nodeId: number): Promise<void> {
+  const { brokers } = await requests.metadata([]);
+  if (!brokers.some((broker) => broker.nodeId === nodeId)) return;
+  const resource = { type: "broker", name: String(nodeId), keys: ["process.roles"] } as const;
+  const [described] = await describeConfigs(requests, [resource]);
+  if (described?.configs[0]?.value?.trim() !== "broker") return;
+  throw new Complaint(`node ${nodeId} is no controller; add controller to its process.roles first`);
+}

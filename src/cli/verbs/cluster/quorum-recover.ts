@@ -1,0 +1,82 @@
+// `gofka cluster quorum recover`.
+//
+// Lives on: main thread.
+
+import { resolve } from "node:path";
+import type { RecoveryPlan } from "../../../actors/raft-node/recovery.ts";
+import { planRecovery } from "../../../actors/raft-node/recovery.ts";
+import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
+import type { Outcome } from "../../../base/outcome.ts";
+import { knock } from "../../../net/knock.ts";
+import { realClock } from "../../../runtime/threads/clock.ts";
+import { counted } from "../../frame/counted.ts";
+import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
+import { verb } from "../../frame/verb.ts";
+import { brokersOf, namesInLine } from "../choose.ts";
+import { withStoppedNode } from "./stopped-node.ts";
+
+export const command = verb({
+  what: "makes a stopped node the only voter, after most voters have lost their disks",
+  takes: "DATA-DIR",
+  names: "files",
+  options: {
+    "--lost": { what: "the nodes whose data is gone for good", value: "ID,..." },
+    "--metadata-log-dir": { what: "metadata.log.dir, if it is set", value: "DIR", names: "files" },
+    "--dry-run": { what: "shows what may be lost and changes nothing" },
+  },
+  changes: true,
+  asksFirst: true,
+  isLocal: true,
+  more: `DATA-DIR is the first directory of the node's log.dirs. Run this on one node only. If several voters survive, stop
+them and choose the one for which --dry-run shows the highest term, and then the highest offset.
+
+Start this node first, then the others. Each gets its vote back once it has caught up.`,
+  examples: ["cluster quorum recover /var/lib/gofka --lost 2,3"],
+  async run({ given, say, confirm }) {
+    const named = given.text("--lost");
+    if (named === undefined) throw notUnderstood("--lost is needed: the ids of the lost nodes");
+    const lost = brokersOf("--lost", named);
+    const dataDirectory = resolve(given.words[0]!);
+    const metadataLogDirectory = resolve(given.text("--metadata-log-dir") ?? dataDirectory);
+    await withStoppedNode([dataDirectory, metadataLogDirectory], async (run) => {
+      const survivor = { dataDirectory, metadataLogDirectory, lost };
+      const plan = await run(planRecovery(survivor, realClock.wallMs()));
+      say(consequences(plan, lost));
+      if (given.has("--dry-run")) return say("nothing has been changed: this was --dry-run");
+      await confirm("This can't be undone.");
+      await checkAreDown(plan, lost);
+      await run(plan.carryOut(realClock.wallMs()));
+      say(`node ${plan.nodeId} is the only voter now; start it, then the others`);
+    });
+  },
+});
+
+function consequences(plan: RecoveryPlan, lost: readonly number[]): string {
+  const { nodeId, term, logEnd, partitions } = plan;
+  const line = (names: readonly string[], what: string): readonly string[] =>
+    names.length === 0 ? [] : [`- ${what}: ${namesInLine(names)}`];
+  return [
+    `Node ${nodeId} becomes the only voter. Its metadata ends in term ${term} at offset ${logEnd}.`,
+    `- Changes of topics, settings, users and ACLs that only nodes ${lost.join(", ")} had are lost.`,
+    `- If the cluster ran on without node ${nodeId}, the records of that time are lost.`,
+    `- In sync at last, and keeping their records: ${counted(partitions.whole.length, "partition")}`,
+    ...line(partitions.behind, "Not in sync, and may lack their latest records"),
+    ...line(partitions.gone, "Without a remaining replica, and lost"),
+  ].join("\n");
+}
+
+/** Lost voters that still run may be a quorum of their own. */
+async function checkAreDown({ voters }: RecoveryPlan, lost: readonly number[]): Promise<void> {
+  const knocks = voters
+    .filter(({ nodeId }) => lost.includes(nodeId))
+    .flatMap(({ nodeId, endpoints }) => endpoints.map((address) => ({ nodeId, address })))
+    .map(async ({ nodeId, address }) => {
+      const answer = await new Promise<Outcome<null>>((done) => knock(address, done));
+      return answer.ok ? [`node ${nodeId} at ${bootstrapAddress(address)}`] : [];
+    });
+  const running = (await Promise.all(knocks)).flat();
+  if (running.length === 0) return;
+  throw new Complaint(
+    `still running: ${running.join(", ")}; stop the lost nodes first. Nothing has been changed`,
+  );
+}

@@ -1,0 +1,83 @@
+// Works on the data directories of a stopped node, under their locks, with the routines that a node uses.
+//
+// Lives on: main thread.
+
+import { lchownSync, lstatSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { METADATA_TOPIC } from "../../../actors/raft-node/metadata-store.ts";
+import { assert } from "../../../base/assert.ts";
+import type { Outcome } from "../../../base/outcome.ts";
+import { success } from "../../../base/outcome.ts";
+import type { Disk } from "../../../runtime/ports.ts";
+import type { Effect, Routine } from "../../../runtime/routine.ts";
+import { attempt } from "../../../runtime/routine.ts";
+import type { DirectoryLock } from "../../../storage/directory-lock/directory-lock.ts";
+import { lockDirectory } from "../../../storage/directory-lock/directory-lock.ts";
+import { realDisk } from "../../../storage/real-disk/disk.ts";
+import { Complaint } from "../../frame/exit-codes.ts";
+
+const METADATA_LOG = `${METADATA_TOPIC}-0`;
+
+type Run = <T>(routine: Routine<T>) => Promise<T>;
+
+export async function withStoppedNode<T>(
+  directories: readonly string[],
+  work: (run: Run) => Promise<T>,
+): Promise<T> {
+  const disk = realDisk();
+  const locks = new Map<string, DirectoryLock>();
+  try {
+    for (const directory of new Set(directories)) {
+      // Taking the lock would create it.
+      if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
+        throw new Complaint(`there is no directory ${directory}`);
+      }
+      locks.set(directory, valueOf(await lockDirectory(directory)));
+    }
+    return await work(async (routine) => valueOf(await drive(disk, attempt(routine))));
+  } finally {
+    disk.close();
+    for (const [directory, lock] of locks) {
+      await lock.release();
+      giveToOwner(directory);
+    }
+  }
+}
+
+function valueOf<T>(outcome: Outcome<T>): T {
+  if (!outcome.ok) throw new Complaint(outcome.detail);
+  return outcome.value;
+}
+
+async function drive<T>(disk: Disk, routine: Routine<T>): Promise<T> {
+  let step = routine.next();
+  while (step.done !== true) step = routine.next(await answer(disk, step.value));
+  return step.value;
+}
+
+async function answer(disk: Disk, effect: Effect): Promise<Outcome<unknown>> {
+  if (effect.effect === "all") {
+    return success(await Promise.all(effect.effects.map((each) => answer(disk, each))));
+  }
+  if (effect.effect !== "disk") {
+    // Buffers are left to the garbage collector, and no other routine waits for its turn.
+    const isHint = ["recycle", "retain", "giveWay", "sleep"].includes(effect.effect);
+    assert(isHint, "a routine on a stopped node uses only the disk");
+    return success(null);
+  }
+  return await new Promise((resolve) => {
+    const atOnce = disk.submit(effect.request, resolve);
+    if (atOnce !== undefined) resolve(atOnce);
+  });
+}
+
+/** A node that runs as a user of its own couldn't write the files that root has made here. */
+function giveToOwner(directory: string): void {
+  const { uid, gid } = statSync(directory);
+  if (process.getuid?.() !== 0 || uid === 0) return;
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
+    if (entry.name === METADATA_LOG && entry.isDirectory()) giveToOwner(path);
+    if (entry.isFile() && lstatSync(path).uid === 0) lchownSync(path, uid, gid);
+  }
+}

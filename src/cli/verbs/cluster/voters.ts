@@ -1,0 +1,82 @@
+// The voters of the metadata quorum as commands see them, and what is wrong with each.
+//
+// Lives on: main thread.
+
+import { isVacant } from "../../../actors/raft-node/core/voters.ts";
+import type { DescribedQuorum, QuorumMember } from "../../../client/admin/cluster-state.ts";
+import { describeQuorum } from "../../../client/admin/cluster-state.ts";
+import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { ClientError } from "../../../client/client-error.ts";
+import { Complaint } from "../../frame/exit-codes.ts";
+import { wholeNumberOf } from "../../frame/given.ts";
+
+/** A voter that hasn't fetched within this time takes no part. */
+const SILENT_MS = 10_000;
+
+export const NO_LEADER =
+  "no controller leads the metadata, so nothing can be created or changed; start most of the voters, or if their disks are lost see gofka cluster quorum recover --help";
+
+/** A broker that finds no controller says so, or looks for one until the request times out. */
+export function isLeaderless(error: unknown): boolean {
+  if (!(error instanceof ClientError)) return false;
+  return error.code === "NOT_LEADER_OR_FOLLOWER" || error.code === "timeout";
+}
+
+export async function quorumOf(requests: AdminRequests): Promise<DescribedQuorum> {
+  try {
+    return await describeQuorum(requests);
+  } catch (error) {
+    if (!isLeaderless(error)) throw error;
+    throw new Complaint(`${NO_LEADER}; gofka cluster health shows who is missing`);
+  }
+}
+
+export function nodeIdOf(word: string): number {
+  return wholeNumberOf("ID", word, { max: 0x7fff_ffff });
+}
+
+export function voterWith({ members }: DescribedQuorum, id: number): QuorumMember | undefined {
+  return members.find(({ nodeId, votes }) => votes && nodeId === id);
+}
+
+/** Apache Kafka also lists the node's earlier disks for a while. */
+export function observerWith(quorum: DescribedQuorum, id: number): QuorumMember | undefined {
+  return quorum.members.find(
+    (member) => !member.votes && member.nodeId === id && isFollowing(quorum, member),
+  );
+}
+
+export function isFollowing({ leaderId, members }: DescribedQuorum, member: QuorumMember): boolean {
+  if (member.votes && member.nodeId === leaderId) return true;
+  const isReplaced = members.some(
+    ({ nodeId, lastFetchMs }) =>
+      nodeId === member.nodeId && (lastFetchMs ?? 0) > (member.lastFetchMs ?? 0),
+  );
+  if (isReplaced) return false;
+  const latestMs = Math.max(...members.map(({ lastFetchMs }) => lastFetchMs ?? 0));
+  return latestMs - (member.lastFetchMs ?? 0) <= SILENT_MS;
+}
+
+/** One sentence for each voter that doesn't count towards a majority. */
+export function voterProblems(quorum: DescribedQuorum): readonly string[] {
+  return quorum.members
+    .filter((member) => member.votes && !isFollowing(quorum, member))
+    .map(({ nodeId }) =>
+      observerWith(quorum, nodeId) === undefined
+        ? `controller ${nodeId} does not follow the one that leads; start it, or if it is gone for good run gofka cluster quorum remove ${nodeId}`
+        : `controller ${nodeId} has a new disk and no vote yet; if it doesn't get one while all other voters run, run gofka cluster quorum add ${nodeId}`,
+    );
+}
+
+/** The voters that remain have to commit the removal. If too few of them run, the quorum stops until they do. */
+export function checkMajorityWithout(quorum: DescribedQuorum, id: number): void {
+  const remaining = quorum.members.filter(
+    (member) => member.votes && member.nodeId !== id && !isVacant(member),
+  );
+  const away = remaining.filter((member) => !isFollowing(quorum, member));
+  if (2 * away.length < remaining.length || away.length === 0) return;
+  const ids = away.map(({ nodeId }) => nodeId).join(", ");
+  throw new Complaint(
+    `without node ${id} no majority of the voters would be running; first start or remove node ${ids}`,
+  );
+}
