@@ -211,6 +211,8 @@ function plausible(message: string, errorCode: number): unknown {
       return { errorCode, logDirectory: "/d", sizeBytes: 1, offsetLag: 0 };
     case "describeLogDirectories":
       return { directories: [{ path: "/d", failed: false, totalBytes: 1, freeBytes: 1 }] };
+    case "blockedDirectories":
+      return [];
     case "allocateProducerIds":
       return { errorCode: 0, firstProducerId: 1, count: 10 };
     default:

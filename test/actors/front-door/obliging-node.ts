@@ -42,6 +42,7 @@ function repliesOf(names: readonly string[]): Readonly<Record<string, (args: Arg
     describeLogDirectories: () => ({
       directories: [{ path: "/data", failed: false, totalBytes: 9, freeBytes: 8 }],
     }),
+    blockedDirectories: () => [],
     createTopics: perTopic,
     deleteTopics: perTopic,
     createPartitions: perTopic,

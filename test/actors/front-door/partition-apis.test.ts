@@ -205,6 +205,7 @@ describe("single questions to partitions", () => {
         directories: [{ path: "/d", failed: false, totalBytes: 100, freeBytes: 40 }],
       });
       d.answer("describeLog", { errorCode: 0, logDirectory: "/d", sizeBytes: 33, offsetLag: 0 });
+      if (version >= 5) d.answer("blockedDirectories", ["/d"]);
       const { results } = client.take(logDirs.DescribeLogDirsResponse, version);
       assert.deepEqual(results, [
         {
@@ -220,7 +221,7 @@ describe("single questions to partitions", () => {
           ],
           totalBytes: version >= 4 ? 100 : -1,
           usableBytes: version >= 4 ? 40 : -1,
-          isCordoned: false,
+          isCordoned: version >= 5,
         },
       ]);
     }

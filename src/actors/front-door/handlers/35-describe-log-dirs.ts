@@ -27,6 +27,8 @@ import { handler } from "./handler.ts";
 type LogReply = PartitionProtocol["describeLog"]["reply"];
 type Wanted = { readonly name: string; readonly indexes: readonly number[] };
 
+const CORDONED_FROM_VERSION = 5;
+
 export const describeLogDirs = handler({
   request: DescribeLogDirsRequest,
   response: DescribeLogDirsResponse,
@@ -46,12 +48,15 @@ export const describeLogDirs = handler({
       return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, results: [] };
     }
     const topicsIn = yield* describeTopics(context, wantedOf(context, request));
-    const blocked = yield* ask(controllerRef(), "blockedDirectories", {}, config.requestTimeoutMs);
+    const blocked =
+      context.apiVersion >= CORDONED_FROM_VERSION
+        ? yield* ask(controllerRef(), "blockedDirectories", {}, config.requestTimeoutMs)
+        : undefined;
     const results = asked.value.directories.map((directory) => {
       const { path: logDir, failed, totalBytes, freeBytes: usableBytes } = directory;
       if (failed) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir, topics: [] };
       const topics = topicsIn(logDir);
-      const isCordoned = blocked.ok && blocked.value.includes(logDir);
+      const isCordoned = blocked?.ok === true && blocked.value.includes(logDir);
       return { errorCode: ErrorCode.NONE, logDir, topics, totalBytes, usableBytes, isCordoned };
     });
     return { errorCode: ErrorCode.NONE, results };
