@@ -73,7 +73,7 @@ export type { ThreadedOptions } from "./streams/threads/threaded-streams.ts";
 export type { StreamsOptions, StreamsState } from "./streams/app/streams.ts";
 export type { Processor, ProcessorContext, Punctuator, Schedule } from "./streams/processor.ts";
 export type { RecordHeader, RecordPlace, StreamRecord } from "./streams/record.ts";
-export type { JsonSerde, Serde, SerdeOf } from "./streams/serdes.ts";
+export type { JsonOptions, JsonSerde, Serde, SerdeOf } from "./streams/serdes.ts";
 export { bytes, float64, int64, json, text } from "./streams/serdes.ts";
 export { StreamsError } from "./streams/streams-error.ts";
 export type { Duration } from "./streams/duration.ts";

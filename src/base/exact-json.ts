@@ -9,7 +9,12 @@ export interface RawNumber {
   readonly rawJSON: string;
 }
 
-type Reviver = (name: string, value: unknown, context: { readonly source?: string }) => unknown;
+type Reviver = (
+  this: object,
+  name: string,
+  value: unknown,
+  context: { readonly source?: string },
+) => unknown;
 
 // Node has both since version 21 (ECMAScript: JSON.parse source text access). TypeScript doesn't know them.
 const json = JSON as unknown as {
@@ -34,14 +39,14 @@ const mayLoseDigits =
  */
 export function parseExactJson(
   text: string,
-  keep: (source: string, rounded: number) => unknown = rawNumber,
+  keep: (source: string, rounded: number, holder: object, name: string) => unknown = rawNumber,
 ): unknown {
   // A reviver makes parsing several times slower, and few texts need one.
   if (!mayLoseDigits.test(text)) return JSON.parse(text);
-  return json.parse(text, (_name, value, { source }) => {
+  return json.parse(text, function (name, value, { source }) {
     if (typeof value !== "number" || source === undefined) return value;
     const isExact = Math.abs(value) <= Number.MAX_SAFE_INTEGER && String(value) === source;
-    return isExact ? value : keep(source, value);
+    return isExact ? value : keep(source, value, this, name);
   });
 }
 

@@ -2,6 +2,9 @@
 //
 // Lives on: anywhere (pure).
 
+import { checkGiven, oneOf } from "../client/api/given-options.ts";
+import { readJson, writeJson } from "./json-numbers.ts";
+
 export interface Serde<T> {
   serialize(value: T): Uint8Array;
   /** Throws for bytes that are no such value. */
@@ -13,6 +16,12 @@ export interface Serde<T> {
   isPlain?(value: T): boolean;
   /** What decides the partition, where that is not all of the key. */
   partitionBytes?(value: T): Uint8Array;
+  /** Replaces this serde for keys of stores and repartition topics, where equal keys need equal bytes. */
+  readonly ofStateKeys?: Serde<T>;
+}
+
+export function stateKeySerde<T>(serde: Serde<T>): Serde<T> {
+  return serde.ofStateKeys ?? serde;
 }
 
 /** Bytes as they are. */
@@ -53,11 +62,24 @@ export function serdeOf<T>(given: SerdeOf<T> | undefined): Serde<T> | undefined 
   return given as Serde<T> | undefined;
 }
 
-/** JSON in UTF-8. The type is the caller's word: nothing checks what other programs have written. */
-export function json<T>(): JsonSerde<T> {
+export type JsonOptions = {
+  /**
+   * Which numbers are read as objects that keep their text. `plain`: only integers beyond 2^53 that would be rounded.
+   * `exact`: also `1.10` and all others that JavaScript prints differently. Default: `plain`.
+   */
+  readonly numbers?: "plain" | "exact";
+};
+
+/** JSON in UTF-8; numbers keep their digits. Nothing checks that what other programs have written is a `T`. */
+export function json<T>(options: JsonOptions = {}): JsonSerde<T> {
+  checkGiven("json()", options, { numbers: oneOf("plain", "exact") });
+  const isExact = options.numbers === "exact";
+  const deserialize = (read: Uint8Array): T => readJson(textOf(read), isExact) as T;
   return {
-    serialize: (value) => Buffer.from(JSON.stringify(value)),
-    deserialize: (read): T => JSON.parse(textOf(read)),
+    serialize: (value) => Buffer.from(writeJson(value)),
+    deserialize,
+    // 1.0 and 1 are the same key.
+    ofStateKeys: { serialize: (value) => Buffer.from(JSON.stringify(value)), deserialize },
     typed: (value) => value,
   };
 }

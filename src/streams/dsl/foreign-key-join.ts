@@ -3,6 +3,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { keepingNumberTexts } from "../json-numbers.ts";
 import { Resolver, Subscriber } from "../operators/foreign-key/left-side.ts";
 import type { Answer } from "../operators/foreign-key/messages.ts";
 import { answerSerde, subscriptionSerde } from "../operators/foreign-key/messages.ts";
@@ -153,7 +154,7 @@ function writeResolver<K, V, KF, VF, VOut>(
   topology.addSource(names.responseSource, { topics: [names.response], key, value: answers });
   topology.addProcessor(names.resolver, {
     parents: [names.responseSource],
-    create: () => new Resolver({ left: views.left, value, join }),
+    create: () => new Resolver({ left: views.left, value, join: keepingNumberTexts(join) }),
     stores: views.left.stores,
   });
 }

@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { keepingNumberTexts } from "../json-numbers.ts";
 import type { Joiner } from "../operators/stream-join.ts";
 import { GlobalTable } from "./global-table.ts";
 import type { Stream } from "./stream.ts";
@@ -30,7 +31,7 @@ export function joinedStream<K, V>(
   checkFunctions("join(other, join, options)", { join });
   if (!(other instanceof GlobalTable)) flow.plan.mustBeOf(other.flow.plan);
   const isLeft = kind === "left";
-  const joiner = join as Joiner<K, V, unknown, unknown>;
+  const joiner = keepingNumberTexts(join as Joiner<K, V, unknown, unknown>);
   if (other instanceof Table) return joinedWithTable(flow, other, joiner, { ...options, isLeft });
   if (!(other instanceof GlobalTable)) {
     return joinedStreams({ left: flow, right: other.flow, kind }, joiner, options);

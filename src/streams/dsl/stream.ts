@@ -31,7 +31,7 @@ import { joinedStream } from "./stream-joins.ts";
 import type { GlobalJoinOptions, StreamTableJoinOptions } from "./stream-table-join.ts";
 import type { StreamJoinOptions } from "./stream-stream-join.ts";
 import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import { requiredSerde } from "./surroundings.ts";
 import type { Table } from "./table.ts";
 import type { HistoryOption, StoreOption } from "./table-store.ts";
 import type { Untyped } from "./untyped.ts";
@@ -239,8 +239,8 @@ export class Stream<K, V> {
     const name = plan.names.operator("KSTREAM-SINK-", options.name);
     if (typeof topic !== "string") checkFunctions('to("topic") or to(topicOf)', { topicOf: topic });
     const about = typeof topic === "string" ? `to("${topic}")` : name;
-    const key = knownSerde(options.key ?? this.flow.key, "key", about);
-    const value = knownSerde(options.value ?? this.flow.value, "value", about);
+    const key = requiredSerde(options.key ?? this.flow.key, "key", about);
+    const value = requiredSerde(options.value ?? this.flow.value, "value", about);
     const { partitionOf } = options;
     plan.add({
       name,

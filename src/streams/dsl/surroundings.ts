@@ -3,7 +3,7 @@
 // Lives on: anywhere (pure).
 
 import type { Serde, SerdeOf } from "../serdes.ts";
-import { serdeOf } from "../serdes.ts";
+import { serdeOf, stateKeySerde } from "../serdes.ts";
 import type { Plan, PlanStep } from "./plan.ts";
 
 export type Flow<K, V> = {
@@ -23,8 +23,17 @@ export type Named = {
   readonly name?: string;
 };
 
-/** For an operator that has to write keys or values. */
+/** For an operator that writes keys or values to a store or a repartition topic. */
 export function knownSerde<T>(
+  given: SerdeOf<T> | undefined,
+  what: "key" | "value",
+  operator: string,
+): Serde<T> {
+  const serde = requiredSerde(given, what, operator);
+  return what === "key" ? stateKeySerde(serde) : serde;
+}
+
+export function requiredSerde<T>(
   given: SerdeOf<T> | undefined,
   what: "key" | "value",
   operator: string,

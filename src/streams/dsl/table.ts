@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { keepingNumberTexts, withNumberTexts } from "../json-numbers.ts";
 import type { OperatorContext } from "../operator-context.ts";
 import { stateless } from "../operators/stateless.ts";
 import type { RowMapper } from "../operators/table-mapping.ts";
@@ -98,7 +99,8 @@ export class Table<K, V> {
     options: TableOptions<V2> = {},
   ): Table<K, V2> {
     checkFunctions("mapValues(to)", { to });
-    const map: RowMapper<K, V, V2> = (key, value) => (value === null ? null : to({ key, value }));
+    const map: RowMapper<K, V, V2> = (key, value) =>
+      value === null ? null : withNumberTexts(to({ key, value }), value);
     return this.#mapped<V2>({ prefix: "KTABLE-MAPVALUES-", open: () => map }, options);
   }
 
@@ -241,7 +243,13 @@ export class Table<K, V> {
     options: TableOptions<VOut>,
     join: TableJoining<K, V, V2, VOut>["join"],
   ): Table<K, VOut> {
-    const { flow, rows } = joinedTables({ left: this, right, kind, join, options });
+    const { flow, rows } = joinedTables({
+      left: this,
+      right,
+      kind,
+      join: keepingNumberTexts(join),
+      options,
+    });
     return new Table(flow, rows);
   }
 

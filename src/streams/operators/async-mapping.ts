@@ -3,6 +3,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { withNumberTexts } from "../json-numbers.ts";
 import type { OperatorContext } from "../operator-context.ts";
 import type { Processor } from "../processor.ts";
 import type { StreamRecord } from "../record.ts";
@@ -40,7 +41,7 @@ export function asyncMapping(
           lane: laneOf(record, order, context),
           run: () => to(record),
           ended: (value = null) => {
-            if (!isEnd) context.forward({ ...record, value });
+            if (!isEnd) context.forward({ ...record, value: withNumberTexts(value, record.value) });
           },
         });
       },

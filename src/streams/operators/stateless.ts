@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { withNumberTexts } from "../json-numbers.ts";
 import type { Processor, ProcessorContext } from "../processor.ts";
 import type { StreamRecord } from "../record.ts";
 
@@ -45,6 +46,7 @@ export function mapping(
     const pair = to(record);
     const { key = null, value = null } = pair;
     if (key === null && value === null) checkPair(pair);
+    withNumberTexts(value, record.value);
     context.forward({ key, value, timestamp: record.timestamp, headers: record.headers });
   });
 }
@@ -52,7 +54,7 @@ export function mapping(
 export function mappingValues(to: (record: StreamRecord) => unknown): () => Processor {
   return stateless((record, context) => {
     const { key, timestamp, headers } = record;
-    const value = to(record) ?? null;
+    const value = withNumberTexts(to(record) ?? null, record.value);
     context.forward({ key, value, timestamp, headers });
   });
 }
@@ -71,6 +73,7 @@ export function flatMappingValues(
   return stateless((record, context) => {
     const { key, timestamp, headers } = record;
     for (const value of to(record)) {
+      withNumberTexts(value, record.value);
       context.forward({ key, value: value ?? null, timestamp, headers });
     }
   });
@@ -84,6 +87,7 @@ export function flatMapping(
     for (const pair of to(record)) {
       const { key = null, value = null } = pair;
       if (key === null && value === null) checkPair(pair);
+      withNumberTexts(value, record.value);
       context.forward({ key, value, timestamp, headers });
     }
   });

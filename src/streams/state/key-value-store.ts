@@ -3,6 +3,7 @@
 // Lives on: anywhere (pure).
 
 import type { Serde } from "../serdes.ts";
+import { stateKeySerde } from "../serdes.ts";
 import type { HeldValue } from "./held-values.ts";
 import { HeldValues } from "./held-values.ts";
 import type { Row, RowCounts, Rows } from "./rows.ts";
@@ -43,7 +44,7 @@ export function keyValueStore<K, V>(
   return {
     name,
     changelog: hasChangelog ? { cleanupPolicy: "compact" } : undefined,
-    open: ({ rows }) => new KeyValueRows(rows, key, value),
+    open: ({ rows }) => new KeyValueRows(rows, stateKeySerde(key), value),
   };
 }
 

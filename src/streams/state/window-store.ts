@@ -5,6 +5,7 @@
 import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
 import type { Serde } from "../serdes.ts";
+import { stateKeySerde } from "../serdes.ts";
 import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
 import type { Windowed } from "../windowed.ts";
 import type { StoredRow, TimedValue } from "./key-value-store.ts";
@@ -98,7 +99,7 @@ function defined<K, V>(
     layout,
     open: ({ rows }) =>
       new WindowRows(new SegmentedRows(rows, layout, format.spanMs), layout, {
-        key,
+        key: stateKeySerde(key),
         value,
         format,
       }),
