@@ -53,6 +53,7 @@ type Ending = {
   readonly answer: () => void;
   readonly refuse: (why: Refusal) => void;
   readonly waiters: Waiters;
+  readonly timeoutMs: number;
 };
 type AnswersOutbox = Pick<Outbox<ControllerSelf>, "ask" | "pass" | "reply" | "startTimer">;
 
@@ -104,6 +105,13 @@ export class Answers {
     else this.#plan(request, image);
   }
 
+  /** The client's timeout, if that is longer than the node's. Another node may have sent anything. */
+  #timeoutOf(args: unknown): number {
+    const { clientTimeoutMs } = args as { readonly clientTimeoutMs?: unknown };
+    const asked = Number.isSafeInteger(clientTimeoutMs) ? (clientTimeoutMs as number) : 0;
+    return Math.max(asked, this.#context.timeoutMs);
+  }
+
   #refuse({ operation, args, to }: Request, why: Refusal): void {
     this.#out.reply(to, operation.refuse(args, why));
   }
@@ -128,6 +136,7 @@ export class Answers {
       answer: () => this.#out.reply(to, answer),
       refuse: (why) => this.#refuse(request, why),
       waiters: operation.answeredWhen === "committed" ? this.#forCommit : this.#forWorkers,
+      timeoutMs: this.#timeoutOf(args),
     };
     // What changes nothing could be told by a leader that is none any more (Raft 6.4).
     const { validateOnly = false } = args as { readonly validateOnly?: boolean };
@@ -141,13 +150,13 @@ export class Answers {
 
   /** When all that has been proposed so far is committed, wherever it comes to stand. */
   #answerAfterProposals(ending: Ending): void {
-    const { proposer, committed, monotonicMs, timeoutMs } = this.#context;
+    const { proposer, committed, monotonicMs } = this.#context;
     const { proposed, answered } = proposer;
     if (proposed === answered) return this.#answerAt(committed(), ending);
     this.#uncommitted.push({
       ...ending,
       proposal: proposed,
-      deadlineMs: monotonicMs() + timeoutMs,
+      deadlineMs: monotonicMs() + ending.timeoutMs,
     });
     this.#expireLater();
   }
@@ -173,14 +182,14 @@ export class Answers {
     const { call, answerAtOnce, nobodyLeads, lost: unanswered } = operation;
     const atOnce = answerAtOnce(args);
     if (atOnce !== undefined) return this.#out.reply(to, atOnce);
-    const { proposer, forwarding, monotonicMs, timeoutMs } = this.#context;
+    const { proposer, forwarding, monotonicMs } = this.#context;
     if (proposer.image !== undefined) {
       return this.#out.pass(raftNodeRef(), call, args as never, to as never);
     }
     forwarding.forward({
       name,
       args,
-      deadlineMs: monotonicMs() + timeoutMs,
+      deadlineMs: monotonicMs() + this.#timeoutOf(args),
       answered: (value) => this.#out.reply(to, value),
       failed: (why) => this.#out.reply(to, why === "nobodyLeads" ? nobodyLeads : unanswered),
     });
@@ -189,15 +198,17 @@ export class Answers {
 
   #forward(request: Request): void {
     const { name, args, to } = request;
+    const timeoutMs = this.#timeoutOf(args);
     this.#context.forwarding.forward({
       name,
       args,
-      deadlineMs: this.#context.monotonicMs() + this.#context.timeoutMs,
+      deadlineMs: this.#context.monotonicMs() + timeoutMs,
       answered: (value, offset) =>
         this.#answerAt(offset, {
           answer: () => this.#out.reply(to, value),
           refuse: (why) => this.#refuse(request, why),
           waiters: this.#forWorkers,
+          timeoutMs,
         }),
       failed: (why) => this.#refuse(request, failures[why]),
     });
@@ -221,10 +232,10 @@ export class Answers {
     else ending.refuse(notController);
   }
 
-  #answerAt(offset: number, { answer, refuse, waiters }: Ending): void {
+  #answerAt(offset: number, { answer, refuse, waiters, timeoutMs }: Ending): void {
     waiters.add({
       offset,
-      deadlineMs: this.#context.monotonicMs() + this.#context.timeoutMs,
+      deadlineMs: this.#context.monotonicMs() + timeoutMs,
       answer,
       fail: (errorCode) =>
         refuse(errorCode === ErrorCode.NOT_CONTROLLER ? lost : refusal(errorCode, null)),

@@ -14,7 +14,7 @@ export type Waiter = {
 };
 
 export class Waiters {
-  /** In the order they came, which is that of their offsets and deadlines. */
+  /** In the order they came, which is that of their offsets. */
   #queue: Waiter[] = [];
 
   get size(): number {
@@ -27,28 +27,23 @@ export class Waiters {
 
   /** Answers those who wait for `offset` or less. */
   reached(offset: number): void {
-    this.#leave(
-      ({ offset: wanted }) => wanted <= offset,
-      ({ answer }) => answer(),
-    );
+    const first = this.#queue.findIndex((waiter) => waiter.offset > offset);
+    const due = this.#queue.splice(0, first < 0 ? this.#queue.length : first);
+    for (const { answer } of due) answer();
   }
 
   /** Fails those who wait for more than `offset`: what they wait for may never be. */
   failBeyond(offset: number, errorCode: ErrorCode): void {
-    const failed = this.#queue.filter((waiter) => waiter.offset > offset);
-    this.#queue = this.#queue.filter((waiter) => waiter.offset <= offset);
-    for (const { fail } of failed) fail(errorCode);
+    this.#fail((waiter) => waiter.offset > offset, errorCode);
   }
 
   expire(nowMs: number, errorCode: ErrorCode): void {
-    this.#leave(
-      ({ deadlineMs }) => deadlineMs <= nowMs,
-      ({ fail }) => fail(errorCode),
-    );
+    this.#fail(({ deadlineMs }) => deadlineMs <= nowMs, errorCode);
   }
 
-  #leave(due: (waiter: Waiter) => boolean, end: (waiter: Waiter) => void): void {
-    const first = this.#queue.findIndex((waiter) => !due(waiter));
-    for (const waiter of this.#queue.splice(0, first < 0 ? this.#queue.length : first)) end(waiter);
+  #fail(isFailed: (waiter: Waiter) => boolean, errorCode: ErrorCode): void {
+    const failed = this.#queue.filter(isFailed);
+    this.#queue = this.#queue.filter((waiter) => !isFailed(waiter));
+    for (const { fail } of failed) fail(errorCode);
   }
 }

@@ -27,6 +27,7 @@ const PAUSE_MOST_MS = 100;
 
 export type Asker = {
   readonly image: { readonly lastOffset: number };
+  readonly config: { readonly requestTimeoutMs: number };
   readonly environment: Pick<Environment, "monotonicMs">;
   /** The node stops: nobody is to wait for another controller. */
   readonly isDraining: boolean;
@@ -41,8 +42,10 @@ export function* askController<K extends OperationName>(
 ): Routine<Outcome<ReplyOf<ControllerProtocol, K>>> {
   const { environment } = asker;
   const unlessChangedSince = asker.image.lastOffset;
-  let asked = args;
-  const untilMs = environment.monotonicMs() + deadlineOf(timeoutMs);
+  const clientTimeoutMs = deadlineOf(timeoutMs);
+  // The controller gives up after request.timeout.ms unless it knows better.
+  let asked = clientTimeoutMs > asker.config.requestTimeoutMs ? { ...args, clientTimeoutMs } : args;
+  const untilMs = environment.monotonicMs() + clientTimeoutMs;
   for (let pauseMs = PAUSE_LEAST_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MOST_MS)) {
     const leftMs = Math.max(untilMs - environment.monotonicMs(), 1);
     const answer = yield* ask(controllerRef(), kind, asked, leftMs);
@@ -52,7 +55,7 @@ export function* askController<K extends OperationName>(
       : answer.fault === "noSuchActor";
     if (!mayHelp) return answer;
     if (asker.isDraining || untilMs - environment.monotonicMs() <= pauseMs) return answer;
-    if (answer.ok && mayBeDoneAlready(kind, answer.value)) asked = { ...args, unlessChangedSince };
+    if (answer.ok && mayBeDoneAlready(kind, answer.value)) asked = { ...asked, unlessChangedSince };
     yield* sleep(pauseMs);
   }
 }

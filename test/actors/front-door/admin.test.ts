@@ -44,6 +44,7 @@ describe("create topics", () => {
       client.send(createTopics.CreateTopicsRequest, version, { topics: [newTopic("n", configs)] });
       assert.deepEqual(d.asked("createTopics")[0]!.args, {
         askedBy,
+        clientTimeoutMs: 60_000,
         topics: [{ name: "n", partitionCount: 3, replicationFactor: 1, assignments: [], configs }],
         validateOnly: false,
       });
