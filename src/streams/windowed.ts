@@ -3,6 +3,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { checkSerdes } from "./check-options.ts";
 import type { Duration } from "./duration.ts";
 import { millisecondsOf } from "./duration.ts";
 import type { Serde } from "./serdes.ts";
@@ -13,6 +14,7 @@ export type Windowed<K> = { readonly key: K; readonly start: number; readonly en
 
 /** For windows of one size: the key, then the start. */
 export function timeWindowed<K>(key: Serde<K>, size: Duration): Serde<Windowed<K>> {
+  checkSerdes("timeWindowed", { key });
   const sizeMs = size === Infinity ? size : millisecondsOf(size, "the size of a window");
   return {
     serialize(windowed) {
@@ -32,6 +34,7 @@ export function timeWindowed<K>(key: Serde<K>, size: Duration): Serde<Windowed<K
 
 /** For sessions: the key, the end, then the start. */
 export function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>> {
+  checkSerdes("sessionWindowed", { key });
   return {
     serialize(windowed) {
       const own = key.serialize(windowed.key);

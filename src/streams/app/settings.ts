@@ -14,6 +14,7 @@ import {
 import { aReset } from "../../client/api/consumer-options.ts";
 import type { OffsetReset } from "../../client/group/start-positions.ts";
 import type { ProducerOptions } from "../../client/producer.ts";
+import { aWholeNumber } from "../check-options.ts";
 import type { ErrorOptions } from "../task/error-policy.ts";
 import { aVerdict } from "../task/error-policy.ts";
 
@@ -88,7 +89,7 @@ const rules: Readonly<Record<keyof StreamsSettings, Rule>> = {
   offsetReset: aReset,
   standbys: aNumberFrom(0),
   recoveryLagMax: aNumberFrom(0),
-  replicationFactor: aNumberFrom(-1),
+  replicationFactor: aWholeNumber(-1, 0x7fff),
   topicConfigs: anObject,
   taskTimeoutMs: aNumberFrom(0),
   transactionTimeoutMs: anInt32From(1),
@@ -114,6 +115,7 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
       `applicationId has to be 1 to 200 letters, digits, dots, dashes or underscores, not ${JSON.stringify(applicationId)}`,
     );
   }
+  const configs = Object.entries<unknown>(given.topicConfigs ?? {});
   return {
     commitIntervalMs: COMMIT_MS[guarantee],
     cacheBytesMax: 10 * 1024 * 1024,
@@ -125,7 +127,6 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
     standbys: 0,
     recoveryLagMax: 10_000,
     replicationFactor: -1,
-    topicConfigs: {},
     taskTimeoutMs: 300_000,
     sessionTimeoutMs: 45_000,
     heartbeatIntervalMs: 1_000,
@@ -135,6 +136,7 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
     ...withoutUndefined(given),
     applicationId,
     guarantee,
+    topicConfigs: Object.fromEntries(configs.map(([name, value]) => [name, String(value)])),
   };
 }
 

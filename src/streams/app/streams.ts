@@ -9,6 +9,7 @@
 
 import type { FullPorts } from "../../client/api/client-settings.ts";
 import { settingsOf } from "../../client/api/client-settings.ts";
+import { aNumberFrom, checkGiven } from "../../client/api/given-options.ts";
 import type { ClientLogger, KafkaOptions } from "../../client/api/kafka-options.ts";
 import { Session } from "../../client/api/session.ts";
 import type { Cluster } from "../../client/cluster.ts";
@@ -195,6 +196,7 @@ export class StreamsOver {
 
   /** Commits what is done and leaves its group; gives that up when it takes longer. */
   async close({ withinMs = CLOSE_WITHIN_MS }: CloseOptions = {}): Promise<void> {
+    checkGiven("close()", { withinMs }, { withinMs: aNumberFrom(0) });
     if (this.#state === "NOT_RUNNING" || this.#state === "ERROR") return;
     if (this.#state !== "PENDING_ERROR") this.#move("PENDING_SHUTDOWN");
     const application = this.#application;

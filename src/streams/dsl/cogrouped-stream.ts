@@ -16,7 +16,7 @@ import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Windowed } from "../windowed.ts";
 import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
 import { checkWindows } from "../windows.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { Adder, GroupedStream } from "./grouped-stream.ts";
 import type { PlanStep } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
@@ -49,6 +49,9 @@ export class CogroupedStream<K, A> {
 
   cogroup<V>(group: GroupedStream<K, V>, add: Adder<K, V, A>): CogroupedStream<K, A> {
     checkFunctions("cogroup(group, add)", { add });
+    if (typeof group !== "object" || !("repartitionName" in group)) {
+      throw new TypeError("cogroup takes a grouped stream: call groupByKey() or groupBy() first");
+    }
     const { flow, repartitionName } = group;
     // Each function gets records of its own stream only.
     const part = {

@@ -9,7 +9,7 @@ import type { StreamRecord } from "../record.ts";
 import { bytes } from "../serdes.ts";
 import { CountedWriter } from "../state/counted-bytes.ts";
 import { windowStore } from "../state/window-store.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";

@@ -18,7 +18,7 @@ import type { Serde } from "../serdes.ts";
 import { bytes, serdeOf } from "../serdes.ts";
 import type { PartitionOf } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { Names } from "./names.ts";
 import type { Named } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";

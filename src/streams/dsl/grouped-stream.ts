@@ -9,7 +9,7 @@ import type { Serde } from "../serdes.ts";
 import { int64 } from "../serdes.ts";
 import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
 import { checkWindows } from "../windows.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import { CogroupedStream } from "./cogrouped-stream.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./surroundings.ts";

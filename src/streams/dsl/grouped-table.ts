@@ -7,7 +7,7 @@ import { changeSerde } from "../change-serde.ts";
 import { TableAggregation } from "../operators/table-aggregation.ts";
 import type { Serde } from "../serdes.ts";
 import { int64 } from "../serdes.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { AggregateOptions } from "./grouped-stream.ts";
 import type { Flow } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";

@@ -2,7 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { Plan, PlanStep } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
 import type { SourceOptions } from "./streams-builder.ts";

@@ -29,6 +29,13 @@ export function joinedStream<K, V>(
   { kind, ...options }: AnyJoinOptions<K, V> & { readonly kind: JoinKind },
 ): Flow<K, unknown> {
   checkFunctions("join(other, join, options)", { join });
+  const isTable = other instanceof Table || other instanceof GlobalTable;
+  if (kind === "outer" && isTable) {
+    throw new TypeError("outerJoin takes another stream; with a table, use join or leftJoin");
+  }
+  if (!isTable && (other as Partial<Stream<K, unknown>> | undefined)?.flow === undefined) {
+    throw new TypeError("a join of a stream takes a stream, a table or a global table");
+  }
   if (!(other instanceof GlobalTable)) flow.plan.mustBeOf(other.flow.plan);
   const isLeft = kind === "left";
   const joiner = keepingNumberTexts(join as Joiner<K, V, unknown, unknown>);

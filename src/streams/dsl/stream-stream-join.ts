@@ -15,7 +15,7 @@ import type { JoinStore } from "../state/join-store.ts";
 import { joinStore } from "../state/join-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { unmatchedStore } from "../state/unmatched-store.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { PlanStep } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./surroundings.ts";

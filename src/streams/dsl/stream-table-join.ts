@@ -10,7 +10,7 @@ import type { StreamRecord } from "../record.ts";
 import type { SerdeOf } from "../serdes.ts";
 import { serdeOf } from "../serdes.ts";
 import { recordBuffer } from "../state/record-buffer.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { GlobalTable } from "./global-table.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./surroundings.ts";

@@ -20,6 +20,7 @@ import type { StreamRecord } from "../record.ts";
 import type { JsonOfAnything, SerdeOf } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { PartitionOf, ProcessorNode } from "../topology/nodes.ts";
+import { checked } from "../check-options.ts";
 import { GroupedStream } from "./grouped-stream.ts";
 import type { DeduplicateOptions } from "./deduplicate.ts";
 import { deduplicated } from "./deduplicate.ts";
@@ -57,6 +58,8 @@ type Step<K, V> = Partial<Pick<Flow<K, V>, "isMarked">> &
   Defined<Pick<Flow<K, V>, "key" | "value">> &
   Partial<Pick<ProcessorNode, "callTimeoutMs">>;
 
+const ASYNC_OPTIONS = ["concurrency", "order", "timeoutMs"] as const;
+
 export class Stream<K, V> {
   /** For the other parts of the DSL. */
   readonly flow: Flow<K, V>;
@@ -67,11 +70,13 @@ export class Stream<K, V> {
 
   // ------------------------------------------------------------ one record at a time
 
-  filter(test: (record: StreamRecord<K, V>) => boolean, { name }: Named = {}): Stream<K, V> {
+  filter(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
+    const { name } = checked("filter", options);
     return this.#same("KSTREAM-FILTER-", name, filtering(untyped("filter(test)", test)));
   }
 
-  filterNot(test: (record: StreamRecord<K, V>) => boolean, { name }: Named = {}): Stream<K, V> {
+  filterNot(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
+    const { name } = checked("filterNot", options);
     const fails = untyped("filterNot(test)", test);
     return this.filter((record) => !fails(record), name === undefined ? {} : { name });
   }
@@ -79,24 +84,27 @@ export class Stream<K, V> {
   /** Another key and value. If only the value changes, `mapValues` saves a topic. */
   map<K2, V2>(
     to: (record: StreamRecord<K, V>) => KeyAndValue<K2, V2>,
-    { name, key, value }: Named & KeyOption<K2> & ValueOption<V2> = {},
+    options: Named & KeyOption<K2> & ValueOption<V2> = {},
   ): Stream<K2, V2> {
+    const { name, key, value } = checked("map", options);
     const create = mapping(untyped("map(to)", to));
     return this.#next("KSTREAM-MAP-", name, create, { isMarked: true, ...given({ key, value }) });
   }
 
   mapValues<V2>(
     to: (record: StreamRecord<K, V>) => V2,
-    { name, value }: Named & ValueOption<V2> = {},
+    options: Named & ValueOption<V2> = {},
   ): Stream<K, V2> {
+    const { name, value } = checked("mapValues", options);
     const create = mappingValues(untyped("mapValues(to)", to));
     return this.#next("KSTREAM-MAPVALUES-", name, create, this.#withKey({ value }));
   }
 
   selectKey<K2>(
     to: (record: StreamRecord<K, V>) => K2,
-    { name, key }: Named & KeyOption<K2> = {},
+    options: Named & KeyOption<K2> = {},
   ): Stream<K2, V> {
+    const { name, key } = checked("selectKey", options);
     const create = mappingKeys(untyped("selectKey(to)", to));
     const { value } = this.flow;
     const next = { isMarked: true, ...given({ key, value }) };
@@ -106,8 +114,9 @@ export class Stream<K, V> {
   /** Any number of records of one. */
   flatMap<K2, V2>(
     to: (record: StreamRecord<K, V>) => Iterable<KeyAndValue<K2, V2>>,
-    { name, key, value }: Named & KeyOption<K2> & ValueOption<V2> = {},
+    options: Named & KeyOption<K2> & ValueOption<V2> = {},
   ): Stream<K2, V2> {
+    const { name, key, value } = checked("flatMap", options);
     const create = flatMapping(untyped("flatMap(to)", to));
     const next = { isMarked: true, ...given({ key, value }) };
     return this.#next("KSTREAM-FLATMAP-", name, create, next);
@@ -115,14 +124,16 @@ export class Stream<K, V> {
 
   flatMapValues<V2>(
     to: (record: StreamRecord<K, V>) => Iterable<V2>,
-    { name, value }: Named & ValueOption<V2> = {},
+    options: Named & ValueOption<V2> = {},
   ): Stream<K, V2> {
+    const { name, value } = checked("flatMapValues", options);
     const create = flatMappingValues(untyped("flatMapValues(to)", to));
     return this.#next("KSTREAM-FLATMAPVALUES-", name, create, this.#withKey({ value }));
   }
 
   /** Looks at each record on its way. */
-  peek(look: (record: StreamRecord<K, V>) => void, { name }: Named = {}): Stream<K, V> {
+  peek(look: (record: StreamRecord<K, V>) => void, options: Named = {}): Stream<K, V> {
+    const { name } = checked("peek", options);
     return this.#same("KSTREAM-PEEK-", name, peeking(untyped("peek(look)", look)));
   }
 
@@ -132,10 +143,11 @@ export class Stream<K, V> {
    */
   mapAsync<V2>(
     to: (record: StreamRecord<K, V>) => PromiseLike<V2> | V2,
-    { name, value, ...options }: Named & ValueOption<V2> & AsyncOptions = {},
+    options: Named & ValueOption<V2> & AsyncOptions = {},
   ): Stream<K, V2> {
+    const { name, value, ...others } = checked("mapAsync", options, ASYNC_OPTIONS);
     const call = untyped("mapAsync(to)", to);
-    const { create, callTimeoutMs } = asyncMapping(call, options, false);
+    const { create, callTimeoutMs } = asyncMapping(call, others, false);
     const next = { ...this.#withKey({ value }), callTimeoutMs };
     return this.#next("KSTREAM-MAPASYNC-", name, create, next);
   }
@@ -143,14 +155,16 @@ export class Stream<K, V> {
   /** The same where nothing comes of it. */
   forEachAsync(
     take: (record: StreamRecord<K, V>) => unknown,
-    { name, ...options }: Named & AsyncOptions = {},
+    options: Named & AsyncOptions = {},
   ): void {
+    const { name, ...others } = checked("forEachAsync", options, ASYNC_OPTIONS);
     const call = untyped("forEachAsync(take)", take);
-    const { create, callTimeoutMs } = asyncMapping(call, options, true);
+    const { create, callTimeoutMs } = asyncMapping(call, others, true);
     this.#next("KSTREAM-FOREACHASYNC-", name, create, { callTimeoutMs });
   }
 
-  forEach(take: (record: StreamRecord<K, V>) => void, { name }: Named = {}): void {
+  forEach(take: (record: StreamRecord<K, V>) => void, options: Named = {}): void {
+    const { name } = checked("forEach", options);
     this.#same("KSTREAM-FOREACH-", name, peeking(untyped("forEach(take)", take)));
   }
 
@@ -160,8 +174,9 @@ export class Stream<K, V> {
    */
   split<B extends string>(
     tests: Readonly<Record<B, (record: StreamRecord<K, V>) => boolean>>,
-    { name }: Named = {},
+    options: Named = {},
   ): Record<B, Stream<K, V>> {
+    const { name } = checked("split", options);
     const { names } = this.flow.plan;
     const splitter = names.operator("KSTREAM-BRANCH-", name);
     const branches = (Object.keys(tests) as B[]).map((branch) => ({
@@ -179,8 +194,10 @@ export class Stream<K, V> {
   }
 
   /** The records of both, in the order in which they are processed. */
-  merge(other: Stream<K, V>, { name }: Named = {}): Stream<K, V> {
+  merge(other: Stream<K, V>, options: Named = {}): Stream<K, V> {
+    const { name } = checked("merge", options);
     const { plan, step, isMarked, sources } = this.flow;
+    if (!(other instanceof Stream)) throw new TypeError("merge takes a stream");
     plan.mustBeOf(other.flow.plan);
     const own = plan.names.operator("KSTREAM-MERGE-", name);
     const parents = [step, other.flow.step];
@@ -211,8 +228,9 @@ export class Stream<K, V> {
   /** A processor of your own, which may forward any key. */
   process<KOut, VOut>(
     supplier: ProcessorSupplier<K, V, KOut, VOut>,
-    { name, key, value }: Named & KeyOption<KOut> & ValueOption<VOut> = {},
+    options: Named & KeyOption<KOut> & ValueOption<VOut> = {},
   ): Stream<KOut, VOut> {
+    const { name, key, value } = checked("process", options);
     const next = { isMarked: true, ...given({ key, value }) };
     const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSOR-", name);
     return this.#next("", undefined, supplier.create, next, supplier.stores, own);
@@ -221,8 +239,9 @@ export class Stream<K, V> {
   /** A processor of your own that keeps each record's key. */
   processValues<VOut>(
     supplier: ProcessorSupplier<K, V, K, VOut>,
-    { name, value }: Named & ValueOption<VOut> = {},
+    options: Named & ValueOption<VOut> = {},
   ): Stream<K, VOut> {
+    const { name, value } = checked("processValues", options);
     const next = this.#withKey({ value });
     const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSVALUES-", name);
     return this.#next("", undefined, supplier.create, next, supplier.stores, own);
@@ -236,6 +255,7 @@ export class Stream<K, V> {
     options: Named & KeyOption<K> & ValueOption<V> & { readonly partitionOf?: PartitionOf } = {},
   ): void {
     const { plan, step } = this.flow;
+    checked("to", options, ["partitionOf"]);
     const name = plan.names.operator("KSTREAM-SINK-", options.name);
     if (typeof topic !== "string") checkFunctions('to("topic") or to(topicOf)', { topicOf: topic });
     const about = typeof topic === "string" ? `to("${topic}")` : name;
@@ -259,6 +279,7 @@ export class Stream<K, V> {
   /** By way of a topic that the application makes, with as many partitions as are asked for. */
   repartition(options: RepartitionOptions<K, V> = {}): Stream<K, V> {
     const { plan } = this.flow;
+    checked("repartition", options, ["partitionCount", "partitionOf"]);
     const name = options.name ?? plan.names.operator("KSTREAM-REPARTITION-");
     const { partitionCount, partitionOf } = options;
     const flow = { ...this.flow, ...given({ key: options.key, value: options.value }) };
@@ -336,15 +357,16 @@ export class Stream<K, V> {
   // ------------------------------------------------------------ groups
 
   groupByKey(options: Named & KeyOption<K> & ValueOption<V> = {}): GroupedStream<K, V> {
-    const { name, key, value } = options;
+    const { name, key, value } = checked("groupByKey", options);
     return new GroupedStream({ ...this.flow, ...given({ key, value }) }, name);
   }
 
   /** `name` is that of the topic by way of which the records of a group meet. */
   groupBy<K2>(
     keyOf: (record: StreamRecord<K, V>) => K2,
-    { name, key, value }: Named & KeyOption<K2> & ValueOption<V> = {},
+    options: Named & KeyOption<K2> & ValueOption<V> = {},
   ): GroupedStream<K2, V> {
+    const { name, key, value } = checked("groupBy", options);
     const named = name === undefined ? {} : { name };
     const { flow } = this.selectKey(untyped("groupBy(keyOf)", keyOf), {
       ...named,
@@ -373,6 +395,7 @@ export class Stream<K, V> {
     whole?: string,
   ): Stream<K2, V2> {
     checkFunctions("process({ create: () => processor })", { create });
+    checked("a processor", { stores }, ["stores"]);
     const { plan, step: before, sources } = this.flow;
     const own = whole ?? plan.names.operator(prefix, name);
     const isMarked = changesKey || this.flow.isMarked;

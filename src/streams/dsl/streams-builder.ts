@@ -11,11 +11,12 @@
 //
 // Lives on: anywhere (pure).
 
+import { aBoolean, checkEntry } from "../../client/api/given-options.ts";
 import type { Serde } from "../serdes.ts";
 import { bytes } from "../serdes.ts";
 import type { SourceNode } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
-import { checkSource } from "./check-options.ts";
+import { checkSource } from "../check-options.ts";
 import type { GlobalTable } from "./global-table.ts";
 import { globalTable } from "./global-table.ts";
 import { Plan } from "./plan.ts";
@@ -43,7 +44,9 @@ export type StreamsBuilderOptions = {
 export class StreamsBuilder {
   readonly #plan: Plan;
 
-  constructor({ isOptimized = false }: StreamsBuilderOptions = {}) {
+  constructor(options: StreamsBuilderOptions = {}) {
+    checkEntry("new StreamsBuilder()", options, { isOptimized: aBoolean });
+    const { isOptimized = false } = options;
     this.#plan = new Plan({ streamOf: (flow) => new Stream(flow), isOptimized });
   }
 

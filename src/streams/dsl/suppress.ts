@@ -12,7 +12,7 @@ import type { StoreDefinition } from "../state/store-definition.ts";
 import type { SuppressionStore } from "../state/suppression-store.ts";
 import { suppressionStore } from "../state/suppression-store.ts";
 import type { Windowed } from "../windowed.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import type { PlanStep } from "./plan.ts";
 import type { Flow, Named } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";

@@ -6,7 +6,7 @@ import { passing } from "../operators/stateless.ts";
 import { TableJoin } from "../operators/table-join.ts";
 import { TableMapping } from "../operators/table-mapping.ts";
 import { serdeOf } from "../serdes.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import { JoinedRows } from "./joined-rows.ts";
 import type { Flow } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";
@@ -35,7 +35,6 @@ export function joinedTables<K, V1, V2, V>({
 }: TableJoining<K, V1, V2, V>): Joined<K, V> {
   checkOptions("a join of tables", options, ["store", "history"]);
   const { plan, key } = left.flow;
-  plan.mustBeOf(right.flow.plan);
   const { name: given, value, history } = options;
   const storeName = isUnnamedMaterialized(options)
     ? plan.names.materialized("KTABLE-MERGE-")

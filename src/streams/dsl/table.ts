@@ -14,7 +14,7 @@ import type { Change } from "../record.ts";
 import type { SerdeOf } from "../serdes.ts";
 import { serdeOf } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import { checkOptions } from "./check-options.ts";
+import { checked, checkOptions } from "../check-options.ts";
 import { joinedByForeignKey } from "./foreign-key-join.ts";
 import { GroupedTable } from "./grouped-table.ts";
 import type { KeyOption, Stream, ValueOption } from "./stream.ts";
@@ -90,6 +90,7 @@ export class Table<K, V> {
   }
 
   filterNot(test: (row: TableRow<K, V>) => boolean, options: TableOptions<V> = {}): Table<K, V> {
+    checkFunctions("filterNot(test)", { test });
     return this.filter((row) => !test(row), options);
   }
 
@@ -109,6 +110,8 @@ export class Table<K, V> {
     { create, stores = [] }: RowTransformerSupplier<K, V, V2>,
     options: TableOptions<V2> = {},
   ): Table<K, V2> {
+    checkFunctions("transformValues({ create: () => transformer })", { create });
+    checked("transformValues", { stores }, ["stores"]);
     const open = (context: OperatorContext): RowMapper<K, V, V2> => {
       const transformer = create();
       transformer.init?.(context);
@@ -118,7 +121,8 @@ export class Table<K, V> {
   }
 
   /** Each update as a record; a row that was deleted as one whose value is `null`. */
-  toStream({ name }: Named = {}): Stream<K, V> {
+  toStream(options: Named = {}): Stream<K, V> {
+    const { name } = checked("toStream", options);
     const { plan, step: before } = this.flow;
     const own = plan.names.operator("KTABLE-TOSTREAM-", name);
     const create = stateless((record, context) => {
@@ -145,6 +149,7 @@ export class Table<K, V> {
     options: GroupOptions<K2, V2>,
   ): GroupedTable<K2, V2> {
     checkFunctions("groupBy(to, { key, value })", { to });
+    checked("groupBy", options);
     const { plan, step: before } = this.flow;
     this.rows.tellOldValues(true);
     const name = plan.names.operator("KTABLE-SELECT-", options.name);
@@ -171,6 +176,7 @@ export class Table<K, V> {
     join: (left: V, right: V2, key: K) => VOut | null,
     options: TableOptions<VOut> = {},
   ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
     return this.#joined<V2, VOut>(other, "inner", options, (left, right, key) =>
       left === null || right === null ? null : join(left, right, key),
     );
@@ -182,6 +188,7 @@ export class Table<K, V> {
     join: (left: V, right: V2 | null, key: K) => VOut | null,
     options: TableOptions<VOut> = {},
   ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
     return this.#joined<V2, VOut>(other, "left", options, (left, right, key) =>
       left === null ? null : join(left, right, key),
     );
@@ -193,6 +200,7 @@ export class Table<K, V> {
     join: (left: V | null, right: V2 | null, key: K) => VOut | null,
     options: TableOptions<VOut> = {},
   ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
     return this.#joined<V2, VOut>(other, "outer", options, (left, right, key) =>
       left === null && right === null ? null : join(left, right, key),
     );
@@ -208,6 +216,7 @@ export class Table<K, V> {
     join: (left: V, right: V2, key: K) => VOut | null,
     options: TableOptions<VOut> = {},
   ): Table<K, VOut> {
+    this.#checkJoin(other, { foreignKey, join });
     const { flow, rows } = joinedByForeignKey<K, V, K2, V2, VOut>({
       left: this,
       right: other,
@@ -226,6 +235,7 @@ export class Table<K, V> {
     join: (left: V, right: V2 | null, key: K) => VOut | null,
     options: TableOptions<VOut> = {},
   ): Table<K, VOut> {
+    this.#checkJoin(other, { foreignKey, join });
     const { flow, rows } = joinedByForeignKey<K, V, K2, V2, VOut>({
       left: this,
       right: other,
@@ -235,6 +245,12 @@ export class Table<K, V> {
       options,
     });
     return new Table(flow, rows);
+  }
+
+  #checkJoin(other: unknown, functions: Readonly<Record<string, unknown>>): void {
+    if (!(other instanceof Table)) throw new TypeError("a table can be joined only with a table");
+    this.flow.plan.mustBeOf(other.flow.plan);
+    checkFunctions(`join(other, ${Object.keys(functions).join(", ")}, options)`, functions);
   }
 
   #joined<V2, VOut>(

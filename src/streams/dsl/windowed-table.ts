@@ -15,7 +15,7 @@ import { sessionStore, windowStore } from "../state/window-store.ts";
 import type { Windowed } from "../windowed.ts";
 import { sessionWindowed, timeWindowed } from "../windowed.ts";
 import type { Windows } from "../windows.ts";
-import { checkOptions } from "./check-options.ts";
+import { checkOptions } from "../check-options.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./surroundings.ts";
 import { knownSerde } from "./surroundings.ts";

@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { stateKeySerde } from "../serdes.ts";
 import type { HeldValue } from "./held-values.ts";
@@ -39,8 +40,10 @@ export type KeyValueStoreOptions<K, V> = {
 
 export function keyValueStore<K, V>(
   name: string,
-  { key, value, hasChangelog = true }: KeyValueStoreOptions<K, V>,
+  options: KeyValueStoreOptions<K, V>,
 ): StoreDefinition<KeyValueStore<K, V>> {
+  checkStore("keyValueStore", name, options);
+  const { key, value, hasChangelog = true } = options;
   return {
     name,
     changelog: hasChangelog ? { cleanupPolicy: "compact" } : undefined,

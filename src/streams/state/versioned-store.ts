@@ -5,6 +5,7 @@
 
 import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
+import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { stateKeySerde } from "../serdes.ts";
 import type { StoredRow, KeyRange, KeyValueStore, TimedValue } from "./key-value-store.ts";
@@ -38,6 +39,7 @@ export function versionedStore<K, V>(
     readonly history: Duration;
   },
 ): VersionedStoreDefinition<K, V> {
+  checkStore("versionedStore", name, given);
   const historyMs = millisecondsOf(given.history, `the history of ${name}`);
   return {
     name,

@@ -4,6 +4,7 @@
 
 import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
+import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { stateKeySerde } from "../serdes.ts";
 import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
@@ -46,6 +47,7 @@ export function windowStore<K, V>(
   name: string,
   { size, ...options }: WindowStoreOptions<K, V> & { readonly size: Duration },
 ): StoreDefinition<WindowStore<K, V>> {
+  checkStore("windowStore", name, options);
   const sizeMs = size === Infinity ? size : millisecondsOf(size, `the size of windows in ${name}`);
   return defined(name, options, {
     // A sequence number follows, which is 0 where each window has one value.
@@ -61,6 +63,7 @@ export function sessionStore<K, V>(
   name: string,
   options: WindowStoreOptions<K, V>,
 ): StoreDefinition<WindowStore<K, V>> {
+  checkStore("sessionStore", name, options);
   return defined(name, options, {
     tailBytes: 2 * TIME_BYTES,
     spanMs: 0,

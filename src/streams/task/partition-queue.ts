@@ -15,6 +15,13 @@ export type QueueEvents = {
   dropped(reason: string, place: RecordPlace): void;
 };
 
+/** Programs in JavaScript also return a Date, a fraction or digits as text. */
+function wholeMilliseconds(time: number | Date | string): number {
+  const ms = Math.floor(Number(time));
+  if (typeof time === "number" || !Number.isNaN(ms)) return ms;
+  throw new TypeError(`timestampOf has to return milliseconds since 1970, not "${String(time)}"`);
+}
+
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
@@ -96,8 +103,8 @@ export class PartitionQueue {
       const value = source.value === null ? null : node.value.deserialize(source.value);
       const { headers } = source;
       const record = { key, value, timestamp: source.timestamp, headers };
-      const timestamp =
-        node.timestampOf?.({ ...record, ...place }, this.timeMs) ?? source.timestamp;
+      const chosen = node.timestampOf?.({ ...record, ...place }, this.timeMs);
+      const timestamp = wholeMilliseconds(chosen ?? source.timestamp);
       if (timestamp >= 0) {
         this.timeMs = Math.max(this.timeMs, timestamp);
         return {

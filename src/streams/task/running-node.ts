@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { aNumberFrom, checkEntry, oneOf } from "../../client/api/given-options.ts";
 import type { CallRequest, OperatorContext, Updates, Waiting } from "../operator-context.ts";
 import type { Processor, PunctuationTime, Punctuator, Schedule } from "../processor.ts";
 import type { RecordPlace, StreamRecord } from "../record.ts";
@@ -36,6 +37,12 @@ export interface Host {
     call: Punctuator,
   ): () => void;
 }
+
+const scheduleRules = {
+  everyMs: aNumberFrom(0),
+  time: oneOf("stream", "wall-clock"),
+  startMs: aNumberFrom(0),
+};
 
 export class RunningNode implements OperatorContext {
   readonly name: string;
@@ -117,7 +124,9 @@ export class RunningNode implements OperatorContext {
     return this.#host.updatesOf(store);
   }
 
-  schedule({ everyMs, time, startMs }: Schedule, punctuator: Punctuator): () => void {
+  schedule(when: Schedule, punctuator: Punctuator): () => void {
+    checkEntry("schedule", when, scheduleRules);
+    const { everyMs, time, startMs } = when;
     return this.#host.schedule(time, startMs, everyMs, this.#guarded(punctuator));
   }
 

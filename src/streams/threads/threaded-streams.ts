@@ -55,6 +55,12 @@ export class StreamThreads {
   /** @internal The package's class has one without ports. */
   constructor(module: URL, options: ThreadedOptions, ports: ThreadPorts) {
     const { threads, onUncaughtError = () => "stop", ...others } = options;
+    if (typeof module?.href !== "string") {
+      throw new TypeError('the module has to be a URL: new URL("./topology.js", import.meta.url)');
+    }
+    if (typeof onUncaughtError !== "function") {
+      throw new TypeError("onUncaughtError has to be a function");
+    }
     if (!Number.isInteger(threads) || threads < 1 || threads > THREADS_MAX) {
       throw new TypeError(`threads has to be a number from 1 to ${THREADS_MAX}, not ${threads}`);
     }

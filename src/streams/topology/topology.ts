@@ -8,6 +8,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { checked, checkSerdes } from "../check-options.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { describeTopology } from "./describe.ts";
 import { mermaidOf } from "./mermaid.ts";
@@ -55,6 +56,9 @@ export class Topology {
   readonly storeAliases = new Map<string, string>();
 
   addSource(name: string, source: Given<SourceNode>): void {
+    const where = `addSource("${name}")`;
+    const { key, value } = checked(where, source, ["topics", "timestampOf", "offsetReset"]);
+    checkSerdes(where, { key, value });
     const hasTopics = source.topics.length > 0;
     if (hasTopics === (source.pattern !== undefined)) {
       throw new RangeError(`the source ${name} needs a topic or a pattern, and not both`);
@@ -70,6 +74,7 @@ export class Topology {
   }
 
   addProcessor(name: string, processor: GivenProcessor): void {
+    checked(`addProcessor("${name}")`, processor, ["parents", "create"]);
     const { stores = [], ...given } = processor;
     this.#mustBeThere(name, given.parents);
     for (const store of stores) this.#mustHaveStore(store, name);
@@ -77,6 +82,9 @@ export class Topology {
   }
 
   addSink(name: string, sink: Given<SinkNode>): void {
+    const where = `addSink("${name}")`;
+    const { key, value } = checked(where, sink, ["parents", "partitionOf"]);
+    checkSerdes(where, { key, value });
     this.#mustBeThere(name, sink.parents);
     this.#add({ kind: "sink", name, ...sink });
   }
