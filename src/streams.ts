@@ -6,11 +6,15 @@ import * as comlink from "comlink";
 import { tcpSockets } from "./net/sockets.ts";
 import { realClock } from "./runtime/threads/clock.ts";
 import { controlEndpoint } from "./runtime/threads/control-endpoint.ts";
+import { interning } from "./runtime/threads/interning.ts";
 import { realRandom } from "./runtime/threads/random.ts";
 import { siblingUrl } from "./runtime/threads/sibling-url.ts";
 import { bootIdAt } from "./storage/real-disk/boot-id.ts";
 import type { StreamsOptions, StreamsPorts } from "./streams/app/streams.ts";
 import { StreamsOver } from "./streams/app/streams.ts";
+import { JsonNumber } from "./streams/json-numbers.ts";
+import type { JsonOptions, JsonSerde } from "./streams/serdes.ts";
+import { jsonSerde } from "./streams/serdes.ts";
 import type { StreamThread } from "./streams/threads/thread-messages.ts";
 import type { ThreadedOptions } from "./streams/threads/threaded-streams.ts";
 import { StreamThreads } from "./streams/threads/threaded-streams.ts";
@@ -68,13 +72,20 @@ export class ThreadedStreams extends StreamThreads {
   }
 }
 
+const numberOf = interning((text) => new JsonNumber(text));
+
+/** JSON in UTF-8; numbers keep their digits. Nothing checks that what other programs have written is a `T`. */
+export function json<T>(options: JsonOptions = {}): JsonSerde<T> {
+  return jsonSerde(options, numberOf);
+}
+
 export type { ThreadedOptions } from "./streams/threads/threaded-streams.ts";
 
 export type { StreamsOptions, StreamsState } from "./streams/app/streams.ts";
 export type { Processor, ProcessorContext, Punctuator, Schedule } from "./streams/processor.ts";
 export type { RecordHeader, RecordPlace, StreamRecord } from "./streams/record.ts";
 export type { JsonOptions, JsonSerde, Serde, SerdeOf } from "./streams/serdes.ts";
-export { bytes, float64, int64, json, text } from "./streams/serdes.ts";
+export { bytes, float64, int64, text } from "./streams/serdes.ts";
 export { StreamsError } from "./streams/streams-error.ts";
 export type { Duration } from "./streams/duration.ts";
 export type { Windowed } from "./streams/windowed.ts";

@@ -9,7 +9,7 @@ import type { RawNumber } from "../base/exact-json.ts";
 import { parseExactJson, rawNumber } from "../base/exact-json.ts";
 
 /** A number with its text. Arithmetic uses the nearest plain number; `String` and `JSON.stringify` use the text. */
-class JsonNumber extends Number {
+export class JsonNumber extends Number {
   readonly text: string;
 
   constructor(text: string) {
@@ -26,20 +26,8 @@ class JsonNumber extends Number {
   }
 }
 
-/** One object for each text, so that `===`, `Map` and `Set` treat equal ids as equal. */
-const known = new Map<string, WeakRef<JsonNumber>>();
-const collected = new FinalizationRegistry<string>((text) => {
-  if (known.get(text)?.deref() === undefined) known.delete(text);
-});
-
-function jsonNumber(text: string): JsonNumber {
-  let number = known.get(text)?.deref();
-  if (number !== undefined) return number;
-  number = new JsonNumber(text);
-  known.set(text, new WeakRef(number));
-  collected.register(number, text);
-  return number;
-}
+/** Returns the same object for equal texts, so that `===`, `Map` and `Set` treat equal ids as equal. */
+export type NumberOf = (text: string) => JsonNumber;
 
 /** Texts of plain numbers, by object or array and then by property. */
 const texts = new WeakMap<object, Map<string, string>>();
@@ -54,10 +42,10 @@ function remember(holder: object, name: string, text: string): void {
 const LONG_INTEGER = /^-?\d{16,}$/;
 
 /** `isExact`: every number that would be printed differently becomes a JsonNumber. */
-export function readJson(text: string, isExact: boolean): unknown {
+export function readJson(text: string, isExact: boolean, numberOf: NumberOf): unknown {
   return parseExactJson(text, (source, rounded, holder, name) => {
     if (String(rounded) === source) return rounded;
-    if (isExact || LONG_INTEGER.test(source)) return jsonNumber(source);
+    if (isExact || LONG_INTEGER.test(source)) return numberOf(source);
     remember(holder, name, source);
     return rounded;
   });

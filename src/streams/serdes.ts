@@ -3,6 +3,7 @@
 // Lives on: anywhere (pure).
 
 import { checkGiven, oneOf } from "../client/api/given-options.ts";
+import type { NumberOf } from "./json-numbers.ts";
 import { readJson, writeJson } from "./json-numbers.ts";
 
 export interface Serde<T> {
@@ -70,11 +71,10 @@ export type JsonOptions = {
   readonly numbers?: "plain" | "exact";
 };
 
-/** JSON in UTF-8; numbers keep their digits. Nothing checks that what other programs have written is a `T`. */
-export function json<T>(options: JsonOptions = {}): JsonSerde<T> {
+export function jsonSerde<T>(options: JsonOptions, numberOf: NumberOf): JsonSerde<T> {
   checkGiven("json()", options, { numbers: oneOf("plain", "exact") });
   const isExact = options.numbers === "exact";
-  const deserialize = (read: Uint8Array): T => readJson(textOf(read), isExact) as T;
+  const deserialize = (read: Uint8Array): T => readJson(textOf(read), isExact, numberOf) as T;
   return {
     serialize: (value) => Buffer.from(writeJson(value)),
     deserialize,
