@@ -37,6 +37,11 @@ export const diskFaults = [
   "fullDisk",
   "hangDisk",
   "failDirectory", // EIO until the node has been restarted
+  "readOnlyDirectory", // EROFS until the node has been restarted
+  "unmountDirectory", // lossy: the node starts on an empty mount point, and later on the disk again
+  "dropDirectory", // lossy: the second directory is left out of log.dirs for a while
+  "vanishDirectory", // lossy: the second directory is deleted under the running node
+  "foreignDirectory", // a disk of another node is in log.dirs for a while
 ] as const;
 export type DiskFaultName = (typeof diskFaults)[number];
 export type ClusterFaultName = (typeof clusterFaults)[number] | DiskFaultName;
@@ -159,7 +164,7 @@ function drawReplicatedCluster(seed: number): ClusterPlan {
 export function drawDisksCluster(seed: number): ClusterPlan {
   const prng = new Prng(seed, "cluster disks");
   const means: Partial<Record<ClusterFaultName, number>> = { backup: 3_000 };
-  for (const kind of diskFaults) if (prng.chance(0.5)) means[kind] = prng.pick([2_500, 8_000]);
+  for (const kind of diskFaults) if (prng.chance(0.35)) means[kind] = prng.pick([2_500, 8_000]);
   for (const kind of ["wipe", "kill", "powerCut", "restart", "cutBoth", "pause"] as const) {
     if (prng.chance(0.3)) means[kind] = prng.pick([5_000, 15_000]);
   }

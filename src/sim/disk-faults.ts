@@ -1,5 +1,5 @@
-// Faults of disks in a world of several nodes: a directory is set back to an older copy, replaced by an empty one,
-// fills up, hangs or fails. Every kind is about one data directory or about all of a node.
+// Disk faults in a world of several nodes. Each is a disk that doesn't hold what its node last wrote to it: an older copy,
+// an empty one, another node's, one that is missing, read-only, full, hanging or failed.
 //
 // Lives on: the simulator's thread.
 
@@ -10,6 +10,8 @@ import type { SimDisk } from "./disk.ts";
 import type { SimNode } from "./sim-node.ts";
 
 const STOP_WITHIN_MS = 5_000;
+const [FIRST, SECOND] = DATA_DIRECTORIES;
+const FOREIGN = "/foreign";
 
 export type DiskVictims = {
   readonly nodes: readonly SimNode[];
@@ -43,6 +45,14 @@ export class DiskFaults {
         return this.#restore(fault, node);
       case "replaceDirectory":
         return this.#replace(fault, node);
+      case "unmountDirectory":
+        return this.#unmount(fault, node);
+      case "dropDirectory":
+        return this.#drop(fault, node);
+      case "vanishDirectory":
+        return this.#vanish(fault, node);
+      case "foreignDirectory":
+        return this.#addForeign(fault, node);
       case "fullDisk":
         return this.#during(fault, node, (disk) => {
           disk.fullBelow = { below: this.#oneDirectory(), hasReserve: this.#prng.chance(0.7) };
@@ -52,21 +62,21 @@ export class DiskFaults {
           disk.standsStill = { below: this.#oneDirectory(), syncsAlone: this.#prng.chance(0.3) };
         });
       case "failDirectory":
-        this.#failed.add(node);
-        this.#victims.suspect(node);
         node.disk.failsBelow = this.#oneDirectory();
-        return this.#victims.later(fault.forMs, () => this.heal(node));
+        return this.#untilRestart(fault, node);
+      case "readOnlyDirectory":
+        node.disk.readOnlyBelow = this.#oneDirectory();
+        return this.#untilRestart(fault, node);
     }
   }
 
-  /** Ends every fault of the node's disk. */
+  /** Ends every fault of the node's disks. */
   heal(node: SimNode): void {
     node.disk.fullBelow = null;
     node.disk.standsStill = null;
     node.disk.failsBelow = null;
-    if (!this.#failed.delete(node)) return;
-    node.kill();
-    node.restartSoon();
+    node.disk.readOnlyBelow = null;
+    if (this.#failed.delete(node)) this.#restartWith(node, this.#directories);
   }
 
   /** Copies a node that has stopped, or takes a snapshot of its file systems while it runs. */
@@ -83,11 +93,7 @@ export class DiskFaults {
   #restore(fault: ClusterFault, node: SimNode): void {
     const copy = this.#copies.get(node);
     if (copy === undefined || !this.#victims.mayLoseDisk(node)) return;
-    node.kill();
-    const disk = node.disk.copy(this.#prng);
-    const directories = this.#prng.chance(0.5) ? this.#directories : [this.#oneDirectory()];
-    for (const directory of directories) disk.replaceDirectory(directory, copy, this.#prng);
-    node.loseDisk(disk);
+    this.#swap(node, this.#prng.chance(0.5) ? this.#directories : [this.#oneDirectory()], copy);
     const others = this.#prng.chance(0.5) ? fault.others : [];
     for (const other of others) {
       const each = this.#victims.nodes[other - 1];
@@ -105,11 +111,65 @@ export class DiskFaults {
 
   #replace(fault: ClusterFault, node: SimNode): void {
     if (!this.#victims.mayLoseDisk(node)) return;
-    node.kill();
-    const disk = node.disk.copy(this.#prng);
-    disk.replaceDirectory(this.#oneDirectory(), null, this.#prng);
-    node.loseDisk(disk);
+    this.#swap(node, [this.#oneDirectory()], null);
     this.#victims.later(fault.forMs, () => node.restartSoon());
+  }
+
+  /** Mounting the disk again hides what was written to the mount point, so that is a loss too. */
+  #unmount(fault: ClusterFault, node: SimNode): void {
+    if (!this.#victims.mayLoseDisk(node)) return;
+    const directories = [this.#oneDirectory()];
+    const unmounted = this.#swap(node, directories, null);
+    node.restartSoon();
+    this.#victims.later(fault.forMs, () => {
+      if (!this.#victims.mayLoseDisk(node)) return;
+      this.#swap(node, directories, unmounted);
+      node.restartSoon();
+    });
+  }
+
+  #drop(fault: ClusterFault, node: SimNode): void {
+    if (!this.#directories.includes(SECOND) || !this.#victims.mayLoseDisk(node)) return;
+    this.#swap(node, [], null);
+    this.#restartWith(node, [FIRST]);
+    this.#untilRestart(fault, node);
+  }
+
+  #vanish(fault: ClusterFault, node: SimNode): void {
+    if (!this.#directories.includes(SECOND) || !this.#victims.mayLoseDisk(node)) return;
+    node.loseDirectory(SECOND, node.disk.copy(this.#prng), this.#prng);
+    this.#untilRestart(fault, node);
+  }
+
+  /** The node has to refuse the start, and leave its own directories as they are. */
+  #addForeign(fault: ClusterFault, node: SimNode): void {
+    const other = this.#victims.nodes[(fault.others[0] ?? 0) - 1];
+    if (other?.state !== "up") return;
+    this.#restartWith(node, [...this.#directories, FOREIGN]);
+    node.disk.replaceDirectory(FOREIGN, other.disk, this.#prng, FIRST);
+    this.#untilRestart(fault, node);
+  }
+
+  /** Kills the node and takes these directories from a copy; null: empty ones. Returns the disk as it was. */
+  #swap(node: SimNode, directories: readonly string[], copy: SimDisk | null): SimDisk {
+    node.kill();
+    const before = node.disk;
+    const disk = before.copy(this.#prng);
+    for (const directory of directories) disk.replaceDirectory(directory, copy, this.#prng);
+    node.loseDisk(disk);
+    return before;
+  }
+
+  #restartWith(node: SimNode, logDirectories: readonly string[]): void {
+    node.kill();
+    node.config = { ...node.config, logDirectories };
+    node.restartSoon();
+  }
+
+  #untilRestart({ forMs }: ClusterFault, node: SimNode): void {
+    this.#failed.add(node);
+    this.#victims.suspect(node);
+    this.#victims.later(forMs, () => this.heal(node));
   }
 
   #during({ forMs }: ClusterFault, node: SimNode, begin: (disk: SimDisk) => void): void {

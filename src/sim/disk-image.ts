@@ -176,9 +176,9 @@ export class DiskImage {
   }
 
   /** Puts a top directory of `source` in the place of the one here. Null: a new disk is mounted there. */
-  replaceTop(name: string, source: DiskImage | null): void {
+  replaceTop(name: string, source: DiskImage | null, sourceName: string): void {
     const { root } = this.tree;
-    const node = source?.tree.root.entries.get(name) ?? new MemoryDirectory<SimFile>();
+    const node = source?.tree.root.entries.get(sourceName) ?? new MemoryDirectory<SimFile>();
     root.entries.set(name, node);
     this.namesOf(root).durable.set(name, node);
     if (source !== null && node instanceof MemoryDirectory) this.adoptNames(node, source);

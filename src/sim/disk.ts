@@ -43,6 +43,15 @@ const SPACE_BYTES = 2 ** 40;
 /** A disk that stands still is asked again so often. */
 const STILL_MS = 5;
 
+const changing: ReadonlySet<DiskRequest["operation"]> = new Set([
+  "create",
+  "write",
+  "truncate",
+  "rename",
+  "unlink",
+  "removeDirectory",
+]);
+
 /** Runs something later, as long as the life lasts that the port belongs to. */
 export type Schedule = (delayMs: number, run: () => void) => void;
 
@@ -81,6 +90,8 @@ export class SimDisk {
   } | null = null;
   /** A directory on a disk of its own that has failed. */
   failsBelow: string | null = null;
+  /** A directory on a disk of its own that is mounted read-only. */
+  readOnlyBelow: string | null = null;
   /** A directory on a disk of its own that is full of records, or with `hasReserve: false` of everything. */
   fullBelow: { readonly below: string; readonly hasReserve: boolean } | null = null;
   /** Operations that have taken effect, or failed. */
@@ -142,9 +153,9 @@ export class SimDisk {
   }
 
   /** Puts a directory of a copy in the place of the one here. Null: the place is empty, as on a new disk. */
-  replaceDirectory(path: string, copy: SimDisk | null, prng: Prng): void {
+  replaceDirectory(path: string, copy: SimDisk | null, prng: Prng, pathInCopy = path): void {
     const source = copy === null ? null : copy.copy(prng).image;
-    this.image.replaceTop(path.slice(1), source);
+    this.image.replaceTop(path.slice(1), source, pathInCopy.slice(1));
   }
 
   hasDirectory(path: string): boolean {
@@ -154,7 +165,7 @@ export class SimDisk {
   /** Run of the machine that the disk is in, with the file itself: a copy has another id. */
   bootIdOf(path: string): string {
     const file = this.image.tree.file(path);
-    return `boot ${this.boots}, ${file.ok ? file.value.restores : 0}`;
+    return `boot-${this.boots} device:${file.ok ? file.value.restores : 0}`;
   }
 
   /** The next operation that matches fails. A sync that fails loses what it was to sync. */
@@ -265,7 +276,6 @@ export class SimDisk {
     const injected = this.injectionFor(request) ?? this.faultFor(request);
     if (injected !== null) return this.fail(request, injected);
     if (request.operation === "write") return this.write(request.args);
-    if (request.operation === "bootId") return success(this.bootIdOf(request.args.path));
     if (!this.hasPlaceFor(request)) return failure("ENOSPC", "simulated");
     if (
       request.operation === "space" &&
@@ -276,8 +286,9 @@ export class SimDisk {
     }
     const used = () => this.usedBytes;
     const outcome = carryOut(this.image.tree, request, this.quotaBytes ?? SPACE_BYTES, used);
-    if (outcome.ok) this.makeDurable(request);
-    return outcome;
+    if (!outcome.ok) return outcome;
+    this.makeDurable(request);
+    return request.operation === "bootId" ? success(this.bootIdOf(request.args.path)) : outcome;
   }
 
   private write(args: Extract<DiskRequest, { operation: "write" }>["args"]): Outcome<unknown> {
@@ -319,6 +330,7 @@ export class SimDisk {
   private faultFor({ operation, args }: DiskRequest): FaultCode | null {
     const keys = "path" in args ? [args.path] : [args.from, args.to];
     if (isBelow(keys, this.failsBelow)) return "EIO";
+    if (isBelow(keys, this.readOnlyBelow) && this.changesDisk(operation, keys[0]!)) return "EROFS";
     if (this.shortage !== null && this.prng.chance(0.5)) return this.shortage;
     const { readFaultsPerMille, writeFaultsPerMille, syncFaultsPerMille } = this.options;
     const perMille =
@@ -332,8 +344,14 @@ export class SimDisk {
     return perMille > 0 && this.prng.chance(perMille / 1000) ? "EIO" : null;
   }
 
+  private changesDisk(operation: DiskRequest["operation"], path: string): boolean {
+    return operation === "makeDirectory" ? !this.hasDirectory(path) : changing.has(operation);
+  }
+
   private fail(request: DiskRequest, fault: FaultCode): Outcome<unknown> {
-    if (fault === "EMFILE" || fault === "EAGAIN") return failure(fault, "simulated");
+    if (fault === "EMFILE" || fault === "EAGAIN" || fault === "EROFS") {
+      return failure(fault, "simulated");
+    }
     if (request.operation === "datasync") {
       const file = this.image.tree.file(request.args.path);
       if (file.ok) file.value.failSync(this.prng);

@@ -5,6 +5,7 @@
 
 import type { NodeCounts } from "../actors/front-door/counters/reading.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
+import type { Prng } from "../base/prng.ts";
 import { runSteps } from "../base/steps.ts";
 import type { NodeReport } from "../node-report.ts";
 import { readNode } from "../node-report.ts";
@@ -196,6 +197,13 @@ export class SimNode {
     this.kill();
     this.writesLostMs.push(this.scheduler.nowMs());
     this.disks.push(disk);
+  }
+
+  /** A data directory is deleted while the node runs. `before` has what the disk held until then. */
+  loseDirectory(directory: string, before: SimDisk, prng: Prng): void {
+    this.writesLostMs.push(this.scheduler.nowMs());
+    this.disks.splice(-1, 0, before);
+    this.disk.replaceDirectory(directory, null, prng);
   }
 
   /** As by SIGSTOP. */

@@ -72,8 +72,11 @@ export function carryOut<F extends MemoryFile>(
     }
     case "space":
       return success({ totalBytes, freeBytes: Math.max(0, totalBytes - usedBytes()) });
-    case "bootId":
-      return success(null);
+    case "bootId": {
+      const { path } = request.args;
+      const found = tree.directory(path).ok ? success(null) : tree.file(path);
+      return found.ok ? success(null) : found;
+    }
   }
 }
 

@@ -340,5 +340,10 @@ export function diskContract(name: string, make: () => DiskUnderTest): void {
       assert.notEqual(bootId, "");
       assert.equal(await hands.do("bootId", { path: hands.root }), bootId);
     });
+
+    check("has no boot id for a path that doesn't exist", async (hands) => {
+      const outcome = await hands.try("bootId", { path: `${hands.root}/missing` });
+      assert.equal(outcome.ok ? "" : outcome.fault, "ENOENT");
+    });
   });
 }

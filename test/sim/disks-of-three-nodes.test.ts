@@ -3,6 +3,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { Prng } from "../../src/base/prng.ts";
 import { Producer } from "../../src/client/producer.ts";
 import { ErrorCode } from "../../src/protocol/error-codes.ts";
 import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
@@ -17,7 +18,9 @@ import { SimCluster } from "../support/sim-cluster.ts";
 const metadata = { request: MetadataRequest, response: MetadataResponse };
 const quorum = { request: DescribeQuorumRequest, response: DescribeQuorumResponse };
 const TOPIC = "replicated";
+const FIRST = "/data";
 const SECOND = "/second";
+const prng = new Prng(1, "copies");
 
 class Stage {
   readonly cluster: SimCluster;
@@ -80,6 +83,42 @@ class Stage {
         return this.#producer.pending() === 0;
       },
     };
+  }
+
+  /** Stops the node in good order and waits until it is down. */
+  stop(nodeId: number): void {
+    const node = this.cluster.node(nodeId);
+    node.stop(5_000, () => {});
+    this.cluster.until(`node ${nodeId} is down`, () => node.state === "down");
+  }
+
+  start(nodeId: number, logDirectories?: readonly string[]): void {
+    const node = this.cluster.node(nodeId);
+    if (logDirectories !== undefined) node.config = { ...node.config, logDirectories };
+    node.start();
+    this.cluster.until(`node ${nodeId} is up`, () => node.state === "up");
+  }
+
+  untilInSync(nodeId: number, withinMs?: number): void {
+    const isInSync = (): boolean => this.countsOf(nodeId).inSync === this.#partitions;
+    this.cluster.until(`node ${nodeId} is in sync`, isInSync, withinMs);
+  }
+
+  /** Number of the topic's partitions that lie in a directory of the node. */
+  countIn(nodeId: number, directory: string): number {
+    const { disk } = this.cluster.node(nodeId);
+    const indexes = Array.from({ length: this.#partitions }, (_, index) => index);
+    return indexes.filter((index) => disk.hasDirectory(`${directory}/${TOPIC}-${index}`)).length;
+  }
+
+  /** Writes one more record to the first partition, and returns its offset. */
+  nextOffset(): number {
+    let offset: number | undefined;
+    this.#producer.send(TOPIC, 0, { value: null, timestampMs: 1_800_000_000_000 }, (delivery) => {
+      offset = delivery.kind === "ok" ? delivery.offset : -1;
+    });
+    this.cluster.until("the record is acknowledged", () => offset !== undefined);
+    return offset!;
   }
 
   /** Partitions that have the node among their leaders, in-sync or offline replicas. */
@@ -154,5 +193,152 @@ describe("a disk that is full", () => {
     assert.equal(writing.isDone(), false);
     stage.cluster.node(2).disk.fullBelow = null;
     stage.cluster.until("two of three take records", () => writing.isDone(), 10_000);
+  });
+});
+
+describe("a disk that hangs", () => {
+  const cases = [
+    { below: SECOND, workers: 1 },
+    { below: SECOND, workers: 2, hasAside: true },
+    { below: FIRST, workers: 1, hasAside: true },
+    { below: FIRST, workers: 2, hasAside: true, settings: { "log.dirs": FIRST } },
+    { below: SECOND, workers: 1, syncsAlone: true, settings: { "gofka.flush.policy": "group" } },
+  ];
+  for (const { below, syncsAlone = false, ...config } of cases) {
+    for (const who of ["leader", "follower"] as const) {
+      const about = JSON.stringify({ below, syncsAlone, ...config });
+      it(`costs producers less than five seconds (the metadata's ${who}, ${about})`, () => {
+        const stage = new Stage(12, config);
+        const { [who]: victim } = stage.controllers();
+        const { disk } = stage.cluster.node(victim);
+        disk.standsStill = { below, syncsAlone };
+        const waitedMs = stage.write();
+        assert.ok(waitedMs < 5_000, `${waitedMs} ms`);
+        stage.cluster.pass(20_000);
+        assert.ok(stage.write() < 1_000);
+        disk.standsStill = null;
+        stage.untilInSync(victim, 20_000);
+        assert.equal(stage.nextOffset(), 3);
+      });
+    }
+  }
+
+  for (const below of [FIRST, SECOND]) {
+    it(`moves no leader if it stalls for a second, again and again (${below})`, () => {
+      const stage = new Stage(12, { hasAside: true });
+      const before = stage.partitions();
+      for (let stalls = 0; stalls < 12; stalls++) {
+        const { disk } = stage.cluster.node((stalls % 3) + 1);
+        disk.standsStill = { below, syncsAlone: false };
+        const writing = stage.begin();
+        stage.cluster.pass(1_000);
+        disk.standsStill = null;
+        stage.cluster.until("all records are acknowledged", () => writing.isDone(), 500);
+      }
+      assert.deepEqual(stage.partitions(), before);
+    });
+  }
+
+  it("doesn't hold up the node's other disk when a new topic waits for it", () => {
+    const stage = new Stage(12, { hasAside: true });
+    const { follower: victim, leader } = stage.controllers();
+    stage.cluster.node(victim).disk.standsStill = { below: SECOND, syncsAlone: false };
+    const plan = { name: "new", partitions: 6, replicationFactor: 3 };
+    stage.cluster.client(leader).admin.createTopics([plan], () => {});
+    stage.cluster.pass(100);
+    const waitedMs = stage.write();
+    assert.ok(waitedMs < 5_000, `${waitedMs} ms`);
+    stage.cluster.pass(5_000);
+    assert.ok(stage.write() < 1_000);
+  });
+});
+
+describe("a directory that is deleted under a running node", () => {
+  it("is noticed within a second, though nothing is written", () => {
+    const stage = new Stage(12);
+    stage.cluster.node(2).disk.replaceDirectory(SECOND, null, prng);
+    stage.cluster.pass(1_000);
+    const { inSync, offline } = stage.countsOf(2);
+    assert.deepEqual({ inSync, offline }, { inSync: 6, offline: 6 });
+    assert.ok(stage.write() < 1_000);
+  });
+});
+
+describe("one of two disks that is replaced", () => {
+  it("is filled again, and its replicas count as being on it", () => {
+    const stage = new Stage(12);
+    stage.stop(2);
+    const { disk } = stage.cluster.node(2);
+    disk.replaceDirectory(SECOND, null, prng);
+    stage.start(2);
+    stage.untilInSync(2);
+    assert.deepEqual([stage.countIn(2, FIRST), stage.countIn(2, SECOND)], [6, 6]);
+    assert.equal(stage.countsOf(2).offline, 0);
+    disk.failsBelow = SECOND;
+    assert.ok(stage.write() < 1_000);
+    stage.cluster.until("it is reported", () => stage.countsOf(2).offline === 6, 1_000);
+    assert.equal(stage.countsOf(2).inSync, 6);
+  });
+});
+
+describe("a directory that is taken out of log.dirs", () => {
+  it("has its replicas copied to the other one, and its old copies set aside when it is back", () => {
+    const stage = new Stage(12);
+    stage.stop(2);
+    stage.start(2, [FIRST]);
+    stage.untilInSync(2);
+    stage.write();
+    stage.stop(2);
+    stage.start(2, [FIRST, SECOND]);
+    stage.untilInSync(2);
+    assert.deepEqual([stage.countIn(2, FIRST), stage.countIn(2, SECOND)], [12, 0]);
+    assert.equal(stage.nextOffset(), 2);
+  });
+});
+
+describe("an older copy of a node", () => {
+  /** Node 3 misses ten records, and node 1 forgets them: only node 2 has them, and knows that 3 is behind. */
+  function restored(): Stage {
+    const stage = new Stage(3);
+    stage.stop(1);
+    const backup = stage.cluster.node(1).disk.copy(prng);
+    stage.start(1);
+    stage.untilInSync(1);
+    stage.cluster.node(3).kill();
+    for (let records = 0; records < 10; records++) stage.write();
+    for (const nodeId of [1, 2]) stage.cluster.node(nodeId).kill();
+    const { disk } = stage.cluster.node(1);
+    for (const directory of [FIRST, SECOND]) disk.replaceDirectory(directory, backup, prng);
+    return stage;
+  }
+
+  it("elects no controller with a node that is behind, however late the third node starts", () => {
+    const stage = restored();
+    for (const nodeId of [1, 3]) stage.cluster.node(nodeId).start();
+    stage.cluster.pass(40_000);
+    stage.start(2);
+    assert.equal(stage.nextOffset(), 11);
+    for (const nodeId of [1, 2, 3]) stage.untilInSync(nodeId);
+  });
+
+  it("votes like any other node once it has caught up", () => {
+    const stage = restored();
+    for (const nodeId of [1, 2, 3]) stage.cluster.node(nodeId).start();
+    stage.cluster.pass(10_000);
+    for (const nodeId of [1, 2, 3]) stage.cluster.node(nodeId).kill();
+    stage.cluster.node(1).start();
+    stage.start(3);
+    assert.equal(stage.nextOffset(), 11);
+  });
+
+  it("starts together with copies of the other nodes", () => {
+    const stage = new Stage(3);
+    for (const nodeId of [1, 2, 3]) stage.stop(nodeId);
+    for (const node of stage.cluster.world.nodes) {
+      const backup = node.disk.copy(prng);
+      for (const directory of [FIRST, SECOND]) node.disk.replaceDirectory(directory, backup, prng);
+      node.start();
+    }
+    assert.equal(stage.nextOffset(), 1);
   });
 });

@@ -8,8 +8,11 @@
 // Lives on: the simulator's thread.
 
 import { CommittedImage } from "../../actors/controller/committed-image.ts";
+import { need } from "../../base/outcome.ts";
 import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
 import { crcOf, leaderEpochOf } from "../../protocol/record-batch.ts";
+import type { Routine } from "../../runtime/routine.ts";
+import { attempt } from "../../runtime/routine.ts";
 import type { Batch } from "../../storage/log.ts";
 import { Log } from "../../storage/log.ts";
 import { pathsOfPartition } from "../data-directories.ts";
@@ -78,8 +81,7 @@ export class ReplicaWatch {
         (append: Log["append"]) =>
           function watched(this: Log, ...args: Parameters<typeof append>) {
             const [bytes, info] = args;
-            watch.#written(this.directory, [{ bytes, info }]);
-            return append.apply(this, args);
+            return watch.#writing(this, [{ bytes, info }], append.apply(this, args));
           },
       ),
       replaceMethod(
@@ -87,8 +89,7 @@ export class ReplicaWatch {
         "appendAll",
         (appendAll: Log["appendAll"]) =>
           function watched(this: Log, ...args: Parameters<typeof appendAll>) {
-            watch.#written(this.directory, args[0]);
-            return appendAll.apply(this, args);
+            return watch.#writing(this, args[0], appendAll.apply(this, args));
           },
       ),
     ];
@@ -120,18 +121,26 @@ export class ReplicaWatch {
     return `${this.#about.topic}-${partition}`;
   }
 
-  #written(directory: string, batches: readonly Batch[]): void {
-    const name = directory.slice(directory.lastIndexOf("/") + 1);
-    if (!name.startsWith(`${this.#about.topic}-`)) return;
+  /** A batch that doesn't fit on a full disk leaves its offset to the next one. */
+  *#writing(log: Log, batches: readonly Batch[], append: Routine<void>): Routine<void> {
+    const name = log.directory.slice(log.directory.lastIndexOf("/") + 1);
+    if (!name.startsWith(`${this.#about.topic}-`)) return yield* append;
+    const added = new Map<string, number>();
     for (const { bytes, info } of batches) {
       const key = `${name} ${leaderEpochOf(bytes, 0)}@${info.baseOffset}`;
       const crc = crcOf(bytes, 0);
-      const known = this.#batches.get(key) ?? crc;
+      const known = this.#batches.get(key);
+      if (known === undefined) added.set(key, info.baseOffset);
       this.#batches.set(key, crc);
-      this.#verdict.hold(known === crc, "one leader writes in an epoch", () => {
+      this.#verdict.hold((known ?? crc) === crc, "one leader writes in an epoch", () => {
         return `${key} has the checksum ${crc}, and ${known} elsewhere`;
       });
     }
+    const appended = yield* attempt(append);
+    if (!appended.ok && appended.fault === "ENOSPC") {
+      for (const [key, offset] of added) if (offset >= log.logEndOffset) this.#batches.delete(key);
+    }
+    need(appended);
   }
 
   /** Who leads by the latest metadata that any node has, and since when. */
