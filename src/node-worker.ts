@@ -23,6 +23,7 @@ import { historyRef } from "./actors/history/messages.ts";
 import { logDirectoryActor } from "./actors/log-directory/log-directory.ts";
 import type { DirectoryFacts } from "./actors/log-directory/messages.ts";
 import { logDirectoryRef } from "./actors/log-directory/messages.ts";
+import { identityOf } from "./actors/log-directory/preparation.ts";
 import { meterActor } from "./actors/meter/meter.ts";
 import { partitionActor } from "./actors/partition/partition.ts";
 import { raftNodeActor } from "./actors/raft-node/raft-node.ts";
@@ -135,12 +136,8 @@ export function createNodeWorker(
   const askActor = askingOf(worker);
 
   const requests: RequestHandlers = {
-    prepare: (_, done) => {
-      const { nodeId, quorum } = config;
-      const { clusterId, isNamed, begins } = quorum;
-      const args = { nodeId, clusterId, isNamed, begins };
-      askActor(logDirectoryRef(), "prepare", args, PREPARE_TIMEOUT_MS, done);
-    },
+    prepare: (_, done) =>
+      askActor(logDirectoryRef(), "prepare", identityOf(config), PREPARE_TIMEOUT_MS, done),
     createActors: ({ facts }, done) => {
       if (index === asideIndex) createMetadataActors(worker, config, facts);
       if (index < workerCount) createDataActors(worker, index, settings, facts);

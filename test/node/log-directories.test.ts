@@ -2,12 +2,21 @@
 // them fails.
 
 import { strict as assert } from "node:assert";
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import { Gofka } from "../../src/index.ts";
 import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
@@ -19,6 +28,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 const TOPIC = "orders";
 const PARTITIONS = 4;
 const CLEAN_MARK = ".kafka_cleanshutdown";
+const metadata = { request: MetadataRequest, response: MetadataResponse };
 const logDirs = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
 
 it("a pool of threads that one slow disk can take whole is told of, with what to set", async (t) => {
@@ -156,6 +166,34 @@ describe("a node with two data directories", () => {
     stage.findSecond();
     await using node = await stage.start();
     await checkAll(node);
+  });
+
+  it("keeps partitions offline while their directory is left out of log.dirs", async (t) => {
+    const stage = new Stage(t);
+    await stage.filled();
+    {
+      await using node = await stage.start({ "log.dirs": stage.first });
+      await checkAll(node, [0, 2]);
+      using client = new TestClient(node.bootstrapServers);
+      const [refused] = await client.deliver(TOPIC, 1, ["lost"], { attemptsMax: 3 });
+      assert.deepEqual(refused, { kind: "unknown", code: String(ErrorCode.KAFKA_STORAGE_ERROR) });
+    }
+    await using node = await stage.start();
+    await checkAll(node);
+  });
+
+  it("starts a partition of a lost disk empty once its folder is created by hand", async (t) => {
+    const stage = new Stage(t);
+    await stage.filled();
+    mkdirSync(join(stage.first, "orders-1"));
+    await using node = await stage.start({ "log.dirs": stage.first });
+    using client = new TestClient(node.bootstrapServers);
+    assert.deepEqual(await client.produce(TOPIC, 1, ["first"]), [0]);
+    await until("only the other partition is offline", async () => {
+      const { topics } = await client.ask(metadata, { topics: [{ name: TOPIC }] });
+      const offline = topics[0]!.partitions.filter((each) => each.offlineReplicas.length > 0);
+      return offline.map(({ partitionIndex }) => partitionIndex).join() === "3";
+    });
   });
 
   it("goes on when the second fails, and takes its partitions alone offline", async (t) => {

@@ -306,6 +306,7 @@ describe("an older copy of a node", () => {
     stage.untilInSync(1);
     stage.cluster.node(3).kill();
     for (let records = 0; records < 10; records++) stage.write();
+    stage.cluster.createTopic(stage.cluster.client(2), "late", 1);
     for (const nodeId of [1, 2]) stage.cluster.node(nodeId).kill();
     const { disk } = stage.cluster.node(1);
     for (const directory of [FIRST, SECOND]) disk.replaceDirectory(directory, backup, prng);
@@ -318,6 +319,10 @@ describe("an older copy of a node", () => {
     stage.cluster.pass(40_000);
     stage.start(2);
     assert.equal(stage.nextOffset(), 11);
+    const late = stage.cluster.ask(stage.cluster.client(3), metadata, {
+      topics: [{ name: "late" }],
+    });
+    assert.equal(late.topics[0]!.errorCode, ErrorCode.NONE);
     for (const nodeId of [1, 2, 3]) stage.untilInSync(nodeId);
   });
 

@@ -28,6 +28,7 @@ import {
 } from "./directories.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { FailedReplicas } from "./failed-replicas.ts";
+import { MovedReplicas } from "./homes.ts";
 import { followImage } from "./image-follower.ts";
 import { inventoryOf, standingOf } from "./inventory.ts";
 import { readLogDirectory, removeLeftovers, retireDirectory } from "./log-directory.ts";
@@ -53,6 +54,7 @@ class Broker implements Handlers<Self> {
   private readonly b: BrokerState;
   private readonly checkpoints: SerialQueue;
   private readonly failedReplicas: FailedReplicas;
+  private readonly movedReplicas: MovedReplicas;
   private readonly disks: DiskWatch;
   private closing: Closing | undefined;
   private updates: ImageUpdate[] = [];
@@ -84,6 +86,7 @@ class Broker implements Handlers<Self> {
     };
     this.checkpoints = new SerialQueue(out);
     this.failedReplicas = new FailedReplicas(this.b);
+    this.movedReplicas = new MovedReplicas(this.b);
     this.disks = new DiskWatch(this.b);
     this.b.queue.enter(() => this.start());
   }
@@ -142,7 +145,7 @@ class Broker implements Handlers<Self> {
     this.updates = [];
     const isFirst = b.image === undefined;
     const begunMs = b.environment.monotonicMs();
-    yield* followImage(b, updates);
+    this.movedReplicas.look(yield* followImage(b, updates));
     observe(b.followed.times, 0, 1000 * (b.environment.monotonicMs() - begunMs));
     for (const { image, delta } of updates) {
       observe(b.followed.sizes, 0, (image ?? delta).records.length);
@@ -290,7 +293,7 @@ class Broker implements Handlers<Self> {
       const fault = stays ? "EEXIST" : "refused";
       return b.out.reply(replyTo, failure(fault, `${directory} is in use by topic ${topicId}`));
     }
-    const retired = retireDirectory(b, logDirectory, directory);
+    const retired = retireDirectory(b, logDirectory, directory, "its topic is not in the metadata");
     b.out.run(retired, { context: replyTo, into: "directoryRetired" });
   }
 

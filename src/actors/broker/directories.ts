@@ -1,19 +1,12 @@
-// Which data directory a partition lies in, and what becomes of those in one that fails.
-//
-// The controller chooses a directory for each new partition and writes its id into the metadata (KIP-858,
-// where the brokers choose). What is found elsewhere, because somebody has moved it, is opened where it is.
-// What is found nowhere is made only where it belongs: a partition whose directory is out of sight is
-// offline, for an empty log in its place would pass for the real one.
+// A worker's view of the node's data directories, and what happens to the partitions in one that fails.
 //
 // Lives on: worker thread (part of the broker actor).
 
 import { failure } from "../../base/outcome.ts";
 import type { Fault, FaultCode } from "../../base/outcome.ts";
-import { ZERO_UUID } from "../../base/uuid.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, sleep } from "../../runtime/routine.ts";
 import { writeDerivedFile } from "../../storage/disk-steps.ts";
-import { readTopicId } from "../../storage/partition-directory.ts";
 import { controllerRef } from "../controller/messages.ts";
 import type { LogDirectoryFacts } from "../log-directory/messages.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
@@ -21,7 +14,7 @@ import { CheckpointBook } from "./checkpoint-book.ts";
 import { CheckpointKeeper } from "./checkpoint-keeper.ts";
 import type { LogDirectoryDescription } from "./messages.ts";
 import { brokerRef } from "./messages.ts";
-import type { BrokerOutbox, BrokerState, LogDirectory, OwnPartition } from "./state.ts";
+import type { BrokerOutbox, BrokerState, LogDirectory } from "./state.ts";
 
 /** A disk may stumble; one that fails so often in a row has failed. */
 const PROBES_MAX = 3;
@@ -47,45 +40,6 @@ export function logDirectoryOf(facts: LogDirectoryFacts, out: BrokerOutbox): Log
 
 export function directoryAt(b: BrokerState, path: string): LogDirectory | undefined {
   return b.directories.find((directory) => directory.path === path);
-}
-
-// ------------------------------------------------------------ where a partition lies
-
-export function* findHomes(b: BrokerState, partitions: readonly OwnPartition[]): Routine<void> {
-  for (const own of partitions) own.home = yield* homeOf(b, own);
-}
-
-function* homeOf(b: BrokerState, own: OwnPartition): Routine<LogDirectory | undefined> {
-  const [only, ...others] = b.directories;
-  if (others.length === 0) return only;
-  const { directory, assignedTo } = own;
-  const assigned = b.directories.find(({ directoryId }) => directoryId === assignedTo);
-  if (assigned?.names.has(directory) === true) return assigned;
-  for (const found of b.directories.filter(({ names }) => names.has(directory))) {
-    // It may be a namesake's that is to go.
-    const topicId = yield* readTopicId(`${found.path}/${directory}`);
-    const isSurelyOurs = topicId === own.topicId;
-    if (isSurelyOurs || (topicId === undefined && assigned === undefined)) return found;
-  }
-  if (assigned !== undefined) return assigned;
-  if (assignedTo === ZERO_UUID || assignedTo === "") return emptiest(b);
-  return undefined;
-}
-
-/** For what nobody has assigned. */
-function emptiest(b: BrokerState): LogDirectory | undefined {
-  return b.directories
-    .filter((directory) => directory.failure === undefined)
-    .reduce<LogDirectory | undefined>(
-      (least, each) => (least === undefined || each.names.size < least.names.size ? each : least),
-      undefined,
-    );
-}
-
-/** Why a partition is not opened; null when it may be. */
-export function offlineReason({ home, assignedTo }: OwnPartition): string | null {
-  if (home === undefined) return `no data directory with the id ${assignedTo} can be read`;
-  return home.failure === undefined ? null : `the data directory ${home.path} is offline`;
 }
 
 // ------------------------------------------------------------ when one fails

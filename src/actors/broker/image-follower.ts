@@ -38,7 +38,11 @@ import {
 /** The front door only takes note; if it does not, something is wrong that waiting will not mend. */
 const FRONT_DOOR_TIMEOUT_MS = 30_000;
 
-export function* followImage(b: BrokerState, updates: readonly ImageUpdate[]): Routine<void> {
+/** Returns the partitions that it has opened. */
+export function* followImage(
+  b: BrokerState,
+  updates: readonly ImageUpdate[],
+): Routine<readonly OwnPartition[]> {
   const topicsBefore = b.image?.topics() ?? [];
   const touched = union(updates.map((update) => advanceImage(b, update)));
   const image = b.image!;
@@ -50,10 +54,8 @@ export function* followImage(b: BrokerState, updates: readonly ImageUpdate[]): R
   yield* endCoordinators(b, [...gone, ...followersAmong(b, wanted)]);
   yield* endTransactionCoordinators(b, gone);
   yield* removePartitions(b, gone);
-  yield* openPartitions(
-    b,
-    [...wanted.values()].filter(({ key }) => !b.partitions.has(key)),
-  );
+  const opened = [...wanted.values()].filter(({ key }) => !b.partitions.has(key));
+  yield* openPartitions(b, opened);
   startCoordinators(b, wanted.keys());
   startTransactionCoordinators(b, wanted.keys());
   tellCoordinatorPlaces(b, image);
@@ -64,6 +66,7 @@ export function* followImage(b: BrokerState, updates: readonly ImageUpdate[]): R
   for (const update of updates) yield* showFrontDoor(b, update);
   const { workerIndex } = b.out;
   b.out.tell(controllerRef(), "workerApplied", { workerIndex, offset: image.lastOffset });
+  return opened;
 }
 
 function configuresGroups({ delta }: ImageUpdate): boolean {
@@ -195,9 +198,10 @@ function goneFrom(
 }
 
 function reconfigure(b: BrokerState, wanted: ReadonlyMap<string, OwnPartition>): void {
-  for (const [key, { config, role }] of wanted) {
+  for (const [key, { config, role, assignedTo }] of wanted) {
     const own = b.partitions.get(key);
     if (own === undefined) continue;
+    own.assignedTo = assignedTo;
     const isSame = (a: object, other: object): boolean =>
       a === other || JSON.stringify(a) === JSON.stringify(other);
     if (isSame(own.config, config) && isSame(own.role, role)) continue;

@@ -75,14 +75,12 @@ export function* removeLeftovers(b: BrokerState, paths: readonly string[]): Rout
   }
 }
 
-/**
- * Gets a directory of a topic id that is no more out of the way. It is kept under another name, as
- * Kafka keeps stray directories: nobody asked for these records to be deleted.
- */
+/** Renames a partition directory that is in the way. Like Kafka's stray directories, it is kept until an administrator deletes it. */
 export function* retireDirectory(
   b: BrokerState,
   logDirectory: string,
   directory: string,
+  why: string,
 ): Routine<null> {
   const to = strayName(directory, (length) => b.environment.bytes(length));
   const renamed = yield* tryDisk("rename", {
@@ -93,9 +91,11 @@ export function* retireDirectory(
   need(renamed);
   yield* disk("syncDirectory", { path: logDirectory });
   b.directories.find(({ path }) => path === logDirectory)?.names.delete(directory);
-  b.out.log("warn", "renamed a partition directory whose topic is not in the metadata", {
+  b.out.log("warn", "renamed a stray partition directory", {
+    logDirectory,
     directory,
     as: to,
+    why,
   });
   return null;
 }

@@ -8,7 +8,7 @@ import { askAll, askEffect, askInGroups, sleep } from "../../runtime/routine.ts"
 import type { PartitionCheckpoint, PartitionSettings } from "../partition/messages.ts";
 import { spawnablePartition } from "../partition/messages.ts";
 import type { DirectoryCheckpoint } from "./messages.ts";
-import { findHomes, offlineReason } from "./directories.ts";
+import { findHomes, offlineReason } from "./homes.ts";
 import { brokerRef } from "./messages.ts";
 import type { BrokerState, LogDirectory, OwnPartition } from "./state.ts";
 

@@ -63,7 +63,7 @@ export type OwnPartition = {
   readonly ref: ActorRef<PartitionProtocol>;
   readonly gauge: PartitionGauge;
   /** The id of the data directory that the metadata names. */
-  readonly assignedTo: string;
+  assignedTo: string;
   /** Where it lies; undefined: nowhere that can be read, and it is offline. */
   home: LogDirectory | undefined;
   config: TopicSettings;

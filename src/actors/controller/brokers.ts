@@ -34,10 +34,15 @@ export function registrationRecords(
   start: Start,
 ): readonly MetadataRecord[] {
   const { brokerId, fenced } = broker;
-  const isWhole = wholeReplicas(context.image.brokers().get(brokerId), start);
+  const before = context.image.brokers().get(brokerId);
+  const isWhole = wholeReplicas(before, start);
   const turn = { broker, mayLead: !fenced };
   const leaders = partitionChanges(context, turn, (partition) => {
-    if (fenced) return leaving(partition, brokerId, isWhole(partition, brokerId));
+    if (fenced) {
+      const wish = leaving(partition, brokerId, isWhole(partition, brokerId));
+      const moved = before && onNewMachine(partition, before, broker);
+      return moved === undefined ? wish : { ...wish, moved };
+    }
     if (partition.leader === NO_LEADER) return {};
     const isKept = start.cleanStart && isWhole(partition, brokerId);
     return partition.leader === brokerId && !isKept ? { beginsEpoch: true } : undefined;
@@ -45,6 +50,23 @@ export function registrationRecords(
   const brokerEpoch = context.image.lastOffset + leaders.length + 1;
   const value = { ...broker, brokerEpoch, isMigratingZkBroker: false };
   return [...leaders, { kind: "RegisterBrokerRecord", value }];
+}
+
+/**
+ * The directory in which an only replica starts empty, if its node has lost all disks. With one disk of several missing it
+ * stays offline: that disk may just not be mounted.
+ */
+function onNewMachine(
+  { replicas, directories, partitionId }: PartitionRegistration,
+  before: BrokerRegistration,
+  { brokerId, logDirs }: BrokerRegistration,
+): Wish["moved"] {
+  const wasHere = replicas.length === 1 && before.logDirs.includes(directories[0]!);
+  const isNew =
+    logDirs.length >= before.logDirs.length && logDirs.every((id) => !before.logDirs.includes(id));
+  return wasHere && isNew
+    ? { brokerId, directoryId: logDirs[partitionId % logDirs.length]! }
+    : undefined;
 }
 
 /** Nobody is to come to it any more. */

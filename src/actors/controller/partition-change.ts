@@ -45,6 +45,8 @@ export type Wish = {
   /** Has stopped uncleanly, and may lack the end of its log. */
   readonly unclean?: number;
   readonly assignment?: Assignment;
+  /** The replica lies in this data directory from now on. */
+  readonly moved?: { readonly brokerId: number; readonly directoryId: string };
   /** The first replica is to lead if it can, whoever does. */
   readonly prefersFirst?: true;
   /** The leader begins anew, even if it stays the same. */
@@ -80,13 +82,16 @@ export function changePartition(
     minInSync,
     rules,
   );
+  // A replica that begins again on a new disk must not be elected for the records that the old one had.
+  const keepsLog = (id: number): boolean =>
+    replicas.includes(id) && (id !== wish.moved?.brokerId || rules.hasDisk(id));
   const elr = unique([...(old.eligibleLeaderReplicas ?? []), ...old.isr]).filter(
-    (id) => replicas.includes(id) && !isr.includes(id) && id !== wish.unclean,
+    (id) => keepsLog(id) && !isr.includes(id) && id !== wish.unclean,
   );
   const isForgotten = wish.forgetsEligible === true && old.leader !== NO_LEADER;
   const isEligible = rules.hasElr && isr.length < minInSync && !isForgotten;
   const before = { isr, elr: isEligible ? elr : [] };
-  const lastKnown = lastKnownMembers(old, wish.unclean).filter((id) => replicas.includes(id));
+  const lastKnown = lastKnownMembers(old, wish.unclean).filter(keepsLog);
   const standing = elect(old, { ...before, lastKnown }, replicas, wish, rules);
   const { leader, isUnclean } = standing;
   const isKept = !rules.hasElr && standing.isr.length === 0;
@@ -108,7 +113,7 @@ export function changePartition(
       : wish.isRecovered === true
         ? RECOVERED
         : old.leaderRecoveryState,
-    directories: directoriesOf(old, replicas, isr, rules),
+    directories: directoriesOf(old, replicas, isr, wish, rules),
   };
   // Who is no replica any more has to hear of it, and does by the epoch.
   const isDropped = old.replicas.some((id) => !replicas.includes(id));
@@ -189,9 +194,11 @@ function directoriesOf(
   { replicas: old, directories, isr: before }: PartitionRegistration,
   replicas: Replicas,
   isr: Replicas,
+  { moved }: Wish,
   { hasDisk, newDirectory }: PartitionRules,
 ): readonly string[] {
   return replicas.map((id) => {
+    if (id === moved?.brokerId) return moved.directoryId;
     const directory = directories[old.indexOf(id)];
     const isElsewhere = isr.includes(id) && !before.includes(id) && !hasDisk(id);
     return directory === undefined || isElsewhere ? newDirectory(id) : directory;

@@ -90,6 +90,10 @@ export type NewIdentity = {
   readonly isNamed: boolean;
   /** A new directory may be of a new cluster. */
   readonly begins: boolean;
+  /** The node is part of a cluster, whose metadata says which copy of a partition is current. */
+  readonly hasOthers: boolean;
+  /** No other node can supply the metadata if this one has lost it. */
+  readonly isOnlyVoter: boolean;
 };
 
 export type LogDirectoryProtocol = {

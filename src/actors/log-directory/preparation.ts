@@ -8,6 +8,7 @@
 
 import type { Fault } from "../../base/outcome.ts";
 import { failure, FaultRaised } from "../../base/outcome.ts";
+import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { DirectoryEntry } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -28,6 +29,7 @@ import {
 import { partitionOfDirectory, readTopicId } from "../../storage/partition-directory.ts";
 import { replaceFile } from "../../storage/replace-file.ts";
 import { firstForeignName } from "./found-topics.ts";
+import { KAFKA_METADATA_DIRECTORY } from "./kafka-metadata.ts";
 import type {
   DirectoryFacts,
   LogDirectoryFacts,
@@ -58,6 +60,12 @@ const doubtful = {
 
 type Looked = Found | { readonly path: string; readonly failure: string };
 
+export function identityOf({ nodeId, quorum }: BrokerSettings): NewIdentity {
+  const { clusterId, isNamed, begins, listen, voters } = quorum;
+  const isOnlyVoter = voters.length === 1 && voters[0]!.nodeId === nodeId;
+  return { nodeId, clusterId, isNamed, begins, hasOthers: listen !== null, isOnlyVoter };
+}
+
 export class Preparation {
   readonly #directories: readonly string[];
   readonly #metadataDirectory: string;
@@ -82,7 +90,8 @@ export class Preparation {
     const found = looked.filter((each) => "entries" in each);
     this.#refuseStrangers(found, asked);
     this.#refuseLostMetadata(found);
-    yield* refuseTwice(found);
+    if (asked.isOnlyVoter) this.#refuseEmptyMountPoint(found);
+    if (!asked.hasOthers) yield* refuseTwice(found);
     const known = found.find(({ properties }) => properties !== null)?.properties?.clusterId;
     const clusterId = known ?? asked.clusterId ?? this.#newId();
     const directories: LogDirectoryFacts[] = [];
@@ -165,6 +174,21 @@ export class Preparation {
     );
   }
 
+  /** A single node would found a new cluster, without its configs and ACLs, and with half of its partitions empty. */
+  #refuseEmptyMountPoint(found: readonly Found[]): void {
+    const first = found.find(({ path }) => path === this.#metadataDirectory);
+    const used = found.find(({ properties, entries }) => {
+      const names = entries.map(({ name }) => name);
+      const isKafkas = names.includes(KAFKA_METADATA_DIRECTORY);
+      return properties !== null && !isKafkas && names.some((name) => partitionOfDirectory(name));
+    });
+    if (first?.properties !== null || used === undefined) return;
+    throw refusal(
+      `${first.path} should hold the metadata log but is empty, and ${used.path} has partitions; mount its ` +
+        `disk, or if that is lost, name ${used.path} first in log.dirs to import the topics found there`,
+    );
+  }
+
   *#prepare(found: Found, nodeId: number, clusterId: string): Routine<LogDirectoryFacts> {
     const { path } = found;
     const prepared = yield* attempt(this.#makeOwn(found, nodeId, clusterId));
@@ -237,7 +261,7 @@ function* lookInto(path: string): Routine<Found> {
   return { path, entries, properties: decoded.value };
 }
 
-/** One partition in two directories: nobody can tell which of them is right (Kafka stops, too). */
+/** One partition in two directories of a single node: an administrator has copied it, and has to choose (Kafka stops, too). */
 function* refuseTwice(found: readonly Found[]): Routine<void> {
   const holders = new Map<string, string>();
   for (const { path, entries } of found) {

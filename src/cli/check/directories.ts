@@ -5,7 +5,7 @@
 
 import * as fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { Preparation } from "../../actors/log-directory/preparation.ts";
+import { identityOf, Preparation } from "../../actors/log-directory/preparation.ts";
 import { faultOf } from "../../base/errno.ts";
 import type { Outcome } from "../../base/outcome.ts";
 import { FaultRaised, success } from "../../base/outcome.ts";
@@ -25,7 +25,7 @@ export type SeenDirectories = {
 };
 
 export function lookAtDirectories(settings: BrokerSettings): SeenDirectories {
-  const { logDirectories, logDirectory, metadataLogDirectory, nodeId, quorum } = settings;
+  const { logDirectories, logDirectory, metadataLogDirectory } = settings;
   const all = [...new Set([...logDirectories, metadataLogDirectory])];
   const problems: string[] = [];
   const warnings: string[] = [];
@@ -50,9 +50,8 @@ export function lookAtDirectories(settings: BrokerSettings): SeenDirectories {
       },
     };
     const preparation = new Preparation(usable, metadataLogDirectory, out, () => "");
-    const { clusterId, isNamed, begins } = quorum;
     try {
-      runOverLookedAt(preparation.run({ nodeId, clusterId, isNamed, begins }));
+      runOverLookedAt(preparation.run(identityOf(settings)));
     } catch (error) {
       if (!(error instanceof FaultRaised)) throw error;
       problems.push(error.fault.detail);

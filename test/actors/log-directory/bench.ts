@@ -46,7 +46,14 @@ export class Bench {
   }
 
   ask(nodeId = 1, asked: Partial<NewIdentity> = {}): Asked<Outcome<DirectoryFacts>> {
-    const anyCluster = { nodeId, clusterId: null, isNamed: false, begins: true };
+    const anyCluster = {
+      nodeId,
+      clusterId: null,
+      isNamed: false,
+      begins: true,
+      hasOthers: false,
+      isOnlyVoter: true,
+    };
     return this.harness.ask(logDirectoryRef(), "prepare", { ...anyCluster, ...asked });
   }
 

@@ -11,7 +11,14 @@ import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 const directories = ["/one", "/two"];
-const asked = { nodeId: 1, clusterId: null, isNamed: false, begins: true };
+const asked = {
+  nodeId: 1,
+  clusterId: null,
+  isNamed: false,
+  begins: true,
+  hasOthers: false,
+  isOnlyVoter: true,
+};
 
 /** A machine that can be started anew; nothing is lost on its disk by that. */
 class Machine {

@@ -21,7 +21,14 @@ function live(disk: SimDisk, seed: number) {
   const harness = new ActorHarness({ kinds: [logDirectoryActor], disk: port, seed });
   const settings = { directories: [DIRECTORY], metadataDirectory: DIRECTORY };
   harness.spawn(logDirectoryActor, "0", settings);
-  const asked = { nodeId: 1, clusterId: null, isNamed: false, begins: true };
+  const asked = {
+    nodeId: 1,
+    clusterId: null,
+    isNamed: false,
+    begins: true,
+    hasOthers: false,
+    isOnlyVoter: true,
+  };
   const answer = harness.ask(logDirectoryRef(), "prepare", asked);
   start = (delayMs, run) => void harness.clock.startTimer(Math.ceil(delayMs), run);
   for (const [delayMs, run] of early) start(delayMs, run);

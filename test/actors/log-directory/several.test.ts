@@ -114,6 +114,17 @@ describe("several data directories", () => {
     assert.match(bench.refusal(), /^the metadata log is in \/other\/logs/);
   });
 
+  it("refuse an empty first directory beside one with partitions, unless other nodes have the metadata", () => {
+    const bench = benchOfTwo();
+    partition(bench, `${SECOND}/orders-1`, TOPIC_IDS[0]);
+    bench.byHand.writeText(
+      `${SECOND}/meta.properties`,
+      `version=1\nnode.id=1\ncluster.id=${CLUSTER_ID}\n`,
+    );
+    assert.match(bench.refusal(), /^\/data\/logs should hold the metadata log but is empty/);
+    assert.ok(bench.ask(1, { hasOthers: true, isOnlyVoter: false }).value.ok);
+  });
+
   it("are all looked through for what there is to take over", () => {
     const bench = benchOfTwo();
     bench.prepare();

@@ -4,13 +4,14 @@
 //
 // Lives on: anywhere (pure).
 
+import { writesEpochs } from "../../../metadata/features.ts";
 import type { PartitionRegistration } from "../../../metadata/image.ts";
 import { changedPartition } from "../../../metadata/image.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
-import { isBlocked, isUsable, PartitionPlanner } from "../partition-planner.ts";
+import { hasDisk, isBlocked, isUsable, PartitionPlanner } from "../partition-planner.ts";
 import type { Plan, PlanContext } from "../plan.ts";
 import { duplicates } from "../plan.ts";
 import type { ValueOf } from "../shape.ts";
@@ -118,9 +119,13 @@ function isEligible(
   const { isr } = partition;
   const broker = context.image.brokers().get(brokerId);
   if (broker === undefined || !isUsable(broker)) return false;
-  // It has every record while none are written, and would hold up the next one.
-  if (!isr.includes(brokerId) && isBlocked(context, partition, broker)) return false;
-  return broker.brokerEpoch === brokerEpoch || (brokerEpoch === -1 && isr.includes(brokerId));
+  if (isr.includes(brokerId)) return broker.brokerEpoch === brokerEpoch || brokerEpoch === -1;
+  // A blocked replica has every record while none are written, and would hold up the next one.
+  if (isBlocked(context, partition, broker)) return false;
+  // The broker has yet to report which of its disks has the new copy. Earlier releases don't report it.
+  const isUnplaced =
+    !hasDisk(partition, broker) && broker.logDirs.length > 1 && writesEpochs(broker);
+  return !isUnplaced && broker.brokerEpoch === brokerEpoch;
 }
 
 function accepted(

@@ -7,6 +7,7 @@ import { allocateProducerIds } from "./allocate-producer-ids.ts";
 import { alterClientQuotas } from "./alter-client-quotas.ts";
 import { alterPartition } from "./alter-partition.ts";
 import { alterScramUsers } from "./alter-scram-users.ts";
+import { assignDirectories } from "./assign-directories.ts";
 import { changeConfigs, replaceConfigs } from "./change-configs.ts";
 import { changeVoters } from "./change-voters.ts";
 import { createAcls } from "./create-acls.ts";
@@ -30,6 +31,7 @@ export const operations = {
   alterClientQuotas,
   alterPartition,
   alterScramUsers,
+  assignDirectories,
   changeConfigs,
   changeVoters,
   createAcls,
