@@ -111,7 +111,7 @@ function note(image: MetadataImage, record: MetadataRecord, of: number, noted: N
       const before = image.configsOf(resourceType, resourceName)[name] ?? null;
       image.apply(record);
       const after = record.value.value;
-      if (before !== after) {
+      if (before !== after && resourceType !== ResourceType.TOPIC_WISH) {
         noted.push({ of, happening: settingChanged(record.value, [before, after]) });
       }
       return;

@@ -42,8 +42,17 @@ export type TopicState = {
   readonly partitions: readonly PartitionRegistration[];
 };
 
-/** `ConfigResource.Type`. */
-export const ResourceType = { TOPIC: 2, BROKER: 4, GROUP: 32, CLIENT_METRICS: 16 } as const;
+/**
+ * `ConfigResource.Type`. `TOPIC_WISH` is Gofka's own and hidden from clients: the controller's notes about a topic, by its id.
+ * Earlier releases store and ignore it.
+ */
+export const ResourceType = {
+  TOPIC: 2,
+  BROKER: 4,
+  GROUP: 32,
+  CLIENT_METRICS: 16,
+  TOPIC_WISH: 127,
+} as const;
 
 export type ConfigValues = Readonly<Record<string, string>>;
 
@@ -293,6 +302,7 @@ export class MetadataImage {
     this.#topicsById.delete(topicId);
     this.#topicsByName.delete(topic.name);
     this.#configs.delete(`${ResourceType.TOPIC}/${topic.name}`);
+    this.#configs.delete(`${ResourceType.TOPIC_WISH}/${topicId}`);
     this.#partitionCount -= topic.partitions.length;
     this.#sortedTopics = undefined;
     const unified = unifiedTopicName(topic.name);

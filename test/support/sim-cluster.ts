@@ -19,8 +19,8 @@ const SEED = 1;
 export class SimCluster {
   readonly world: ClusterWorld;
 
-  /** All nodes are up. */
-  constructor(config: Partial<ClusterConfig>, seed = SEED) {
+  /** All nodes are up, except the `late` ones. */
+  constructor(config: Partial<ClusterConfig>, seed = SEED, late: readonly number[] = []) {
     const calm = {
       latencyMs: 0.2,
       stragglersPerMille: 0,
@@ -29,8 +29,9 @@ export class SimCluster {
     };
     const plan = drawCluster(seed, { workers: 1, ...calm, ...config, means: {} });
     this.world = new ClusterWorld(plan);
-    for (const node of this.world.nodes) node.start();
-    this.until("all nodes are up", () => this.world.nodes.every(({ state }) => state === "up"));
+    const nodes = this.world.nodes.filter((_, at) => !late.includes(at + 1));
+    for (const node of nodes) node.start();
+    this.until("all nodes are up", () => nodes.every(({ state }) => state === "up"));
   }
 
   get nowMs(): number {

@@ -1,5 +1,5 @@
 // What a controller that leads does without being asked: leadership goes back to the preferred replicas,
-// partitions that nobody leads get a leader as soon as their topic allows it, and the cluster's own topics
+// partitions that nobody leads get a leader as soon as their topic allows it, and topics
 // get the replicas that they lack (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
 //
 // Lives on: the metadata worker (part of the controller).
@@ -8,7 +8,7 @@ import type { MetadataDelta } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";
-import { missingReplicas } from "./internal-topics.ts";
+import { missingReplicas } from "./missing-replicas.ts";
 import type { Wish } from "./partition-change.ts";
 import { NO_LEADER } from "./partition-change.ts";
 import { PartitionPlanner } from "./partition-planner.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { fencing, unfencing } from "../../../src/actors/controller/brokers.ts";
-import { missingReplicas } from "../../../src/actors/controller/internal-topics.ts";
+import { missingReplicas } from "../../../src/actors/controller/missing-replicas.ts";
 import { planAlterPartition } from "../../../src/actors/controller/operations/alter-partition.ts";
 import { planChangeConfigs } from "../../../src/actors/controller/operations/change-configs.ts";
 import { planCreateTopics } from "../../../src/actors/controller/operations/create-topics.ts";

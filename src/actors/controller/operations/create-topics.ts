@@ -15,7 +15,7 @@ import {
 } from "../../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
-import { internalFactor } from "../internal-topics.ts";
+import { defaultFactor, wantMoreReplicas } from "../missing-replicas.ts";
 import { planned } from "../operation.ts";
 import type { Replicas } from "../placement.ts";
 import { newPartition, placeableBrokers, placementProblem, placePartitions } from "../placement.ts";
@@ -136,6 +136,9 @@ function planTopic(
   placed.forEach((replicas, partitionId) => {
     records.push(newPartition(context, topicId, partitionId, replicas));
   });
+  if (topic.replicationFactor === useDefault && topic.assignments.length === 0) {
+    records.push(...wantMoreReplicas(context, { name, topicId }, placed[0]!.length));
+  }
   const result = {
     name,
     topicId,
@@ -206,14 +209,13 @@ function place(context: PlanContext, topic: NewTopic): readonly Replicas[] | Ref
 }
 
 /**
- * As many as the broker's default says and as there can be. Kafka refuses the topic where there are fewer
- * brokers; who takes a cluster's settings for a single node would never get one.
+ * The default factor, but at most one replica for each broker. Kafka rejects the topic instead, so a single node with a
+ * cluster's settings could create none.
  */
 function replicasByDefault(context: PlanContext, name: string): number {
   const { config, image } = context;
   if (requireLevel(image, "replicas") !== undefined) return 1;
-  const factor = internalFactor(config, name) ?? config.defaultReplicationFactor;
-  return Math.max(1, Math.min(factor, placeableBrokers(image).length));
+  return Math.max(1, Math.min(defaultFactor(config, name), placeableBrokers(image).length));
 }
 
 function placedByClient(context: PlanContext, topic: NewTopic): readonly Replicas[] | Refusal {

@@ -6,7 +6,7 @@
 import type { PartitionRegistration, TopicState } from "../../../metadata/image.ts";
 import { changedPartition } from "../../../metadata/image.ts";
 import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { wantNoMoreReplicas } from "../missing-replicas.ts";
 import { planned } from "../operation.ts";
 import type { PartitionChange } from "../partition-change.ts";
 import { NO_LEADER } from "../partition-change.ts";
@@ -57,7 +57,7 @@ export function planReassignPartitions(
   context: PlanContext,
   { topics, mayChangeFactor }: Reassignments,
 ): Plan<readonly TopicResult[]> {
-  const records: MetadataRecord[] = [];
+  const records: PartitionChange[] = [];
   const planner = new PartitionPlanner(context);
   const asked = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ index }) => `${name}-${index}`),
@@ -80,7 +80,10 @@ export function planReassignPartitions(
       return { index, ...accepted };
     }),
   }));
-  return { records, results };
+  // An administrator's choice of replicas replaces the default factor.
+  const topicIds = new Set(records.map(({ value }) => value.topicId));
+  const wishes = [...topicIds].flatMap((topicId) => wantNoMoreReplicas(context.image, topicId));
+  return { records: [...records, ...wishes], results };
 }
 
 type Found = { readonly topic: TopicState; readonly partition: PartitionRegistration };

@@ -1,0 +1,100 @@
+// A topic that is created with the default replication factor gets as many replicas as there are nodes, and the missing ones
+// when more nodes come. Internal topics go by their settings. For other topics the factor is noted in the metadata until they
+// have reached it, because a factor that a client has chosen must stay as it is.
+//
+// Lives on: anywhere (pure).
+
+import type { BrokerSettings } from "../../config/broker-config.ts";
+import { brokerText } from "../../config/sources.ts";
+import type { MetadataImage, TopicState } from "../../metadata/image.ts";
+import { ResourceType } from "../../metadata/image.ts";
+import { withMoreReplicas } from "../../metadata/more-replicas.ts";
+import { isReassigned, towards } from "../../metadata/reassignment.ts";
+import {
+  OFFSETS_TOPIC,
+  SHARE_STATE_TOPIC,
+  TRANSACTIONS_TOPIC,
+} from "../../metadata/topic-names.ts";
+import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { requireLevel } from "./feature-levels.ts";
+import { isUsable, PartitionPlanner } from "./partition-planner.ts";
+import type { PlanContext } from "./plan.ts";
+
+const factorKeys: ReadonlyMap<string, string> = new Map([
+  [OFFSETS_TOPIC, "offsets.topic.replication.factor"],
+  [TRANSACTIONS_TOPIC, "transaction.state.log.replication.factor"],
+  [SHARE_STATE_TOPIC, "share.coordinator.state.topic.replication.factor"],
+]);
+const WANTED_FACTOR = "replication.factor";
+
+export function defaultFactor(config: BrokerSettings, name: string): number {
+  const key = factorKeys.get(name);
+  return key === undefined ? config.defaultReplicationFactor : Number(brokerText(config, key));
+}
+
+/** Notes the factor that a new topic with these replicas is to grow to, if it has fewer. */
+export function wantMoreReplicas(
+  { config }: PlanContext,
+  { name, topicId }: Pick<TopicState, "name" | "topicId">,
+  replicas: number,
+): readonly MetadataRecord[] {
+  const factor = defaultFactor(config, name);
+  return replicas < factor && !factorKeys.has(name) ? [wish(topicId, String(factor))] : [];
+}
+
+/** The topic keeps the replicas that it has from now on. */
+export function wantNoMoreReplicas(
+  image: MetadataImage,
+  topicId: string,
+): readonly MetadataRecord[] {
+  return wantedFactor(image, topicId) === undefined ? [] : [wish(topicId, null)];
+}
+
+/** Adds the replicas that are missing and that there is a node for. */
+export function missingReplicas(context: PlanContext): readonly MetadataRecord[] {
+  const { image, config } = context;
+  if (requireLevel(image, "replicas") !== undefined) return [];
+  const internal = [...factorKeys.keys()].flatMap((name) => {
+    const topic = image.topicByName(name);
+    return topic === undefined ? [] : grown(context, topic, defaultFactor(config, name));
+  });
+  const usable = [...image.brokers().values()].filter(isUsable).length;
+  const others = image.configuredResources(ResourceType.TOPIC_WISH).flatMap((topicId) => {
+    const topic = image.topicById(topicId);
+    if (topic === undefined) return wantNoMoreReplicas(image, topicId);
+    const factor = wantedFactor(image, topicId)!;
+    const done = usable >= factor ? wantNoMoreReplicas(image, topicId) : [];
+    return [...grown(context, topic, factor), ...done];
+  });
+  return [...internal, ...others];
+}
+
+function wantedFactor(image: MetadataImage, topicId: string): number | undefined {
+  const text = image.configsOf(ResourceType.TOPIC_WISH, topicId)[WANTED_FACTOR];
+  return text === undefined ? undefined : Number(text);
+}
+
+function wish(topicId: string, value: string | null): MetadataRecord {
+  const config = {
+    resourceType: ResourceType.TOPIC_WISH,
+    resourceName: topicId,
+    name: WANTED_FACTOR,
+    value,
+  };
+  return { kind: "ConfigRecord", value: config };
+}
+
+function grown(context: PlanContext, topic: TopicState, factor: number): readonly MetadataRecord[] {
+  const places = [...context.image.brokers().values()].filter(isUsable);
+  const planner = new PartitionPlanner(context);
+  const replicas = topic.partitions.map((partition) => partition.replicas);
+  const targets = withMoreReplicas(replicas, places, factor);
+  return topic.partitions.flatMap((partition, at): MetadataRecord[] => {
+    const target = targets[at]!;
+    // A partition that an administrator is moving is left alone until it has arrived.
+    const isMoved = isReassigned(partition) && partition.removingReplicas.length > 0;
+    if (target.length === partition.replicas.length || isMoved) return [];
+    const record = planner.change(topic, partition, { assignment: towards(partition, target) });
+    return record === undefined ? [] : [record];
+  });
+}
