@@ -74,7 +74,8 @@ export function diskFor(
   const { openFilesMax } = shareDescriptors(descriptorLimit(), links.workerCount);
   const isAside = links.workerIndex >= links.workerCount;
   const shared = { poolThreadsMax, roots: rootsOf(config), reserve };
-  return realDisk({ openFilesMax, ...(isAside ? {} : shared) });
+  // A write on the spot would stop the metadata worker, and the node's heartbeats with it, on a disk that hangs.
+  return realDisk({ openFilesMax, ...(isAside ? { onTheSpotBytesMax: -1 } : shared) });
 }
 
 /** On a disk that may outlive it. */

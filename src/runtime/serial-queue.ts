@@ -12,6 +12,8 @@ export class SerialQueue {
   private readonly out: Pick<Outbox<never>, "run">;
   private readonly queue: SerialJob[] = [];
   private running = false;
+  /** Number of jobs that have ended. */
+  finished = 0;
 
   constructor(out: Pick<Outbox<never>, "run">) {
     this.out = out;
@@ -37,6 +39,7 @@ export class SerialQueue {
   private *drain(): Routine<void> {
     for (let job = this.queue.shift(); job !== undefined; job = this.queue.shift()) {
       yield* job();
+      this.finished += 1;
     }
     this.running = false;
   }

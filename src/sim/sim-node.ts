@@ -23,7 +23,7 @@ import type {
   WorkerStats,
 } from "../runtime/ports.ts";
 import { SimClock } from "./clock.ts";
-import { BOOT_MARK_FILE, epochInMark } from "../storage/boot-mark.ts";
+import { BOOT_MARK_FILE, decodeMark } from "../storage/boot-mark.ts";
 import type { SimWall } from "./clock.ts";
 import type { SimDisk } from "./disk.ts";
 import { SimJobs } from "./jobs.ts";
@@ -271,7 +271,7 @@ export class SimNode {
   private get hasMark(): boolean {
     const found = this.disk.contentsOf(DATA_DIRECTORY).find(([name]) => name === BOOT_MARK_FILE);
     const bootId = this.disk.bootIdOf(`${DATA_DIRECTORY}/${BOOT_MARK_FILE}`);
-    return found !== undefined && epochInMark(found[1], bootId) !== null;
+    return found !== undefined && decodeMark(found[1])?.written === bootId;
   }
 
   private ended(life: Life, reason: string): void {

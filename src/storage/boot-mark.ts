@@ -22,17 +22,24 @@ const BOOT_MARK_BYTES_MAX = 256;
  * written last.
  */
 export function* readBootMark(directory: string): Routine<number | null> {
-  const path = `${directory}/${BOOT_MARK_FILE}`;
+  const mark = yield* readMark(`${directory}/${BOOT_MARK_FILE}`);
+  return mark !== null && mark.written === mark.now ? mark.epoch : null;
+}
+
+type Mark = { readonly written: string; readonly epoch: number };
+
+/** A mark with the boot id that its file has `now`. Null: it is missing or torn, or the system has no boot ids. */
+export function* readMark(path: string): Routine<(Mark & { readonly now: string }) | null> {
   const bootId = yield* tryDisk("bootId", { path });
   if (!bootId.ok || bootId.value === null) return null;
   const read = yield* attempt(readSmallFile(path, BOOT_MARK_BYTES_MAX));
-  return read.ok && read.value !== null ? epochInMark(read.value, bootId.value) : null;
+  const mark = read.ok && read.value !== null ? decodeMark(read.value) : null;
+  return mark && { ...mark, now: bootId.value };
 }
 
-/** Null when the mark is of another system or another file. */
-export function epochInMark(bytes: Uint8Array, bootId: string): number | null {
-  const [mark, epoch, end] = new TextDecoder().decode(bytes).split("\n");
-  return mark === bootId && end === "" && /^\d{1,15}$/.test(epoch!) ? Number(epoch) : null;
+export function decodeMark(bytes: Uint8Array): Mark | null {
+  const [written = "", epoch = "", end] = new TextDecoder().decode(bytes).split("\n");
+  return end === "" && /^\d{1,15}$/.test(epoch) ? { written, epoch: Number(epoch) } : null;
 }
 
 /** Without it the next start after a kill takes the power for cut, which harms nobody. */
@@ -41,7 +48,7 @@ export function* leaveBootMark(directory: string, brokerEpoch: number): Routine<
   yield* attempt(writeMark(path, brokerEpoch));
 }
 
-function* writeMark(path: string, brokerEpoch: number): Routine<void> {
+export function* writeMark(path: string, brokerEpoch: number): Routine<void> {
   yield* writeDerivedFile(path, new Uint8Array(0));
   const bootId = yield* tryDisk("bootId", { path });
   if (!bootId.ok || bootId.value === null) return yield* unlinkIfThere(path);

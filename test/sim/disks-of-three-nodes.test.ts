@@ -13,6 +13,7 @@ import {
 } from "../../src/protocol/messages/55-describe-quorum.ts";
 import type { ClusterConfig } from "../../src/sim/cluster-plan.ts";
 import type { ClusterClient } from "../../src/sim/workload/cluster-clients.ts";
+import { DiskByHand } from "../support/disk-by-hand.ts";
 import { SimCluster } from "../support/sim-cluster.ts";
 
 const metadata = { request: MetadataRequest, response: MetadataResponse };
@@ -180,6 +181,20 @@ describe("a disk that is full", () => {
     });
   }
 
+  for (const who of ["leader", "follower"] as const) {
+    it(`has other replicas lead within a second if even the metadata has no room (${who})`, () => {
+      const stage = new Stage(12, { hasAside: true, settings: { "log.dirs": FIRST } });
+      const { [who]: victim } = stage.controllers();
+      const { disk } = stage.cluster.node(victim);
+      disk.fullBelow = { below: FIRST, hasReserve: false };
+      const waitedMs = stage.write();
+      assert.ok(waitedMs < 1_000, `${waitedMs} ms`);
+      disk.fullBelow = null;
+      stage.cluster.pass(1_000);
+      stage.untilInSync(victim, 20_000);
+    });
+  }
+
   it("keeps its partitions if all replicas are full, and records are taken once two of three have room", () => {
     const stage = new Stage(PARTITIONS);
     for (const nodeId of [1, 2, 3]) stage.cluster.node(nodeId).disk.fullBelow = full;
@@ -319,7 +334,7 @@ describe("an older copy of a node", () => {
     stage.cluster.pass(40_000);
     stage.start(2);
     assert.equal(stage.nextOffset(), 11);
-    const late = stage.cluster.ask(stage.cluster.client(3), metadata, {
+    const late = stage.cluster.ask(stage.cluster.client(2), metadata, {
       topics: [{ name: "late" }],
     });
     assert.equal(late.topics[0]!.errorCode, ErrorCode.NONE);
@@ -344,6 +359,23 @@ describe("an older copy of a node", () => {
       for (const directory of [FIRST, SECOND]) node.disk.replaceDirectory(directory, backup, prng);
       node.start();
     }
+    assert.equal(stage.nextOffset(), 1);
+  });
+});
+
+describe("a partition's folder that is deleted while its node is stopped", () => {
+  it("isn't elected as an empty log in place of replicas that have the records", () => {
+    const stage = new Stage(1, { settings: { "log.dirs": FIRST } });
+    // Node 2 leaves the in-sync set below min.insync.replicas, and so stays eligible.
+    for (const nodeId of [1, 2]) stage.stop(nodeId);
+    stage.cluster.node(3).kill();
+    const disk = new DiskByHand(stage.cluster.node(2).disk.port((_, run) => run()));
+    const folder = `${FIRST}/${TOPIC}-0`;
+    disk.do("rename", { from: folder, to: "/deleted" });
+    stage.cluster.node(1).start();
+    stage.start(2);
+    stage.cluster.pass(10_000);
+    stage.start(3);
     assert.equal(stage.nextOffset(), 1);
   });
 });

@@ -11,7 +11,8 @@ import { ErrorCode } from "../../protocol/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";
 import { controllerRef } from "../controller/messages.ts";
-import type { BrokerState } from "./state.ts";
+import { registrationOf } from "./registrations.ts";
+import type { BrokerState, OwnPartition } from "./state.ts";
 
 const ANSWER_TIMEOUT_MS = 30_000;
 const ASK_AGAIN_MS = 500;
@@ -38,19 +39,39 @@ export class FailedReplicas {
   *#reportWaiting(): Routine<void> {
     for (const key of this.#waiting) {
       this.#waiting.delete(key);
-      yield* reportUntilNoted(this.#b, key);
+      const own = this.#b.partitions.get(key);
+      if (own !== undefined) yield* reportFailed(this.#b, own);
     }
     this.#reporting -= 1;
   }
 }
 
-function* reportUntilNoted(b: BrokerState, key: string): Routine<void> {
-  if (isReportedByDirectory(b, key) && countsInMetadata(b, key)) yield* sleep(ASK_AGAIN_MS);
-  while (!b.draining && countsInMetadata(b, key)) {
+/**
+ * Gives up the eligibility of replicas whose folder is missing, before an empty log takes its place. The marks of a clean stop
+ * speak for a whole directory, and the controller would elect that log.
+ */
+export function* disownMissingLogs(
+  b: BrokerState,
+  opening: readonly OwnPartition[],
+): Routine<void> {
+  const { nodeId } = b.settings;
+  for (const own of opening) {
+    if (own.home?.names.has(own.directory) !== false) continue;
+    const isEligible = registrationOf(b, own)?.eligibleLeaderReplicas?.includes(nodeId) === true;
+    if (isEligible) yield* reportUntilNoted(b, own);
+  }
+}
+
+function* reportFailed(b: BrokerState, own: OwnPartition): Routine<void> {
+  if (isReportedByDirectory(own) && countsInMetadata(b, own)) yield* sleep(ASK_AGAIN_MS);
+  yield* reportUntilNoted(b, own);
+}
+
+function* reportUntilNoted(b: BrokerState, own: OwnPartition): Routine<void> {
+  while (!b.draining && countsInMetadata(b, own)) {
     const { nodeId: brokerId } = b.settings;
     const broker = b.image?.brokers().get(brokerId);
-    const own = b.partitions.get(key);
-    if (own === undefined || broker === undefined) return;
+    if (broker === undefined) return;
     const { topicId, index } = own;
     const args = { brokerId, brokerEpoch: broker.brokerEpoch, topicId, index };
     const asked = yield* ask(controllerRef(), "failReplica", args, ANSWER_TIMEOUT_MS);
@@ -59,17 +80,13 @@ function* reportUntilNoted(b: BrokerState, key: string): Routine<void> {
   }
 }
 
-function isReportedByDirectory(b: BrokerState, key: string): boolean {
-  const own = b.partitions.get(key);
-  if (own?.home === undefined) return true;
-  return own.home.failure !== undefined && own.home.directoryId === own.assignedTo;
+function isReportedByDirectory({ home, assignedTo }: OwnPartition): boolean {
+  return home === undefined || (home.failure !== undefined && home.directoryId === assignedTo);
 }
 
 /** Whether the replica leads, is in sync or may be elected, and there are others to take its place. */
-function countsInMetadata(b: BrokerState, key: string): boolean {
-  const own = b.partitions.get(key);
-  if (own === undefined || own.leaving) return false;
-  const partition = b.image?.topicById(own.topicId)?.partitions[own.index];
+function countsInMetadata(b: BrokerState, own: OwnPartition): boolean {
+  const partition = own.leaving ? undefined : registrationOf(b, own);
   if (partition === undefined || partition.replicas.length < 2) return false;
   const { leader, isr, eligibleLeaderReplicas } = partition;
   return [leader, ...isr, ...(eligibleLeaderReplicas ?? [])].includes(b.settings.nodeId);

@@ -7,12 +7,12 @@
 // Lives on: worker thread (part of the broker actor).
 
 import { ZERO_UUID } from "../../base/uuid.ts";
-import type { PartitionRegistration } from "../../metadata/image.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt, sleep } from "../../runtime/routine.ts";
 import { readTopicId } from "../../storage/partition-directory.ts";
 import { controllerRef } from "../controller/messages.ts";
 import { retireDirectory } from "./log-directory.ts";
+import { registrationOf } from "./registrations.ts";
 import type { BrokerState, LogDirectory, OwnPartition } from "./state.ts";
 
 const ANSWER_TIMEOUT_MS = 30_000;
@@ -84,10 +84,6 @@ function emptiest(loads: Map<LogDirectory, number>): LogDirectory | undefined {
     .sort(([, one], [, other]) => one - other);
   if (least !== undefined) loads.set(least[0], least[1] + 1);
   return least?.[0];
-}
-
-function registrationOf(b: BrokerState, own: OwnPartition): PartitionRegistration | undefined {
-  return b.image?.topicById(own.topicId)?.partitions[own.index];
 }
 
 /**

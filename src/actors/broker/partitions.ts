@@ -8,8 +8,10 @@ import { askAll, askEffect, askInGroups, sleep } from "../../runtime/routine.ts"
 import type { PartitionCheckpoint, PartitionSettings } from "../partition/messages.ts";
 import { spawnablePartition } from "../partition/messages.ts";
 import type { DirectoryCheckpoint } from "./messages.ts";
+import { disownMissingLogs } from "./failed-replicas.ts";
 import { findHomes, offlineReason } from "./homes.ts";
 import { brokerRef } from "./messages.ts";
+import { registrationOf } from "./registrations.ts";
 import type { BrokerState, LogDirectory, OwnPartition } from "./state.ts";
 
 /** Enough to keep a disk's queue busy, few enough that their buffers fit in memory. */
@@ -20,6 +22,7 @@ const KEEPER_TIMEOUT_MS = 30_000;
 
 export function* openPartitions(b: BrokerState, missing: readonly OwnPartition[]): Routine<void> {
   yield* findHomes(b, missing);
+  yield* disownMissingLogs(b, missing);
   yield* forgetOldNamesakes(b, missing);
   let withoutRoom = 0;
   for (let from = 0; from < missing.length; from += PARTITIONS_AT_ONCE) {
@@ -52,7 +55,7 @@ export function* openPartitions(b: BrokerState, missing: readonly OwnPartition[]
 function settingsFor(b: BrokerState, own: OwnPartition): PartitionSettings {
   const { home } = own;
   const isNew = home?.names.has(own.directory) !== true;
-  const partition = b.image?.topicById(own.topicId)?.partitions[own.index];
+  const partition = registrationOf(b, own);
   const hints = isNew ? {} : home.book.hintsFor(own.directory);
   const { recoveryPoint = 0, logStartOffset = 0, highWatermark = 0, firstDirtyOffset = 0 } = hints;
   return {

@@ -24,3 +24,10 @@ export class Registrations {
     return this.partitions[index];
   }
 }
+
+export function registrationOf(
+  b: BrokerState,
+  own: OwnPartition,
+): PartitionRegistration | undefined {
+  return b.image?.topicById(own.topicId)?.partitions[own.index];
+}

@@ -22,6 +22,7 @@ import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { latestGofkaVersionOf } from "../../metadata/features.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
+import { frontDoorRef } from "../front-door/messages.ts";
 import { historyRef } from "../history/messages.ts";
 import type { Stock } from "../log-directory/messages.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
@@ -55,7 +56,7 @@ import { Upkeep } from "./upkeep.ts";
 type Args<K extends keyof ControllerProtocol> = ArgsOf<ControllerProtocol, K>;
 type Answer<K extends keyof ControllerProtocol> = ReplyTo<ReplyOf<ControllerProtocol, K>>;
 
-const DIRECTORIES_EVERY_MS = 1_000;
+const DIRECTORIES_EVERY_MS = 250;
 
 /** Of a cluster that is not new. */
 const nothing: Stock = { topics: [], cluster: null };
@@ -119,7 +120,10 @@ export class Controller implements OwnHandlers {
     });
     this.#incarnationId = this.#newId();
     const online = settings.directories.filter(({ failure }) => failure === null);
-    this.#ownDirectories = new OwnDirectories(online.map(({ directoryId }) => directoryId));
+    this.#ownDirectories = new OwnDirectories(
+      online.map(({ directoryId }) => directoryId),
+      online.find(({ path }) => path === settings.config.metadataLogDirectory)?.directoryId,
+    );
     this.#others = new OtherNodes(out, {
       settings,
       incarnationId: this.#incarnationId,
@@ -296,16 +300,31 @@ export class Controller implements OwnHandlers {
     this.#failures.failed(directoryId);
   }
 
-  onDirectoriesSeen({ workerIndex, blocked }: Args<"directoriesSeen">): void {
-    this.#ownDirectories.heard(workerIndex, blocked, this.#environment.monotonicMs());
+  onDirectoriesSeen({ workerIndex, ...report }: Args<"directoriesSeen">): void {
+    this.#ownDirectories.heard(workerIndex, report, this.#environment.monotonicMs());
+    this.onDirectoriesDue();
+  }
+
+  onMetadataStuck({ isStuck }: Args<"metadataStuck">): void {
+    this.#ownDirectories.metadataStuck(isStuck, this.#environment.monotonicMs());
     this.onDirectoriesDue();
   }
 
   onDirectoriesDue(): void {
     // If no worker reports any more, nothing else would notice.
     this.#out.startTimer("directories", DIRECTORIES_EVERY_MS, "directoriesDue", {});
-    if (this.#ownDirectories.look(this.#environment.monotonicMs())) {
-      this.#others.directoriesChanged();
+    const own = this.#ownDirectories;
+    const wasBehind = own.isBehind;
+    if (own.look(this.#environment.monotonicMs())) this.#others.directoriesChanged();
+    const { isBehind } = own;
+    if (isBehind === wasBehind) return;
+    if (isBehind) {
+      const event =
+        "this node cannot store the latest metadata, check its disks: clients are sent to other nodes meanwhile";
+      this.#out.log("warn", event, {});
+    }
+    for (let index = 0; index < this.#out.workerCount; index++) {
+      this.#out.tell(frontDoorRef(index), "metadataBehind", { isBehind });
     }
   }
 

@@ -72,9 +72,9 @@ export type ControllerReading = {
 export type ControllerProtocol = OperationProtocol & {
   /**
    * Which data directories a worker of this node finds full or hanging, by id. Repeated every half second, so that a
-   * worker which hangs itself is noticed.
+   * worker which hangs itself is noticed. `isBehind`: a disk keeps the worker from following the metadata.
    */
-  directoriesSeen: Cast<{ workerIndex: number; blocked: readonly string[] }>;
+  directoriesSeen: Cast<{ workerIndex: number; blocked: readonly string[]; isBehind: boolean }>;
   /** Paths of this node's data directories whose disks are full or hang. */
   blockedDirectories: Call<Record<string, never>, readonly string[]>;
   /** One of this node's data directories has failed. */
@@ -88,6 +88,8 @@ export type ControllerProtocol = OperationProtocol & {
   leaderIs: Cast<{ leaderId: number | null }>;
   becameLeader: Cast<{ term: number }>;
   lostLeadership: Cast<{ term: number }>;
+  /** Entries are committed that this node's disk doesn't take: it hangs, or is full. */
+  metadataStuck: Cast<{ isStuck: boolean }>;
   /** In log order. `snapshot`: the entries are a whole image; forget everything before. */
   committed: Cast<{ snapshot: boolean; entries: readonly CommittedEntry[]; lastOffset: number }>;
 

@@ -1,7 +1,8 @@
 // Which data directories of this node are blocked: their disk is full or hangs. Workers report every half second.
 //
 // A worker that reports nothing for a while is inside a system call that waits for a disk. Which disk is unknown, and
-// all of its partitions wait, so all directories count as blocked.
+// all of its partitions wait, so all directories count as blocked. The same goes for a node that a disk keeps from following the
+// metadata: it would never learn that it is to lead.
 //
 // A directory returns once it has been fine for a few seconds. If it is blocked again soon after, it has to be fine for
 // twice as long, or replicas would leave and join the in-sync sets all the time.
@@ -9,6 +10,8 @@
 // Lives on: the metadata worker (part of the controller).
 
 const SILENT_MS = 3_000;
+/** Applies unless a worker has already found the disk of the metadata log full or hanging. */
+const METADATA_STUCK_MS = 2_000;
 const RETURNS_AFTER_MS = { atLeast: 5_000, atMost: 300_000 };
 /** Blocked again within this time after its return. */
 const RELAPSE_WITHIN_MS = 600_000;
@@ -21,23 +24,36 @@ type Directory = {
   returnsAfterMs: number;
 };
 
+type Report = { readonly blocked: readonly string[]; readonly isBehind: boolean };
+
 export class OwnDirectories {
   readonly #ids: readonly string[];
   readonly #directories = new Map<string, Directory>();
-  readonly #workers = new Map<number, { heardMs: number; blocked: readonly string[] }>();
+  readonly #workers = new Map<number, Report & { readonly heardMs: number }>();
   blocked: readonly string[] = [];
+  /** Whether a disk keeps this node from following the metadata. */
+  isBehind = false;
+  readonly #metadataId: string | undefined;
+  #stuckSinceMs: number | undefined;
 
-  /** `ids`: of the directories in use. */
-  constructor(ids: readonly string[]) {
+  /** `ids`: the directories in use. `metadataId`: the one of them that holds the metadata log. */
+  constructor(ids: readonly string[], metadataId?: string) {
     this.#ids = ids;
+    this.#metadataId = metadataId;
   }
 
-  heard(workerIndex: number, blocked: readonly string[], nowMs: number): void {
-    this.#workers.set(workerIndex, { heardMs: nowMs, blocked });
+  heard(workerIndex: number, report: Report, nowMs: number): void {
+    this.#workers.set(workerIndex, { ...report, heardMs: nowMs });
+  }
+
+  /** Whether committed entries wait for the disk of the metadata log. */
+  metadataStuck(isStuck: boolean, nowMs: number): void {
+    this.#stuckSinceMs = isStuck ? nowMs : undefined;
   }
 
   /** True if other directories are blocked than before. */
   look(nowMs: number): boolean {
+    this.isBehind = this.#isBehind(nowMs);
     const reported = this.#reported(nowMs);
     for (const id of reported) this.#isReported(id, nowMs);
     for (const [id, directory] of this.#directories) {
@@ -52,9 +68,18 @@ export class OwnDirectories {
     return this.blocked.join() !== before.join();
   }
 
+  #isBehind(nowMs: number): boolean {
+    const workers = [...this.#workers.values()];
+    if (workers.some(({ isBehind }) => isBehind)) return true;
+    if (this.#stuckSinceMs === undefined) return false;
+    const isKnown = workers.some(({ blocked }) => blocked.some((id) => id === this.#metadataId));
+    return isKnown || nowMs - this.#stuckSinceMs >= METADATA_STUCK_MS;
+  }
+
   #reported(nowMs: number): ReadonlySet<string> {
     const workers = [...this.#workers.values()];
-    if (workers.some(({ heardMs }) => nowMs - heardMs > SILENT_MS)) return new Set(this.#ids);
+    const isSilent = workers.some(({ heardMs }) => nowMs - heardMs > SILENT_MS);
+    if (isSilent || this.isBehind) return new Set(this.#ids);
     return new Set(workers.flatMap(({ blocked }) => blocked));
   }
 

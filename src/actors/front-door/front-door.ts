@@ -301,6 +301,10 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.desk.quotas.allowances.usedElsewhere(names, usedMs);
   }
 
+  onMetadataBehind({ isBehind }: Args<"metadataBehind">): void {
+    this.desk.standing.isBehind = isBehind;
+  }
+
   onPartitionReadable(readable: Args<"partitionReadable">): void {
     this.desk.fetches.watches.onReadable(readable);
   }

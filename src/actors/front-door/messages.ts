@@ -117,6 +117,8 @@ export type FrontDoorProtocol = SocketCasts & {
    * (quotas/allowances.ts).
    */
   quotasUsed: Cast<{ names: readonly string[]; usedMs: readonly number[] }>;
+  /** A disk keeps this node from following the metadata, or no longer does. */
+  metadataBehind: Cast<{ isBehind: boolean }>;
   /** A watched partition has more to read than when the watch was told last, or begins elsewhere. */
   partitionReadable: Cast<{
     /** The partition's key. */

@@ -32,15 +32,25 @@ export class Standing {
   /** The controller didn't answer in time, or refused. */
   #isUnanswered = false;
   readonly #answered = new SharedSignal();
+  #isBehind = false;
 
   constructor(desk: FrontDesk) {
     this.#desk = desk;
     this.#isAlone = desk.config.quorum.listen === null;
   }
 
+  /** A disk keeps this node from following the metadata, so it doesn't know which nodes have taken over. */
+  get isBehind(): boolean {
+    return this.#isBehind && this.#hasOthers;
+  }
+
+  set isBehind(isBehind: boolean) {
+    this.#isBehind = isBehind;
+  }
+
   /** Whether it may serve a partition that it leads according to its metadata. Asked for each one of a request. */
   maySpeakFor({ replicas }: PartitionRegistration): boolean {
-    return this.isSure || replicas.length === 1;
+    return (this.isSure && !this.isBehind) || replicas.length === 1;
   }
 
   /** Whether no other node can have taken over anything since the last standstill. */

@@ -16,3 +16,6 @@ export function closeConnection(reason: string): Unanswered {
 export function isUnanswered(response: unknown): response is Unanswered {
   return typeof response === "object" && response !== null && "unanswered" in response;
 }
+
+/** Clients keep asking the node that answers, however old its metadata is. They turn to another when the connection closes. */
+export const askAnotherNode = closeConnection("a disk keeps this node from following the metadata");

@@ -15,7 +15,7 @@ import { NODE_LOGS, partitionOfDirectory, readTopicId } from "../../storage/part
 
 /** Names that Kafka, this node or a file system puts beside the partitions. */
 const KNOWN_NAMES =
-  /^(\.lock.*|\.kafka_cleanshutdown|bootstrap\.checkpoint|lost\+found|.*-checkpoint(-\d+)?|.*\.tmp|.*-(delete|future|stray))$/;
+  /^(\.lock.*|\.kafka_cleanshutdown|gofka-boot|bootstrap\.checkpoint|lost\+found|.*-checkpoint(-\d+)?|.*\.tmp|.*-(delete|future|stray))$/;
 
 /** The first name that has no business in a Kafka data directory. */
 export function firstForeignName(entries: readonly DirectoryEntry[]): string | undefined {

@@ -215,7 +215,13 @@ export type PartitionReading = {
  */
 export type PartitionGauge = {
   /** Undefined: the partition is not there yet. */
-  partition: { reading(): PartitionReading } | undefined;
+  partition:
+    | {
+        reading(): PartitionReading;
+        /** A number that changes while the disk serves what the partition waits for. Undefined: it waits for nothing. */
+        diskProgress(): number | undefined;
+      }
+    | undefined;
 };
 
 export type PartitionProtocol = {
@@ -329,6 +335,8 @@ export type PartitionProtocol = {
 
   /** The data directory it lies in has failed. */
   takeOffline: Cast<{ detail: string }>;
+  /** Its data directory has begun or ceased to hang. */
+  diskHangs: Cast<{ hangs: boolean }>;
   configure: Cast<{ config: TopicSettings; role: Role }>;
   /** Answered when the log is open and recovered (or has failed). */
   opened: Call<Record<string, never>, Outcome<{ logEndOffset: number }>>;

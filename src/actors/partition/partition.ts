@@ -15,7 +15,7 @@
 
 import type { ActorKind, Handlers, Environment } from "../../runtime/actor.ts";
 import { checkpointOf, close, remove } from "./closing.ts";
-import { failPartition, flushDue, syncAnswered } from "./commit.ts";
+import { failPartition, flushDue, syncAnswered, waitsForSync } from "./commit.ts";
 import { compact, tellCleanable } from "./compaction.ts";
 import { leaderAt, replicate, truncate } from "./follower/replicate.ts";
 import { transactionsDue } from "./leader/abandoned-transactions.ts";
@@ -40,7 +40,7 @@ import type { PartitionReading, PartitionSettings } from "./messages.ts";
 import { partitionKind, placePartition } from "./messages.ts";
 import { listOffset, offsetForLeaderEpoch } from "./leader/offsets.ts";
 import { holdOrRefuse, open, openDue } from "./opening.ts";
-import { produce } from "./leader/produce.ts";
+import { diskHangs, produce } from "./leader/produce.ts";
 import { readingOf } from "./reading.ts";
 import type { ArgsOf, PartitionOutbox, ReplyOf, Self } from "./state.ts";
 import { PartitionState } from "./state.ts";
@@ -187,6 +187,18 @@ class Partition implements Handlers<Self> {
   onTakeOffline({ detail }: ArgsOf<"takeOffline">): void {
     const { p } = this;
     if (p.phase === "open") failPartition(p, failure("EIO", detail), "data directory went offline");
+  }
+
+  onDiskHangs({ hangs }: ArgsOf<"diskHangs">): void {
+    diskHangs(this.p, hangs);
+  }
+
+  diskProgress(): number | undefined {
+    const { p } = this;
+    if (p.fault !== undefined) return undefined;
+    const awaitsSync = p.phase === "open" && waitsForSync(p) && p.durableEnd < p.log.logEndOffset;
+    if (awaitsSync) return p.durableEnd;
+    return p.queue.isBusy ? -1 - p.queue.finished : undefined;
   }
 
   onCheckpoint(_: Nothing, replyTo: ReplyOf<"checkpoint">): void {

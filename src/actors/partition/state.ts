@@ -23,6 +23,7 @@ import { Deletions } from "./leader/deletions.ts";
 import type { Timing } from "./leader/produce-times.ts";
 import type { Leadership } from "./leader/leadership.ts";
 import { LogWatches } from "./leader/log-watches.ts";
+import { QueuedWrites } from "./leader/queued-writes.ts";
 import type { PartitionProtocol, PartitionSettings, Role } from "./messages.ts";
 import { refusals } from "./refusals.ts";
 import { UnsyncedFiles } from "./unsynced-files.ts";
@@ -87,6 +88,9 @@ export class PartitionState {
   readonly acknowledgements: Acknowledgements;
   /** Undefined while no batch is traced. */
   timing: Timing | undefined;
+  readonly queuedWrites = new QueuedWrites();
+  /** Set while its data directory hangs. */
+  diskHangs = false;
   readonly deletions = new Deletions();
   readonly followerAnswers = new FollowerAnswers();
   readonly verifications = new Verifications();

@@ -25,6 +25,7 @@ import { Incoming, installWhole } from "./installer.ts";
 import { LogWriter } from "./log-writer.ts";
 import { raftNodeKind, type RaftNodeSettings, type RaftReading } from "./messages.ts";
 import { openStore, writeRecoveryPoint } from "./metadata-store.ts";
+import { ORIGIN_FILE, readOrigin, writeOrigin } from "./origin.ts";
 import { writeVote } from "./quorum-state.ts";
 import { RaftMeter } from "./raft-meter.ts";
 import { notLeading, Requests } from "./requests.ts";
@@ -32,6 +33,11 @@ import { Sender } from "./sender.ts";
 import { Snapshots } from "./snapshots.ts";
 import { setTimer } from "./timers.ts";
 import { voterStates } from "./voter-states.ts";
+
+/** Election timeouts for which a node waits for the other voters after a reboot, in case its volume was restored. */
+const REMOUNTED_TIMEOUTS = 10;
+/** Committed entries wait for a healthy disk as well, for the time of a sync. */
+const STUCK_AFTER_MS = 100;
 
 /** Everything there is once the store has been opened. */
 type Running = {
@@ -61,6 +67,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   #isWriting = false;
   #latestSave = 0;
   #hasSaveFailed = false;
+  /** Since when committed entries have waited for the disk, and how far it had come then. */
+  #diskWait: { readonly durableEnd: number; readonly sinceMs: number } | undefined;
+  #isStuck = false;
   /** Nothing is begun any more: the node is closing, or its disk cannot be trusted. */
   #isClosing = false;
   /** What is to be done once another has taken over. */
@@ -85,7 +94,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     noteOpened(store, this.#out);
     const { log } = store;
     const snapshots = new Snapshots(this.#settings.directory, log, store.snapshots);
-    const { state: raft, effects } = startRaft(durableFrom(this.#settings, store, snapshots));
+    const doubtTimeouts = yield* this.#doubtTimeouts();
+    const durable = { ...durableFrom(this.#settings, store, snapshots), doubtTimeouts };
+    const { state: raft, effects } = startRaft(durable);
     const meter = new RaftMeter(raft, this.#environment);
     this.#running = {
       raft,
@@ -110,6 +121,22 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     // Streams may have been there before the log was.
     for (const peer of this.#colleagues.found) this.#step({ event: "peerFound", peer });
     this.#tell();
+  }
+
+  *#doubtTimeouts(): Routine<number | undefined> {
+    const { directory, listen } = this.#settings;
+    if (listen === null) return undefined;
+    const origin = yield* readOrigin(directory);
+    if (origin === "original") {
+      yield* writeOrigin(directory);
+      return undefined;
+    }
+    if (origin === "remounted") return REMOUNTED_TIMEOUTS;
+    const remedy = `start the other voters; if one is lost for good, stop this node and delete ${directory}/${ORIGIN_FILE}`;
+    const event =
+      "the metadata log is a copy: this node votes once it has compared it with the other voters' logs";
+    this.#out.log("warn", event, { remedy });
+    return Infinity;
   }
 
   #stop(what: string, { fault, detail }: Fault): void {
@@ -262,11 +289,24 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#carryOut(running.steps.take(event));
     this.#colleagues.heed(running.raft, this.#environment.wallMs());
     running.meter.heed();
+    this.#watchDisk(running.raft);
     if (running.writer.hasWork && !this.#isWriting) {
       this.#isWriting = true;
       this.#logQueue.enter(() => this.#write(running));
     }
     this.#tell();
+  }
+
+  /** A follower applies only what is on its disk, so its node goes by old metadata while that disk takes nothing. */
+  #watchDisk({ role, durableEnd }: RaftState): void {
+    const nowMs = this.#environment.monotonicMs();
+    if (role.name !== "follower" || role.commitEnd <= durableEnd) this.#diskWait = undefined;
+    else if (this.#diskWait?.durableEnd !== durableEnd)
+      this.#diskWait = { durableEnd, sinceMs: nowMs };
+    const isStuck = nowMs - (this.#diskWait?.sinceMs ?? nowMs) >= STUCK_AFTER_MS;
+    if (isStuck === this.#isStuck) return;
+    this.#isStuck = isStuck;
+    this.#out.tell(controllerRef(), "metadataStuck", { isStuck });
   }
 
   /** What is handed over while it runs is written by it too. */
@@ -311,6 +351,8 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
         return applier.afterwards(() => this.#requests.answerRead(effect.read, effect.end));
       case "answerChange":
         return this.#requests.answerChange(effect.change, effect.result);
+      case "doubtEnded":
+        return this.#voteQueue.enter(() => writeOrigin(this.#settings.directory));
       case "lead":
       case "leadNoMore":
         return this.#tellOfLeadership(effect, applier);

@@ -13,7 +13,8 @@ class Stage {
     const changes: [number, string][] = [];
     for (const untilMs = this.nowMs + spanMs; this.nowMs < untilMs;) {
       this.nowMs += 500;
-      for (const worker of workers) this.own.heard(worker, this.blocked[worker], this.nowMs);
+      for (const worker of workers)
+        this.own.heard(worker, { blocked: this.blocked[worker], isBehind: false }, this.nowMs);
       if (this.own.look(this.nowMs)) changes.push([this.nowMs, this.own.blocked.join()]);
     }
     return changes;

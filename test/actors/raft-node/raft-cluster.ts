@@ -186,6 +186,7 @@ function playedBy(told: Listener): AnyKind {
         onBecameLeader: (args: { term: number }) => told.onBecameLeader(args),
         onLostLeadership: () => told.onLostLeadership(),
         onLeaderIs: () => {},
+        onMetadataStuck: () => {},
         onTellRaft: (args: unknown) =>
           out.tell(raftNodeRef() as never, "snapshotTaken" as never, args as never),
       } as never;

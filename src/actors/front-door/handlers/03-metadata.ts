@@ -27,6 +27,7 @@ import { needOfTopic } from "../lookup.ts";
 import { PartitionDescriber } from "../partition-describer.ts";
 import { payerOf } from "../quotas/topic-changes.ts";
 import type { RequestContext } from "../request-context.ts";
+import { askAnotherNode } from "../unanswered.ts";
 import { handler } from "./handler.ts";
 
 type Response = Answer<typeof MetadataResponse>;
@@ -53,6 +54,7 @@ export const metadata = handler({
   ],
 
   *handle(context, request) {
+    if (context.desk.standing.isBehind) return askAnotherNode;
     if (request.topics?.some((asked) => isByIdTooEarly(asked, context)) === true) {
       const errorCode = ErrorCode.INVALID_REQUEST;
       return { brokers: [], topics: refuseAll(request), errorCode };

@@ -22,6 +22,7 @@ import { endpointOf } from "../endpoints.ts";
 import { offsetsTopic } from "../groups/offsets-topic.ts";
 import type { RequestContext } from "../request-context.ts";
 import { transactionsTopic } from "../transactions/transactions-topic.ts";
+import { askAnotherNode } from "../unanswered.ts";
 import { handler } from "./handler.ts";
 
 const GROUP = 0;
@@ -56,6 +57,7 @@ export const findCoordinator = handler({
   ],
 
   *handle(context, { key, keyType, coordinatorKeys }) {
+    if (context.desk.standing.isBehind) return askAnotherNode;
     const isBatched = context.apiVersion >= BATCHED_FROM_VERSION;
     const keys = isBatched ? coordinatorKeys : [key];
     const topic = yield* topicOf(context, keyType);

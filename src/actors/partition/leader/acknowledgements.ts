@@ -171,11 +171,16 @@ export class Acknowledgements {
     }
   }
 
-  /** Nobody is answered otherwise any more. */
-  refuseEverybody(errorCode: ErrorCode): void {
+  /** Rejects every waiting producer. Their batches stay in the log, and may still become visible. */
+  refuseWriters(errorCode: ErrorCode): void {
     for (const { replyTo } of this.#ownCopy) this.#out.reply(replyTo, produceRefusal(errorCode));
     this.#ownCopy = [];
     this.refuseAll(errorCode);
+  }
+
+  /** The same, when the partition stops leading. */
+  refuseEverybody(errorCode: ErrorCode): void {
+    this.refuseWriters(errorCode);
     this.#written = [];
   }
 }

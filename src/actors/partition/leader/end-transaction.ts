@@ -19,7 +19,7 @@ import { keepCut } from "../maintenance.ts";
 import type { ProduceReply } from "../messages.ts";
 import { refusals } from "../refusals.ts";
 import type { ArgsOf, PartitionState, ReplyOf } from "../state.ts";
-import { mustSyncNow, settleAppend, tooFewInSync } from "./produce.ts";
+import { isHandingOver, mustSyncNow, settleAppend, tooFewInSync } from "./produce.ts";
 
 type Marker = ArgsOf<"endTransaction">;
 
@@ -30,10 +30,17 @@ export function endTransaction(
   marker: Marker,
   replyTo: ReplyOf<"endTransaction">,
 ): void {
+  if (isHandingOver(p)) {
+    return p.out.reply(replyTo, refusals.endTransaction(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+  }
+  // A marker is answered like a batch; the coordinator looks at the error code alone.
+  const writer = replyTo as ReplyTo<ProduceReply>;
+  p.queuedWrites.add(writer);
   p.queue.enter(function* () {
+    if (!p.queuedWrites.begin(writer)) return;
     const errorCode = yield* refusalOf(p, marker);
     if (errorCode !== ErrorCode.NONE) p.out.reply(replyTo, refusals.endTransaction(errorCode));
-    else yield* writeMarker(p, marker, replyTo);
+    else yield* writeMarker(p, marker, writer);
   });
 }
 
@@ -53,7 +60,7 @@ function* refusalOf(p: PartitionState, marker: Marker): Routine<ErrorCode> {
 function* writeMarker(
   p: PartitionState,
   marker: Marker,
-  replyTo: ReplyOf<"endTransaction">,
+  writer: ReplyTo<ProduceReply>,
 ): Routine<void> {
   const leading = p.leading!;
   p.verifications.ended(marker);
@@ -63,8 +70,6 @@ function* writeMarker(
   stampLeaderEpoch(bytes, 0, leading.leaderEpoch);
   const info = batchInfoAt(bytes);
   const appended = yield* attempt(p.log.append(bytes, info, nowMs));
-  // It is answered as a producer is; of that the coordinator looks at the code alone.
-  const asProducer = replyTo as ReplyTo<ProduceReply>;
-  settleAppend(p, leading, appended, info, ALL_IN_SYNC, nowMs, asProducer);
+  settleAppend(p, leading, appended, info, ALL_IN_SYNC, nowMs, writer);
   if (appended.ok && mustSyncNow(p)) yield* syncInWriteQueue(p);
 }

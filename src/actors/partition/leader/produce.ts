@@ -48,6 +48,8 @@ export function produce(
     return p.out.reply(replyTo, produceRefusal(ErrorCode.INVALID_REQUIRED_ACKS, why));
   }
   if (p.writeError !== ErrorCode.NONE) return p.out.reply(replyTo, produceRefusal(p.writeError));
+  if (isHandingOver(p))
+    return p.out.reply(replyTo, produceRefusal(ErrorCode.NOT_LEADER_OR_FOLLOWER));
   if (p.queue.waiting + p.verifications.waiting >= QUEUED_MAX) {
     const why = "too many requests wait for this partition";
     return p.out.reply(replyTo, produceRefusal(ErrorCode.REQUEST_TIMED_OUT, why));
@@ -55,11 +57,35 @@ export function produce(
   const plain = replyTo.worker === p.out.workerIndex ? appendBatch : appendMoved;
   const append = args.isTraced === true ? timed(p, plain) : plain;
   const { transaction } = args;
-  if (transaction === undefined) return p.queue.enter(() => append(p, args, replyTo));
+  if (transaction === undefined) {
+    p.queuedWrites.add(replyTo);
+    return p.queue.enter(() => append(p, args, replyTo));
+  }
   verifyTransaction(p, args, transaction, {
-    enter: (verification) => p.queue.enter(() => append(p, args, replyTo, verification)),
+    enter: (verification) => {
+      p.queuedWrites.add(replyTo);
+      p.queue.enter(() => append(p, args, replyTo, verification));
+    },
     refuse: (errorCode, why) => p.out.reply(replyTo, produceRefusal(errorCode, why)),
   });
+}
+
+/**
+ * The controller moves the leadership to another in-sync replica, but this node may not be able to store that news. So writers
+ * are sent away now, including those whose batch may still be written when the disk returns.
+ */
+export function diskHangs(p: PartitionState, hangs: boolean): void {
+  p.diskHangs = hangs;
+  if (!hangs || (p.leading !== undefined && !isHandingOver(p))) return;
+  const errorCode = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  p.acknowledgements.refuseWriters(errorCode);
+  // The front door must not reuse a request's buffer while the disk may still read from it.
+  const reply = { ...produceRefusal(errorCode), isBeingSent: true } as const;
+  for (const writer of p.queuedWrites.takeAll()) p.out.reply(writer, reply);
+}
+
+export function isHandingOver({ diskHangs: hangs, leading }: PartitionState): boolean {
+  return hangs && leading !== undefined && leading.isr.length > 1;
 }
 
 type Append = typeof appendBatch;
@@ -92,6 +118,7 @@ function* appendBatch(
   replyTo: ReplyOf<"produce">,
   verification?: Verification,
 ): Routine<void> {
+  if (!p.queuedWrites.begin(replyTo)) return;
   const tooFew = tooFewInSync(p, acks);
   if (tooFew !== undefined) return p.out.reply(replyTo, tooFew);
   if (p.cutUnkept && !(yield* keepCut(p))) {

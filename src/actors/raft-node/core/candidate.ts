@@ -104,7 +104,8 @@ function mayStillWin(state: RaftState, { refused }: Candidate): boolean {
   const open = voters.filter((voter) => {
     const { nodeId } = voter;
     if (nodeId === state.nodeId) return isVoterItself(state);
-    return !isVacant(voter) && state.found.has(nodeId) && !refused.has(nodeId);
+    if (isVacant(voter) || nodeId === state.resignedId) return false;
+    return state.found.has(nodeId) && !refused.has(nodeId);
   });
   return open.length >= majorityOf(voters);
 }

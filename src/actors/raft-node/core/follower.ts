@@ -66,8 +66,9 @@ function receive(
       if (state.leaderId === null) askForLog(state, [message.leaderId], effects);
       return;
     case "resigned":
-      if (from === state.leaderId) loseLeader(state, effects);
-      return;
+      if (from !== state.leaderId) return;
+      state.resignedId = from;
+      return loseLeader(state, effects);
     default:
       return;
   }
@@ -108,6 +109,7 @@ function hearsLeader(
   // There is one leader in a term; whoever else says so is none.
   if (state.leaderId !== null && state.leaderId !== from) return false;
   state.leaderId = from;
+  state.resignedId = null;
   role.round = Math.max(role.round, round);
   effects.push({ effect: "startElectionTimer", wait: "full" });
   return true;

@@ -46,6 +46,7 @@ export function becomeLeader(state: RaftState, { granted }: Candidate, effects: 
   };
   state.role = role;
   state.leaderId = state.nodeId;
+  state.resignedId = null;
   effects.push({ effect: "stopElectionTimer" });
   effects.push({
     effect: "appendLeaderChange",

@@ -164,6 +164,8 @@ export type RaftEffect =
   /** Leads in `term`, and every entry of earlier terms is committed. */
   | { readonly effect: "lead"; readonly term: number }
   | { readonly effect: "leadNoMore"; readonly term: number }
+  /** The log no longer counts as a possibly older copy. */
+  | { readonly effect: "doubtEnded" }
   /**
    * `none`: nobody else could be leading, so there is nothing to wait for. `short`: the leader is known
    * to be gone; just long enough that not all stand at once.
@@ -234,6 +236,16 @@ export type Leader = {
 
 export type Role = Follower | Prospective | Candidate | Leader;
 
+/** Kept by a node whose log may be an older copy (doubt.ts). */
+export type Doubt = {
+  /** Nodes that it has heard from since the start. */
+  readonly heard: Set<number>;
+  /** Where the logs of other nodes end. */
+  readonly ends: Map<number, LogPlace>;
+  /** Election timeouts after which it trusts its log anyway. */
+  timeoutsLeft: number;
+};
+
 export type RaftState = {
   readonly nodeId: number;
   readonly directoryId: string | null;
@@ -269,6 +281,9 @@ export type RaftState = {
   unsent: { readonly to: number; readonly message: RaftMessage }[];
   /** Whether this node has led or failed to since it started. */
   hasStood: boolean;
+  doubt: Doubt | null;
+  /** The last leader, if it resigned. Its disk may be too full to save a vote. */
+  resignedId: number | null;
 };
 
 export type Effects = RaftEffect[];
@@ -289,10 +304,12 @@ export type Durable = {
   readonly snapshot: LogPlace | null;
   /** Ascending; the first is what the snapshot or the configuration says. */
   readonly voterSets: readonly VotersAt[];
+  /** Set if all this may be an older copy: election timeouts for which the node waits for other voters. */
+  readonly doubtTimeouts?: number | undefined;
 };
 
 export function startingState(durable: Durable): RaftState {
-  const { logStart, logEnd, epochs, voterSets, ...rest } = durable;
+  const { logStart, logEnd, epochs, voterSets, doubtTimeouts: timeoutsLeft, ...rest } = durable;
   // What a snapshot holds is committed.
   const committed = Math.max(logStart.offset, durable.snapshot?.offset ?? 0);
   return {
@@ -311,6 +328,8 @@ export function startingState(durable: Durable): RaftState {
     hasSaveFailed: false,
     unsent: [],
     hasStood: false,
+    resignedId: null,
+    doubt: timeoutsLeft === undefined ? null : { heard: new Set(), ends: new Map(), timeoutsLeft },
   };
 }
 

@@ -4,6 +4,7 @@
 
 import { unreachable } from "../../../base/assert.ts";
 import { stepCandidate, stepProspective } from "./candidate.ts";
+import { stepInDoubt } from "./doubt.ts";
 import { stepFollower } from "./follower.ts";
 import { becomeFollower } from "./following.ts";
 import { resign, resignOpenly, stepLeader } from "./leader.ts";
@@ -34,6 +35,7 @@ export function startRaft(durable: Durable): { state: RaftState; effects: RaftEf
 
 export function stepRaft(state: RaftState, event: RaftEvent): RaftEffect[] {
   const effects: RaftEffect[] = [];
+  if (state.doubt !== null && !stepInDoubt(state, state.doubt, event, effects)) return effects;
   if (beforeTheRole(state, event, effects)) stepRole(state, event, effects);
   return effects;
 }

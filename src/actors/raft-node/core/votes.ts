@@ -2,6 +2,7 @@
 //
 // Lives on: anywhere (pure).
 
+import { isNotBehind } from "./doubt.ts";
 import { becomeFollower, tellLeader } from "./following.ts";
 import type { MessageOf } from "./messages.ts";
 import type { Effects, RaftEvent, RaftState } from "./state.ts";
@@ -60,7 +61,9 @@ export function refuseVote(
  * configuration to tell its own cluster from another.
  */
 function mayWin(state: RaftState, event: Received, { lastEpoch, logEnd }: VoteRequest): boolean {
-  const { log } = state;
+  const { log, doubt } = state;
+  if (doubt !== null && !isNotBehind(state, doubt, { epoch: lastEpoch, offset: logEnd }))
+    return false;
   if (log.end === 0 && !speaksForVoter(state, event)) return false;
   if (lastEpoch !== log.lastEpoch) return lastEpoch > log.lastEpoch;
   return logEnd >= log.end;

@@ -1,0 +1,33 @@
+// `origin`, a file beside the metadata log, holds its own inode, time of birth, device and the machine's boot id. A node that
+// finds other values there than the file has now knows that the log may be an older copy (core/doubt.ts).
+//
+// The file needs no sync: without it the log is trusted, as logs of earlier releases are.
+//
+// Lives on: the metadata worker (part of the raft node).
+
+import type { Routine } from "../../runtime/routine.ts";
+import { attempt } from "../../runtime/routine.ts";
+import { readMark, writeMark } from "../../storage/boot-mark.ts";
+
+export const ORIGIN_FILE = "origin";
+
+/**
+ * `copied`: the file is another one. `remounted`: the same file after a reboot or on another device, which is also what a
+ * volume looks like that was restored from a snapshot.
+ */
+export type Origin = "original" | "remounted" | "copied";
+
+export function* readOrigin(directory: string): Routine<Origin> {
+  const mark = yield* readMark(`${directory}/${ORIGIN_FILE}`);
+  if (mark === null || mark.written === mark.now) return "original";
+  return fileIn(mark.written) === fileIn(mark.now) ? "remounted" : "copied";
+}
+
+/** The log is known to be current. */
+export function* writeOrigin(directory: string): Routine<void> {
+  yield* attempt(writeMark(`${directory}/${ORIGIN_FILE}`, 0));
+}
+
+function fileIn(bootId: string): string {
+  return bootId.slice(bootId.indexOf(":"));
+}
