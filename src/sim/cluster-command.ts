@@ -5,7 +5,7 @@
 //   npm run sim -- --cluster --transactions [...]    in which clients use transactions, too
 //   npm run sim -- --cluster --streams [...]         with an application of streams
 //   npm run sim -- --cluster --disks [...]           whose disks get lost, fill up, hang and fail
-//   npm run sim -- --cluster --zoo [--seeds 1000] [--bug name]
+//   npm run sim -- --cluster --zoo [--disks] [--seeds 1000] [--bug name]
 //   npm run sim -- --cluster --scenario FILE.json
 //   npm run sim -- --cluster --days 7           one cluster for so long, in virtual time
 //
@@ -20,6 +20,7 @@ import type { ClusterPlan } from "./cluster-plan.ts";
 import { planOf, runCluster, runPlan } from "./cluster-run.ts";
 import { clusterBugs } from "./planted-cluster-bugs.ts";
 import type { ClusterBug } from "./planted-cluster-bugs.ts";
+import { diskBugs } from "./planted-disk-bugs.ts";
 import { streamsBugs } from "./planted-streams-bugs.ts";
 import { readScenario, scenarioText } from "./scenario.ts";
 import { shrinkPlan } from "./shrink.ts";
@@ -160,7 +161,7 @@ function live(days: number, { print }: CommandPorts): number {
 
 function zoo(words: ClusterWords, { from, seeds }: ClusterRange, { print }: CommandPorts): number {
   const only = bugOf(words);
-  const all = words.streams === true ? streamsBugs : allBugs;
+  const all = words.streams === true ? streamsBugs : words.disks === true ? diskBugs : allBugs;
   const bugs = only === undefined ? all : [only];
   let escaped = 0;
   for (const bug of bugs) {

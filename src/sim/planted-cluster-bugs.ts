@@ -12,6 +12,7 @@ import { Proposer } from "../actors/controller/proposer.ts";
 import { RaftLog } from "../actors/raft-node/core/log.ts";
 import type { ClusterOdds } from "./cluster-plan.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
+import { diskBugs } from "./planted-disk-bugs.ts";
 import { raftBugs } from "./planted-raft-bugs.ts";
 import { replicaBugs } from "./planted-replica-bugs.ts";
 import { replaceGetter, replaceMethod } from "./replace-method.ts";
@@ -119,4 +120,5 @@ export const clusterBugs: readonly ClusterBug[] = [
   },
   ...raftBugs,
   ...replicaBugs,
+  ...diskBugs,
 ];

@@ -4,7 +4,6 @@
 
 import { Standing } from "../actors/front-door/standing.ts";
 import { alterPartition } from "../actors/controller/operations/alter-partition.ts";
-import { registerBroker } from "../actors/controller/operations/register-broker.ts";
 import { PartitionPlanner } from "../actors/controller/partition-planner.ts";
 import type { PlanContext } from "../actors/controller/plan.ts";
 import { Preparation } from "../actors/log-directory/preparation.ts";
@@ -149,24 +148,6 @@ export const replicaBugs: readonly ClusterBug[] = [
             });
             return { ...doubt(facts), directories: facts.directories.map(doubt) };
           },
-      ),
-  },
-  {
-    name: "old-copy-trusted",
-    seed: 1,
-    what: "a clean stop is believed without looking which run of the broker it ended",
-    provoke: {
-      ...three,
-      directories: 1,
-      means: { backup: 2_000, restore: 3_000, restart: 2_500 },
-    },
-    plant: () =>
-      replaceMethod(
-        registerBroker,
-        "plan",
-        (plan: typeof registerBroker.plan) =>
-          (...[context, args, brokers]: Parameters<typeof plan>) =>
-            plan(context, { ...args, directories: undefined }, brokers),
       ),
   },
   {

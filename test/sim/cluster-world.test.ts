@@ -3,7 +3,8 @@ import { describe, it } from "node:test";
 import { CommittedImage } from "../../src/actors/controller/committed-image.ts";
 import { RaftSteps } from "../../src/actors/raft-node/core/step.ts";
 import { withoutOrder } from "../../src/sim/checkers/topic-register.ts";
-import { runCluster } from "../../src/sim/cluster-run.ts";
+import { drawDisksCluster } from "../../src/sim/cluster-plan.ts";
+import { runCluster, runPlan } from "../../src/sim/cluster-run.ts";
 import { clusterBugs } from "../../src/sim/planted-cluster-bugs.ts";
 import { Log } from "../../src/storage/log.ts";
 
@@ -20,6 +21,12 @@ describe("worlds of several nodes", () => {
       const { violation } = runCluster(seed);
       const told = violation === undefined ? "" : `${violation.invariant}: ${violation.detail}`;
       assert.equal(told, "", `seed ${seed}`);
+    }
+  });
+
+  it("lose nothing while their disks are restored, replaced, filled and broken", () => {
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      assert.deepEqual(runPlan(drawDisksCluster(seed)).violation, undefined, `seed ${seed}`);
     }
   });
 
