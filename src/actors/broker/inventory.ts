@@ -6,7 +6,7 @@ import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
 import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";
-import { offlineReason } from "./directories.ts";
+import { offlineReason } from "./homes.ts";
 import { knownBrokers } from "./known-brokers.ts";
 import type { BrokerStanding, Inventory } from "./messages.ts";
 import { Registrations } from "./registrations.ts";
