@@ -4,7 +4,7 @@
 //
 //   sudo node test/foreign/lose-disks.ts [--rounds 60] [--minutes 60] [--only filled]
 //
-// Each node has two data directories on small file systems of their own, so it needs root and loop devices.
+// Nodes and the client run with their default timeouts. Each node has two data directories on small file systems of their own, so it needs root and loop devices.
 
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -35,7 +35,7 @@ const untilMs = performance.now() + Number(given.minutes) * 60_000;
 const TOPIC = "led";
 const PARTITIONS = 6;
 const DISK_MEGABYTES = 192;
-const FROZEN_MS = 8_000;
+const FROZEN_MS = 12_000;
 
 type DiskNode = FailingNode & { readonly disks: readonly SmallDisk[]; stop(): Promise<void> };
 
@@ -43,12 +43,11 @@ const disks = Array.from({ length: NODES }, (_, at) =>
   ["a", "b"].map((name) => new SmallDisk(scratch, `disk-${at + 1}-${name}`, DISK_MEGABYTES)),
 );
 const cluster = await ThreeNodes.start("gofka", {
-  settings: {
-    "offsets.topic.replication.factor": "3",
-    "broker.session.timeout.ms": "3000",
-    "broker.heartbeat.interval.ms": "500",
-  },
+  settings: { "offsets.topic.replication.factor": "3" },
   own: (at) => ({ "log.dirs": disks[at]!.map(({ data }) => data).join() }),
+}).catch((error: unknown) => {
+  for (const disk of disks.flat()) disk.remove();
+  throw error;
 });
 
 const nodes = cluster.ports.map((port, at): DiskNode => {
@@ -165,7 +164,7 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 const checks = new Checks();
 const bootstrap = cluster.ports.map((port) => ({ host: "127.0.0.1", port }));
 const ports = { sockets: tcpSockets, clock: realClock, random: realRandom };
-const client = new Client(ports, { bootstrap, requestTimeoutMs: 5_000 });
+const client = new Client(ports, { bootstrap });
 const configs = { "min.insync.replicas": "2" };
 await client.createTopic({
   name: TOPIC,
@@ -196,8 +195,9 @@ try {
     console.log(`      ${fault}: ${figures(silencesMs)}`);
   }
   await checks.check("every acknowledged record is there once, in order, and read", async () => {
-    const counts = await story.verify(client);
-    return `${counts.reduce((sum, count) => sum + count, 0)} records`;
+    await story.verify(client);
+    const { acknowledged, lost, duplicated } = story.tally;
+    return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;
   });
 } finally {
   await leave();

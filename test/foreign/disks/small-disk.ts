@@ -47,7 +47,8 @@ export class SmallDisk {
   remove(): void {
     this.thaw();
     this.unmount();
-    for (const path of [this.path, this.image, this.copy]) rmSync(path, { recursive: true });
+    for (const path of [this.path, this.image, this.copy])
+      rmSync(path, { recursive: true, force: true });
   }
 
   /** Directory for a node's data: the file system's root also has `lost+found`. */

@@ -53,6 +53,8 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
   private readonly groups: readonly GroupReader[];
   /** Per round: the longest time in which one of the writers was not acknowledged. */
   readonly silencesMs: Record<string, number[]> = {};
+  /** Records of all writers, once `verify` has read them back. */
+  readonly tally = { acknowledged: 0, lost: 0, duplicated: 0 };
 
   constructor(
     nodes: readonly Node[],
@@ -68,10 +70,10 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
 
   async round(fault: Fault<Node>, partition: number): Promise<void> {
     const leader = await this.leaderOf(partition);
-    const before = this.writers.map(({ heard }) => heard.count);
-    const read = this.groups.map((group) => group.read);
     for (const { heard } of this.writers) heard.watch();
     await fault.begin(leader);
+    const before = this.counts();
+    const read = this.groups.map((group) => group.read);
     try {
       await this.until(
         `all are acknowledged again after ${fault.name} of node ${leader.nodeId}`,
@@ -123,14 +125,24 @@ export class FailoverStory<Node extends FailingNode = FailingNode> {
   }
 
   private async readBack(client: Client, partition: number, count: number, name: string) {
-    assert.equal(await client.offsetAt(this.topic, partition, -1), count, `records of ${name}`);
+    const end = await client.offsetAt(this.topic, partition, -1);
     const text = new TextDecoder();
-    let next = 0;
-    for await (const { value } of client.consumer([{ topic: this.topic, partition, offset: 0 }])) {
-      assert.equal(text.decode(value!), String(next), `record ${next} of ${name}`);
-      next++;
-      if (next === count) break;
+    const numbers: number[] = [];
+    for await (const record of client.consumer([{ topic: this.topic, partition, offset: 0 }])) {
+      numbers.push(Number(text.decode(record.value!)));
+      if (record.offset + 1 >= end) break;
     }
+    const distinct = new Set(numbers).size;
+    const found = { lost: count - distinct, duplicated: numbers.length - distinct };
+    this.tally.acknowledged += count;
+    this.tally.lost += found.lost;
+    this.tally.duplicated += found.duplicated;
+    const firstOutOfOrder = numbers.findIndex((number, at) => number !== at);
+    assert.deepEqual(
+      { ...found, firstOutOfOrder },
+      { lost: 0, duplicated: 0, firstOutOfOrder: -1 },
+      name,
+    );
   }
 
   /** Once every node says that all replicas are in sync. */
