@@ -6,6 +6,7 @@
 import { ZERO_UUID } from "../base/uuid.ts";
 import { ErrorCode } from "../protocol/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../protocol/messages/01-fetch.ts";
+import { withoutOldFormats } from "../protocol/record-batch.ts";
 import type { Infer } from "../protocol/schema.ts";
 import type { Cluster, ConnectionSlot } from "./cluster.ts";
 import type { Place } from "./fetch-session.ts";
@@ -286,7 +287,7 @@ export class Fetcher {
   ): boolean {
     const { topic, index, offset: fetchOffset } = position;
     const { errorCode, highWatermark, logStartOffset, lastStableOffset } = partition;
-    const records = partition.records ?? EMPTY;
+    const records = withoutOldFormats(partition.records ?? EMPTY);
     // Such as a disk, or a remote store, that does not answer now.
     if (errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) return this.warnOf(position);
     position.hasFailed = false;

@@ -20,6 +20,11 @@ type Bounds = { readonly maxOutputLength: number; readonly chunkSize: number };
 /** With `info`, which Node's types do not know of. */
 type Informed = { readonly buffer: Buffer; readonly engine: { readonly bytesWritten: number } };
 
+/** The checksum of records in formats 0 and 1. */
+export function crc32(bytes: Uint8Array): number {
+  return zlib().crc32(bytes);
+}
+
 export function gzipDecompress(bytes: Uint8Array, bytesMax: number): Outcome<Uint8Array> {
   return bounded("gzip", gzipDeclaredSize(bytes), bytes, bytesMax, (bounds) =>
     zlib().gunzipSync(bytes, bounds),

@@ -83,6 +83,14 @@ function readDescriptor(bytes: Uint8Array): Outcome<Descriptor> {
   });
 }
 
+/** A copy of the frame with the right checksum in its header. */
+export function withLz4HeaderChecksum(frame: Uint8Array): Uint8Array {
+  const copy = new Uint8Array(frame);
+  const at = ((copy[4] ?? 0) & CONTENT_SIZE_FLAG) === 0 ? 6 : 14;
+  if (at < copy.length) copy[at] = xxhash32(copy, 4, at) >>> 8;
+  return copy;
+}
+
 /** Whether it is a frame whose blocks need their predecessors: Java's clients read no such frame. */
 export function isLinkedLz4(bytes: Uint8Array): boolean {
   const head = readDescriptor(bytes);

@@ -23,6 +23,7 @@ export * from "./record-batch/end-marker.ts";
 export * from "./record-batch/header.ts";
 export * from "./record-batch/inflate.ts";
 export { readBatchCheck } from "./record-batch/jobs.ts";
+export * from "./record-batch/old-formats.ts";
 export * from "./record-batch/recompress.ts";
 export * from "./record-batch/records.ts";
 export * from "./record-batch/walk.ts";

@@ -11,6 +11,8 @@ import {
   readRequestHeader,
   writeResponseHeader,
 } from "../../src/protocol/frame.ts";
+import type { RequestHeader } from "../../src/protocol/frame.ts";
+import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
 import { ApiVersionsResponse } from "../../src/protocol/messages/18-api-versions.ts";
 import { Reader } from "../../src/protocol/wire.ts";
 
@@ -21,6 +23,7 @@ const versionsMax: Readonly<Record<number, number>> = {
   18: 2, 19: 3, 20: 3, 21: 1, 22: 1, 23: 2, 24: 1, 25: 1, 26: 1, 28: 2, 29: 1, 30: 1, 31: 1,
   32: 2, 33: 1, 34: 1, 35: 1, 36: 0, 37: 1, 38: 1, 39: 1, 40: 1, 41: 1, 42: 1,
 };
+const FETCH = 1;
 const API_VERSIONS = 18;
 const UNSUPPORTED_VERSION = 35;
 
@@ -28,6 +31,8 @@ export type OldKafka = { readonly bootstrapServers: string; stop(): Promise<void
 
 export async function startOldKafka(
   config: Readonly<Record<string, string | number | boolean>> = {},
+  /** Records that the proxy returns in place of the node's; undefined: the node answers. */
+  segmentAt?: (topic: string, offset: number) => Uint8Array | undefined,
 ): Promise<OldKafka> {
   const sockets = new Set<Socket>();
   let nodePort = 0;
@@ -44,8 +49,12 @@ export async function startOldKafka(
     const frames = new FrameReader(2 ** 30);
     client.on("data", (chunk) => {
       for (const frame of frames.push(chunk)) {
-        const { apiKey, apiVersion, correlationId } = readRequestHeader(new Reader(frame));
-        if (apiKey === API_VERSIONS) client.write(versions(apiVersion, correlationId));
+        const reader = new Reader(frame);
+        const header = readRequestHeader(reader);
+        const { apiKey, apiVersion, correlationId } = header;
+        const own = apiKey === FETCH && segmentAt ? fetched(header, reader, segmentAt) : undefined;
+        if (own !== undefined) client.write(own);
+        else if (apiKey === API_VERSIONS) client.write(versions(apiVersion, correlationId));
         else {
           const length = Buffer.alloc(4);
           length.writeInt32BE(frame.byteLength);
@@ -70,6 +79,36 @@ export async function startOldKafka(
       await node.stop();
     },
   };
+}
+
+/** Answers for the first partition of the request. */
+function fetched(
+  { apiVersion, correlationId }: RequestHeader,
+  reader: Reader,
+  segmentAt: (topic: string, offset: number) => Uint8Array | undefined,
+): Buffer | undefined {
+  const [asked] = FetchRequest.at(apiVersion).decode(reader).topics;
+  const place = asked?.partitions[0];
+  const records = place && segmentAt(asked.topic, place.fetchOffset);
+  if (asked === undefined || records === undefined) return undefined;
+  const partitions = [
+    {
+      partitionIndex: place!.partition,
+      errorCode: 0,
+      highWatermark: 2 ** 20,
+      abortedTransactions: null,
+      records,
+    },
+  ];
+  const writer = beginFrame();
+  writeResponseHeader(writer, FETCH, apiVersion, correlationId);
+  FetchResponse.at(apiVersion).encode(writer, {
+    throttleTimeMs: 0,
+    errorCode: 0,
+    sessionId: 0,
+    responses: [{ topic: asked.topic, partitions }],
+  });
+  return Buffer.concat(endFrame(writer));
 }
 
 function versions(version: number, correlationId: number): Buffer {

@@ -3,7 +3,7 @@
 // Lives on: main thread.
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { batchSizeOf, recordsAt, magicOf } from "../../protocol/record-batch.ts";
+import { batchSizeOf, isOldMessage, recordsAt, magicOf } from "../../protocol/record-batch.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 
 export type PlacedBatch = { readonly position: number; readonly batch: Uint8Array };
@@ -18,6 +18,11 @@ export function* batchesIn(path: string): Generator<PlacedBatch> {
       const head = read(file, position, Math.min(left, recordsAt));
       // A file that is written to has zeros behind what is in it.
       if (head.every((byte) => byte === 0)) return;
+      if (isOldMessage(head) && batchSizeOf(head) <= left) {
+        throw new Complaint(
+          `${path}: the records from byte ${position} on have format ${magicOf(head)}, which Kafka wrote before 0.11; read them from a Kafka broker with gofka consume`,
+        );
+      }
       const size = head.length < recordsAt ? Infinity : batchSizeOf(head);
       if (size < recordsAt || magicOf(head) !== 2 || size > left) {
         const what =

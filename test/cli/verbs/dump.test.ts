@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { Gofka } from "../../../src/index.ts";
+import { samples } from "../../protocol/old-records/samples.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka } from "./stage.ts";
 
@@ -74,6 +75,15 @@ describe("gofka dump", () => {
     const commit = groups.findLast(({ type }) => type === "OffsetCommit")!;
     assert.deepEqual(commit["key"], { group: "readers", topic: "words", partition: 0 });
     assert.equal((commit["value"] as Row)["offset"], 2);
+  });
+
+  it("names the format of records from before Kafka 0.11", async (t) => {
+    const old = join(scratchDirectory(t), "old.log");
+    writeFileSync(old, samples[0]!.bytes);
+    assert.match(
+      (await dump(`records ${old}`)).err,
+      /have format 0, which Kafka wrote before 0\.11/,
+    );
   });
 
   it("names the byte at which a file is damaged", async (t) => {

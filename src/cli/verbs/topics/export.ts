@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { AdminRequests } from "../../../client/admin/requests.ts";
 import { ClientError } from "../../../client/client-error.ts";
 import type { Assignment } from "../../../client/consumer.ts";
+import { checkFetched } from "../../../client/fetched-records.ts";
 import type { Fetched } from "../../../client/fetcher.ts";
 import { Fetcher } from "../../../client/fetcher.ts";
 import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
@@ -105,6 +106,14 @@ async function copyBatches(
       if (errorCode !== ErrorCode.NONE) {
         if (retriable) return fetchOffset;
         throw new ClientError("refused", name, `${topic}-${index} at ${fetchOffset}`);
+      }
+      const checked = checkFetched(records, fetchOffset);
+      if (checked.damaged && checked.nextOffset < until) {
+        throw new ClientError(
+          "refused",
+          "CORRUPT_MESSAGE",
+          `${topic}-${index} at ${checked.nextOffset}`,
+        );
       }
       const nextOffset = writers[at]!.write(records, fetchOffset, until, aborted);
       progress(`partition ${index}: offset ${nextOffset} of ${until}`);
