@@ -39,7 +39,7 @@ function checkWithout(machines: Machines, nodeId: number, last: number): void {
 describe("recovery", () => {
   it("replaces a node that is lost for good", async (t) => {
     const machines = withRecords(await Machines.make(t, "offsets.topic.num.partitions=3"));
-    machines.run(1, `gofka consume orders --group g --until end ${ANY_NODE}`);
+    machines.run(1, `gofka consume orders --group g --count 100 ${ANY_NODE}`);
     machines.run(3, "systemctl kill gofka");
     write(machines, 101, 150);
     machines.follow(PAGE, "Replace a node");
@@ -88,6 +88,18 @@ describe("recovery", () => {
     );
     machines.follow(PAGE, "Recover from a lost majority");
     checkWithout(machines, 1, 100);
+  });
+
+  it("continues with one node when the other two are gone for good", async (t) => {
+    const machines = withRecords(await Machines.make(t));
+    for (const nodeId of [2, 3, 1]) machines.run(nodeId, "systemctl kill gofka");
+    const isRoot = process.getuid?.() === 0;
+    if (isRoot) machines.run(1, "chown -R 4711 /var/lib/gofka");
+    machines.run(1, "gofka cluster quorum recover /var/lib/gofka --lost 2,3 --yes");
+    if (isRoot) assert.equal(machines.run(1, "find /var/lib/gofka -uid 0"), "");
+    machines.run(1, "systemctl start gofka");
+    machines.follow(PAGE, "Continue without the lost machines");
+    checkWithout(machines, 2, 100);
   });
 
   it("restores a backup into a running cluster", async (t) => {

@@ -69,10 +69,10 @@ class Stage {
     for (const nodeId of nodeIds) this.cluster.node(nodeId).start();
   }
 
-  /** Runs routines on the disk of node 1, for at most `operationsMax` operations. */
-  driver(operationsMax = Infinity) {
+  /** Runs routines on the disk of a node, for at most `operationsMax` operations. */
+  driver(operationsMax = Infinity, nodeId = 1) {
     const due: (() => void)[] = [];
-    const port = this.cluster.node(1).disk.port((_, run) => void due.push(run));
+    const port = this.cluster.node(nodeId).disk.port((_, run) => void due.push(run));
     let left = operationsMax;
     return driverOver(port, () => {
       const next = left-- > 0 ? due.shift() : undefined;
@@ -86,9 +86,10 @@ class Stage {
     return planRecovery(survivor, NOW_MS);
   }
 
-  recover(lost = [2, 3]): RecoveryPlan {
-    const plan = this.driver().run(this.plan(lost));
-    this.driver().run(plan.carryOut(NOW_MS));
+  recover(lost = [2, 3], nodeId = 1): RecoveryPlan {
+    const driver = this.driver(Infinity, nodeId);
+    const plan = driver.run(this.plan(lost));
+    driver.run(plan.carryOut(NOW_MS));
     return plan;
   }
 
@@ -125,6 +126,11 @@ describe("two of three voters that start with empty disks", () => {
     stage.cluster.pass(30_000);
     const states = stage.cluster.world.nodes.map(({ state }) => state);
     assert.deepEqual(states, ["up", "starting", "starting"]);
+    // With the last disk gone too, there is nothing left to protect.
+    stage.wipe(1);
+    stage.start(1);
+    const { nodes } = stage.cluster.world;
+    stage.cluster.until("a new cluster begins", () => nodes.every(({ state }) => state === "up"));
   });
 
   for (const seed of [1, 2, 3]) {
@@ -206,6 +212,22 @@ describe("recovery from a lost majority", () => {
       });
       assert.deepEqual(topics.map(({ name }) => name).sort(), ["orders", "recovered"]);
     }
+  });
+
+  it("keeps two survivors apart that were both recovered", () => {
+    const stage = new Stage(1, 5);
+    stage.wipe(3, 4, 5);
+    for (const nodeId of [1, 2]) stage.cluster.node(nodeId).kill();
+    for (const nodeId of [1, 2]) stage.recover([3, 4, 5], nodeId);
+    stage.start(1, 2);
+    stage.cluster.pass(30_000);
+    const { length } = stage.cluster.world.nodes.filter(
+      ({ state, deaths }) => state === "up" && deaths === 1,
+    );
+    assert.equal(length, 2);
+    stage.wipe(2);
+    stage.start(2, 3, 4, 5);
+    assert.deepEqual(stage.recordsOnceWell(), [10, 10, 10]);
   });
 
   it("lets the second survivor of five follow the recovered one", () => {

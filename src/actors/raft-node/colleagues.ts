@@ -15,7 +15,7 @@ import { votersOf } from "./core/state.ts";
 import type { Args, RaftNodeSelf } from "./events.ts";
 import type { RaftNodeSettings } from "./messages.ts";
 import { FollowerTimes } from "./follower-times.ts";
-import { arePinned, electsEmptyLog, isOfOtherQuorum } from "./other-quorum.ts";
+import { arePinned, OtherQuorums } from "./other-quorum.ts";
 import { QuorumHealth } from "./quorum-health.ts";
 import { fromWire, isPinnedIn, toWire } from "./wire-form.ts";
 
@@ -38,10 +38,7 @@ export class Colleagues {
   #leaderId: number | null = null;
   /** Where this node listens. */
   #port = 0;
-  /** A node whose log has pinned the voters has been heard: the cluster exists, and must not be begun again. */
-  #isClusterKnown = false;
-  /** Nodes of another quorum that the log has named. */
-  readonly #strangers = new Set<number>();
+  readonly #otherQuorums: OtherQuorums;
 
   constructor(
     settings: RaftNodeSettings,
@@ -50,6 +47,7 @@ export class Colleagues {
     this.#settings = settings;
     this.#out = out;
     this.health = new QuorumHealth(out, settings.electionTimeoutMs);
+    this.#otherQuorums = new OtherQuorums(out);
     const { listen, nodeId, clusterId, directoryId } = settings;
     if (listen === null) return;
     out.peer({ do: "hear", lane: "control", channel: CHANNEL });
@@ -187,22 +185,9 @@ export class Colleagues {
     const isId = directoryId !== null && writeUuid(new Uint8Array(16), 0, directoryId);
     const disk = isId ? directoryId : null;
     const received: Received = { event: "received", from, directoryId: disk, message };
-    if (!this.#admits(raft, received, isPinnedIn(said))) return undefined;
+    if (!this.#otherQuorums.admits(raft, received, isPinnedIn(said))) return undefined;
     if (message.kind === "leaderIs") this.#dialLeader(message);
     this.times.note(received, raft, nowMs);
     return received;
-  }
-
-  #admits(raft: RaftState, received: Received, isPinned: boolean | undefined): boolean {
-    const { from: peer, message } = received;
-    this.#isClusterKnown ||= isPinned === true;
-    if (this.#isClusterKnown && electsEmptyLog(raft, message)) return false;
-    if (!isOfOtherQuorum(raft, received, isPinned)) return true;
-    if (this.#strangers.has(peer)) return false;
-    this.#strangers.add(peer);
-    const event =
-      'ignoring a node that belongs to another quorum with this cluster id: see "Recover from a lost majority" in docs/OPERATIONS.md';
-    this.#out.log("error", event, { peer });
-    return false;
   }
 }

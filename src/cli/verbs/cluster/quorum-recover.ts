@@ -59,7 +59,7 @@ function consequences(plan: RecoveryPlan, lost: readonly number[]): string {
     `Node ${nodeId} becomes the only voter. Its metadata ends in term ${term} at offset ${logEnd}.`,
     `- Changes of topics, settings, users and ACLs that only nodes ${lost.join(", ")} had are lost.`,
     `- If the cluster ran on without node ${nodeId}, the records of that time are lost.`,
-    `- In sync at last, and keeping their records: ${counted(partitions.whole.length, "partition")}`,
+    `- In sync, and keeping their records: ${counted(partitions.whole.length, "partition")}`,
     ...line(partitions.behind, "Not in sync, and may lack their latest records"),
     ...line(partitions.gone, "Without a remaining replica, and lost"),
   ].join("\n");
