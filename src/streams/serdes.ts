@@ -17,12 +17,14 @@ export interface Serde<T> {
   isPlain?(value: T): boolean;
   /** What decides the partition, where that is not all of the key. */
   partitionBytes?(value: T): Uint8Array;
-  /** Replaces this serde for keys of stores and repartition topics, where equal keys need equal bytes. */
-  readonly ofStateKeys?: Serde<T>;
 }
 
+/** Not a property of the serde: a program's `{ ...json(), serialize }` would inherit it, and lose its own function. */
+const stateKeySerdes = new WeakMap<object, Serde<unknown>>();
+
+/** For keys of stores and repartition topics, where equal keys need equal bytes. */
 export function stateKeySerde<T>(serde: Serde<T>): Serde<T> {
-  return serde.ofStateKeys ?? serde;
+  return (stateKeySerdes.get(serde) as Serde<T> | undefined) ?? serde;
 }
 
 /** Bytes as they are. */
@@ -75,13 +77,14 @@ export function jsonSerde<T>(options: JsonOptions, numberOf: NumberOf): JsonSerd
   checkGiven("json()", options, { numbers: oneOf("plain", "exact") });
   const isExact = options.numbers === "exact";
   const deserialize = (read: Uint8Array): T => readJson(textOf(read), isExact, numberOf) as T;
-  return {
+  const serde: JsonSerde<T> = {
     serialize: (value) => Buffer.from(writeJson(value)),
     deserialize,
-    // 1.0 and 1 are the same key.
-    ofStateKeys: { serialize: (value) => Buffer.from(JSON.stringify(value)), deserialize },
     typed: (value) => value,
   };
+  // 1.0 and 1 are the same key.
+  stateKeySerdes.set(serde, { serialize: (key) => Buffer.from(JSON.stringify(key)), deserialize });
+  return serde;
 }
 
 /** Eight bytes, as Java's `Long`. Whole numbers up to 2^53. */
