@@ -62,11 +62,14 @@ const lost = `
   type Keys<N> = N extends unknown ? keyof N : never;
   type Member<N, K> = N extends unknown ? (K extends keyof N ? N[K] : never) : never;
   type Leaf = string | number | bigint | boolean | symbol | null | undefined | Uint8Array | RegExp;
+  // By position: two callbacks among the arguments would otherwise be compared with each other.
+  type LostArguments<A extends unknown[], B extends unknown[]> =
+    { [I in keyof A]-?: Lost<A[I], I extends keyof B ? B[I] : B[number]> }[number];
   type Lost<T, N> =
     Same<T, N> extends true ? never
     : T extends Leaf ? never
     : T extends (...given: infer A) => infer R
-      ? Extract<N, Function> extends (...given: infer B) => infer S ? Lost<A, B> | Lost<R, S> : never
+      ? Extract<N, Function> extends (...given: infer B) => infer S ? LostArguments<A, B> | Lost<R, S> : never
     : T extends Promise<infer P> ? Lost<P, Awaited<N>>
     : T extends readonly (infer E)[] ? Lost<E, Extract<N, readonly unknown[]>[number]>
     : { [K in keyof T]-?: K extends Keys<N> ? Lost<T[K], Member<N, K>> : K }[keyof T];
