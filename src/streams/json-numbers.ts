@@ -75,8 +75,11 @@ export function withNumberTexts<T>(result: T, source: unknown): T {
 export function keepingNumberTexts<L, R, K, V>(
   join: (left: L, right: R, key: K) => V,
 ): (left: L, right: R, key: K) => V {
-  return (left, right, key) =>
-    withNumberTexts(withNumberTexts(join(left, right, key), left), right);
+  return (left, right, key) => {
+    const result = join(left, right, key);
+    if (Object.is(result, left) || Object.is(result, right)) return result;
+    return withNumberTexts(withNumberTexts(result, left), right);
+  };
 }
 
 function isObject(value: unknown): value is object {

@@ -20,11 +20,11 @@ export interface Serde<T> {
 }
 
 /** Not a property of the serde: a program's `{ ...json(), serialize }` would inherit it, and lose its own function. */
-const stateKeySerdes = new WeakMap<object, Serde<unknown>>();
+const canonicalSerdes = new WeakMap<object, Serde<unknown>>();
 
-/** For keys of stores and repartition topics, where equal keys need equal bytes. */
-export function stateKeySerde<T>(serde: Serde<T>): Serde<T> {
-  return (stateKeySerdes.get(serde) as Serde<T> | undefined) ?? serde;
+/** For keys of stores and repartition topics, and for hashes: equal values need equal bytes there. */
+export function canonicalSerde<T>(serde: Serde<T>): Serde<T> {
+  return (canonicalSerdes.get(serde) as Serde<T> | undefined) ?? serde;
 }
 
 /** Bytes as they are. */
@@ -83,7 +83,7 @@ export function jsonSerde<T>(options: JsonOptions, numberOf: NumberOf): JsonSerd
     typed: (value) => value,
   };
   // 1.0 and 1 are the same key.
-  stateKeySerdes.set(serde, { serialize: (key) => Buffer.from(JSON.stringify(key)), deserialize });
+  canonicalSerdes.set(serde, { serialize: (key) => Buffer.from(JSON.stringify(key)), deserialize });
   return serde;
 }
 

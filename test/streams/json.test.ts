@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Serde, Stream, Table } from "../../src/streams.ts";
-import { json, StreamsBuilder, text, TopologyTestDriver } from "../../src/streams.ts";
+import { bytes, json, StreamsBuilder, text, TopologyTestDriver } from "../../src/streams.ts";
 
 type Order = { readonly id: number; readonly price: number };
 type Parts = { readonly orders: Stream<string, Order>; readonly rows: Table<string, Order> };
@@ -140,4 +140,30 @@ test("keys with equal numbers share their state, and keep their text on the way 
     driver.read(topic, { key: text, value: text }).map(({ key, value }) => `${key}${value}`);
   assert.deepEqual(pairs("copy"), ["[1.0]", "[1]"]);
   assert.deepEqual(pairs("counts"), ["[1]1", "[1]2"]);
+});
+
+test("a join that returns one of its values doesn't change that value's text", () => {
+  const results = through(
+    ({ orders, rows }) =>
+      orders
+        .mapValues(() => "")
+        .mapValues(() => ({ price: 1.1 }))
+        .join(rows, (order): unknown => order)
+        .to("out", any),
+    [ORDER],
+  );
+  assert.equal(results[0]?.value, '{"price":1.1}');
+});
+
+test("subscriptions of a foreign-key join have the hash that Gofka 0.1.0 gave them", () => {
+  const subscribed = (order: string): unknown[] => {
+    const builder = new StreamsBuilder();
+    const customers = builder.table("customers", { key: text, value: text });
+    builder.table("orders", any).joinByForeignKey(customers, () => "ann", String, { name: "j" });
+    const driver = new TopologyTestDriver(builder.build());
+    driver.pipe("orders", { key: "a", value: read(json(), order) });
+    return driver.read("test-j-subscription-registration-topic", { key: text, value: bytes });
+  };
+  assert.equal(subscribed("[1.1]").length, 1);
+  assert.deepEqual(subscribed("[1.10]"), subscribed("[1.1]"));
 });

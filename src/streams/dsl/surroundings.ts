@@ -3,7 +3,7 @@
 // Lives on: anywhere (pure).
 
 import type { Serde, SerdeOf } from "../serdes.ts";
-import { serdeOf, stateKeySerde } from "../serdes.ts";
+import { serdeOf, canonicalSerde } from "../serdes.ts";
 import type { Plan, PlanStep } from "./plan.ts";
 
 export type Flow<K, V> = {
@@ -30,7 +30,7 @@ export function knownSerde<T>(
   operator: string,
 ): Serde<T> {
   const serde = requiredSerde(given, what, operator);
-  return what === "key" ? stateKeySerde(serde) : serde;
+  return what === "key" ? canonicalSerde(serde) : serde;
 }
 
 export function requiredSerde<T>(

@@ -4,7 +4,7 @@
 
 import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
-import { stateKeySerde } from "../serdes.ts";
+import { canonicalSerde } from "../serdes.ts";
 import type { HeldValue } from "./held-values.ts";
 import { HeldValues } from "./held-values.ts";
 import type { Row, RowCounts, Rows } from "./rows.ts";
@@ -47,7 +47,7 @@ export function keyValueStore<K, V>(
   return {
     name,
     changelog: hasChangelog ? { cleanupPolicy: "compact" } : undefined,
-    open: ({ rows }) => new KeyValueRows(rows, stateKeySerde(key), value),
+    open: ({ rows }) => new KeyValueRows(rows, canonicalSerde(key), value),
   };
 }
 

@@ -7,7 +7,7 @@ import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
 import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
-import { stateKeySerde } from "../serdes.ts";
+import { canonicalSerde } from "../serdes.ts";
 import type { StoredRow, KeyRange, KeyValueStore, TimedValue } from "./key-value-store.ts";
 import type { Row, Rows } from "./rows.ts";
 import type { StoreDefinition } from "./store-definition.ts";
@@ -50,7 +50,7 @@ export function versionedStore<K, V>(
       settings: { "min.compaction.lag.ms": String(historyMs + DAY_MS) },
     },
     layout: versionLayout,
-    open: ({ rows }) => new VersionedRows(rows, stateKeySerde(given.key), given.value, historyMs),
+    open: ({ rows }) => new VersionedRows(rows, canonicalSerde(given.key), given.value, historyMs),
   };
 }
 

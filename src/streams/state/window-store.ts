@@ -6,7 +6,7 @@ import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
 import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
-import { stateKeySerde } from "../serdes.ts";
+import { canonicalSerde } from "../serdes.ts";
 import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
 import type { Windowed } from "../windowed.ts";
 import type { StoredRow, TimedValue } from "./key-value-store.ts";
@@ -102,7 +102,7 @@ function defined<K, V>(
     layout,
     open: ({ rows }) =>
       new WindowRows(new SegmentedRows(rows, layout, format.spanMs), layout, {
-        key: stateKeySerde(key),
+        key: canonicalSerde(key),
         value,
         format,
       }),

@@ -67,6 +67,26 @@ test("foreign keys, changed keys and global tables lead to the right partition",
   assert.deepEqual(await textsOf(output, people.length), expected.toSorted());
 });
 
+test("a record that has gone on alone has no pair after its store is restored", async () => {
+  const [left, right, output] = [await bench.topic(1), await bench.topic(1), await bench.topic(1)];
+  const builder = new StreamsBuilder();
+  builder
+    .stream(left, texts)
+    .outerJoin(builder.stream(right, texts), (a, b) => `${a}+${b}`, { within: 5, value: text })
+    .to(output);
+  const run = async (topic: string, key: string, timestampMs: number, resultCount: number) => {
+    await using app = new Streams(builder.build(), { ...bench.options, applicationId: "alone" });
+    await app.start();
+    await bench.write(topic, [
+      { key: "z", value: "z", timestampMs: 50 },
+      { key, value: String(timestampMs), timestampMs },
+    ]);
+    return await bench.values(output, resultCount);
+  };
+  assert.deepEqual(await run(left, "a", 44, 1), ["44+null"]);
+  assert.deepEqual(await run(right, "a", 43, 3), ["44+null", "z+z", "null+43"]);
+});
+
 /** The latest value of each key, when there are so many. */
 async function textsOf(topic: string, count: number): Promise<string[]> {
   const latest = new Map<string, string>();

@@ -7,6 +7,7 @@ import type { OperatorContext } from "../../operator-context.ts";
 import type { Processor } from "../../processor.ts";
 import type { Change, StreamRecord } from "../../record.ts";
 import type { Serde } from "../../serdes.ts";
+import { canonicalSerde } from "../../serdes.ts";
 import type { TableReader, TableView } from "../table-view.ts";
 import type { Answer, Subscription } from "./messages.ts";
 import { Instruction } from "./messages.ts";
@@ -74,7 +75,7 @@ export class Subscriber<K, V, KF> implements Processor<K, Change<V>, KF | null, 
     const { key, value, timestamp, headers } = record;
     const subscription = {
       instruction,
-      hash: hashOf(value.newValue, this.#side.value),
+      hash: hashOf(value.newValue, canonicalSerde(this.#side.value)),
       leftKey: this.#side.key.serialize(key),
       partition: this.#partition,
     };
@@ -110,12 +111,14 @@ export class Resolver<K, V, VF, VOut> implements Processor<K, Answer<VF>, K, VOu
   process({ key, value: answer, timestamp, headers }: StreamRecord<K, Answer<VF>>): void {
     const { value: serde, join } = this.#options;
     const value = this.#left.get(key)?.value ?? null;
-    const hash = hashOf(value, serde);
-    const isCurrent =
-      hash === null || answer.hash === null
-        ? hash === answer.hash
-        : Buffer.compare(hash, answer.hash) === 0;
-    if (!isCurrent) return;
+    const isHashedBy = (each: Serde<V>): boolean => {
+      const hash = hashOf(value, each);
+      if (hash === null || answer.hash === null) return hash === answer.hash;
+      return Buffer.compare(hash, answer.hash) === 0;
+    };
+    // A subscription that Kafka Streams has written has the hash of the text in the store.
+    const canonical = canonicalSerde(serde);
+    if (!isHashedBy(canonical) && (canonical === serde || !isHashedBy(serde))) return;
     this.#context.forward({ key, value: join(value, answer.value, key), timestamp, headers });
   }
 }
