@@ -85,6 +85,8 @@ describe("a disk that isn't mounted", () => {
     const health = JSON.parse(gofka(machines, "cluster health --format json", 3));
     assert.equal(health.offline, 2);
     assert.match(health.problems.join(), /2 partitions with an offline replica on broker 2/);
+    assert.match(gofka(machines, "topics list --unhealthy"), /single +4 +1 +2/);
+    assert.match(gofka(machines, "cluster wait --topic single --timeout 1", 3), /single-\d/);
     assert.match(String((await machines.readiness(2)).reasons), /2 of its 4 replicas are offline/);
     await untilMetric(machines, 1, "kafka_controller_kafkacontroller_offlinepartitionscount", [2]);
     await untilMetric(machines, 2, "kafka_server_replicamanager_offlinereplicacount", [2]);

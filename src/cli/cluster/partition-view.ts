@@ -16,6 +16,7 @@ export type PartitionView = {
   readonly leaderId: number;
   /** Who is to lead comes first. */
   readonly replicas: readonly number[];
+  /** Without offline replicas: an only one stays in the in-sync set while its directory is gone. */
   readonly isr: readonly number[];
 };
 
@@ -32,9 +33,10 @@ export async function viewPartitions(nodes: readonly NodePlan[]): Promise<Outcom
   if (!answer.ok) return answer;
   const { brokers, topics } = answer.value;
   const partitions = topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, leaderId, replicaNodes, isrNodes }) => ({
+    partitions.map(({ partitionIndex, leaderId, replicaNodes, isrNodes, offlineReplicas }) => ({
       ...{ topic: name ?? "", index: partitionIndex, leaderId },
-      ...{ replicas: replicaNodes, isr: isrNodes },
+      replicas: replicaNodes,
+      isr: isrNodes.filter((nodeId) => !offlineReplicas.includes(nodeId)),
     })),
   );
   return success({

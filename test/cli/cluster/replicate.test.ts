@@ -11,6 +11,8 @@ import { Gofka } from "../../../src/index.ts";
 import { tcpSockets } from "../../../src/net/sockets.ts";
 import { realClock } from "../../../src/runtime/threads/clock.ts";
 import { isWhole, partitionsAt } from "../../support/failover/leader-view.ts";
+import { until } from "../../support/kafka-client.ts";
+import { gofkaAt } from "../verbs/stage.ts";
 
 it("gives every partition more replicas, and waits until they are in sync", async (t) => {
   await using cluster = await Gofka.startCluster({});
@@ -55,4 +57,20 @@ it("gives every partition more replicas, and waits until they are in sync", asyn
   written.mock.restore();
   assert.match(shown, /^partitions: 8; node 1 leads \d, node 2 leads \d, node 3 leads 0; 8 lack/m);
   assert.match(shown, /^a-0 +[12] +([12]),([12]) +3$/m);
+});
+
+it("status isn't well while a topic has fewer replicas than the default", async (t) => {
+  await using cluster = await Gofka.startCluster({ config: { "default.replication.factor": 3 } });
+  const plan = readPlan(cluster.directory)!;
+  const run = gofkaAt(cluster.bootstrapServers);
+  await run("topics create thin --replicas 2");
+  await until("every node knows the topic", async () => {
+    const runs = cluster.nodes.map((node) => gofkaAt(node.bootstrapServers)("topics list"));
+    return (await Promise.all(runs)).every(({ out }) => out.includes("thin"));
+  });
+  const written = t.mock.method(process.stdout, "write", () => true);
+  const code = await showStatus(plan, plan.nodes, cluster.directory);
+  written.mock.restore();
+  assert.equal(code, 3);
+  assert.match(written.mock.calls.map((call) => call.arguments[0]).join(""), /thin \(2 of 3\)/);
 });

@@ -102,7 +102,11 @@ function aboutPartitions(partitions: readonly Partition[], serving: readonly num
       ),
     ),
     ...sentence(leaderless, "without a leader"),
-    ...sentence(unreadable, "that can't be read or written"),
+    ...sentence(
+      unreadable,
+      "that can't be read or written",
+      "; if the disk is lost, delete the topic",
+    ),
     ...sentence(lacking, "with replicas behind"),
   ];
   return { offline: [...leaderless, ...unreadable], lacking, problems };

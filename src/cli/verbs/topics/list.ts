@@ -18,7 +18,10 @@ export const command = verb({
     topic: "its name",
     partitions: "how many it has",
     replicas: "how many of each partition",
-    lacking: { what: "partitions without a leader, or with fewer replicas in sync", isRare: true },
+    lacking: {
+      what: "partitions without a leader, or with a replica that is offline or out of sync",
+      isRare: true,
+    },
     internal: { what: "whether the cluster keeps it for itself", isWide: true },
     id: { what: "its id; null: the broker does not tell", isWide: true },
   },
@@ -32,8 +35,9 @@ export const command = verb({
     for (const { name, partitions, isInternal, topicId } of topics) {
       if (name === null || (isInternal && !showsInternal) || !isWanted(name)) continue;
       let lacking = 0;
-      for (const { leaderId, isrNodes, replicaNodes } of partitions) {
-        if (leaderId < 0 || isrNodes.length < replicaNodes.length) lacking++;
+      for (const { leaderId, isrNodes, replicaNodes, offlineReplicas } of partitions) {
+        const isShort = isrNodes.length < replicaNodes.length || offlineReplicas.length > 0;
+        if (leaderId < 0 || isShort) lacking++;
       }
       if (lacking === 0 && onlyLacking) continue;
       rows.push({
