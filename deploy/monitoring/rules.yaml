@@ -101,12 +101,12 @@ groups:
           summary: "{{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
           description: "Writes will be refused soon. Shorten retention, or make room."
       - alert: GofkaDiskBlocked
-        expr: "gofka_disk_blocked > 0"
+        expr: "max by (job, broker) (gofka_broker_blocked_directories) > 0"
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.directory }} on {{ $labels.instance }} takes no records"
-          description: "Its disk is full or hangs, and other replicas lead its partitions. Make room, or replace the disk."
+          summary: "A disk of broker {{ $labels.broker }} takes no records"
+          description: "It is full or hangs, and other replicas lead its partitions. gofka_disk_blocked names the directory. Make room, or replace the disk."
       - alert: GofkaDirectoryOffline
         expr: "kafka_log_logmanager_logdirectoryoffline > 0"
         for: 1m

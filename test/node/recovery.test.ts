@@ -131,6 +131,14 @@ describe("recovery", () => {
       const { warnings } = await machines.readiness(2);
       assert.match(String(warnings), /disk2\/gofka takes no records/);
       assert.deepEqual(await machines.metric(2, "gofka_disk_blocked"), [0, 1]);
+      const { leader } = JSON.parse(
+        machines.run(1, `gofka cluster quorum --format json ${ANY_NODE}`),
+      );
+      const blocked = await machines.metric(leader, "gofka_broker_blocked_directories");
+      assert.deepEqual(
+        blocked.toSorted((a, b) => a - b),
+        [0, 0, 1],
+      );
       machines.follow(PAGE, "Make room on a full disk");
       machines.run(1, "systemctl kill gofka");
       write(machines, 3001, 3001);

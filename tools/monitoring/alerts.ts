@@ -140,10 +140,10 @@ export const alerts: readonly Alert[] = [
     name: "GofkaDiskBlocked",
     severity: "critical",
     for: "1m",
-    expr: "gofka_disk_blocked > 0",
-    summary: "{{ $labels.directory }} on {{ $labels.instance }} takes no records",
+    expr: "max by (job, broker) (gofka_broker_blocked_directories) > 0",
+    summary: "A disk of broker {{ $labels.broker }} takes no records",
     whatToDo:
-      "Its disk is full or hangs, and other replicas lead its partitions. Make room, or replace the disk.",
+      "It is full or hangs, and other replicas lead its partitions. gofka_disk_blocked names the directory. Make room, or replace the disk.",
   },
   {
     name: "GofkaDirectoryOffline",

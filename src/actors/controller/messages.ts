@@ -43,6 +43,8 @@ export type ControllerReading = {
     readonly isLeaving: boolean;
     /** Since its last heartbeat; null: not known here. */
     readonly silentMs: number | null;
+    /** Its directories whose disks are full or hang, by its last heartbeat. */
+    readonly blockedDirectories: number;
   }[];
   readonly topics: number;
   readonly partitions: number;

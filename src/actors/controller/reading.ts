@@ -73,6 +73,9 @@ export function* readingOf(
       isFenced: broker.fenced,
       isLeaving: broker.inControlledShutdown,
       silentMs: silentMs.get(broker.brokerId) ?? null,
+      blockedDirectories: broker.logDirs.filter((id) =>
+        context.isDirectoryBlocked(broker.brokerId, id),
+      ).length,
     })),
     topics: image.topicCount,
     partitions: image.partitionCount,

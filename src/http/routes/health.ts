@@ -23,7 +23,7 @@ const ready: Route = {
   path: "/health/ready",
   answer: async (_, ask) => {
     const asked = await ask("standing", {});
-    const reasons = asked.ok ? reasonsAgainst(asked.value) : [asked.detail];
+    const reasons = asked.ok ? reasonsAgainst(asked.value) : [`${asked.detail}; a disk may hang`];
     const warnings = asked.ok ? warningsOf(asked.value) : [];
     const more = warnings.length > 0 ? { warnings } : {};
     return reasons.length === 0

@@ -208,6 +208,17 @@ const redundancy: readonly Metric[] = [
 
 const disks: readonly Metric[] = [
   gauge(
+    "gofka_broker_blocked_directories",
+    "Data directories of a broker whose disks are full or hang. A node that waits for a disk may not answer scrapes itself.",
+    ({ controller }, put) => {
+      if (controller?.isActive !== true) return;
+      for (const { brokerId, isFenced, blockedDirectories } of controller.brokers) {
+        if (!isFenced) put(labels({ broker: brokerId }), blockedDirectories);
+      }
+    },
+    { when: "from the active controller" },
+  ),
+  gauge(
     "gofka_disk_blocked",
     "Whether a data directory takes no records because its disk is full or hangs. Always 0 on a node without others.",
     (facts, put) => {

@@ -2,6 +2,7 @@
 //
 // Lives on: main thread.
 
+import { clearTimeout, setTimeout } from "../../../base/timers.ts";
 import type { DescribedBroker } from "../../../client/admin/cluster-state.ts";
 import type { AdminRequests } from "../../../client/admin/requests.ts";
 import {
@@ -12,6 +13,7 @@ import {
 const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse };
 const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
 const ANSWER_WITHIN_MS = 5_000;
+const STUCK = "it is paused or cut off, or waits for a disk that hangs";
 
 export type SilentBroker = { readonly nodeId: number; readonly why: string };
 
@@ -22,12 +24,17 @@ export async function silentBrokers(
   const options = { timeoutMs: Math.min(timeoutMs, ANSWER_WITHIN_MS) };
   const asked = brokers.map(async ({ nodeId }) => {
     return await new Promise<SilentBroker | null>((resolve) => {
-      const told = (why: string | null): void => resolve(why === null ? null : { nodeId, why });
+      // The timeout of a request doesn't cover the handshake of a new connection.
+      const timer = setTimeout(() => told(STUCK), options.timeoutMs);
+      const told = (why: string | null): void => {
+        clearTimeout(timer);
+        resolve(why === null ? null : { nodeId, why });
+      };
       cluster.callBroker(
         nodeId,
         versionsApi,
         body,
-        (outcome) => told(outcome.ok ? null : outcome.detail),
+        (outcome) => told(outcome.ok ? null : outcome.fault === "timeout" ? STUCK : outcome.detail),
         options,
       );
     });
