@@ -24,6 +24,7 @@ export async function answerHttp(
   settings: HttpSettings,
   node: Node,
   log: Logger,
+  isBackground: boolean,
 ): Promise<HttpThread> {
   const module = siblingUrl(import.meta.url, "http-main");
   const certificates = await shownCertificates(config);
@@ -44,7 +45,7 @@ export async function answerHttp(
       return success({ ...found.value, events: found.value.events.flatMap(forEverybody) });
     },
   };
-  return await beginHttp({ module, settings, answers, log });
+  return await beginHttp({ module, settings, answers, log, isBackground });
 }
 
 function asked<T>(steps: Steps<T>): Promise<Outcome<T>> {

@@ -12,7 +12,7 @@ import { startEmbedded } from "./cli/embedded-node.ts";
 import { checkOptions } from "./cli/program-options.ts";
 import type { LogLevel } from "./runtime/ports.ts";
 import type { RunningNode } from "./start-node.ts";
-import { queueMicrotask } from "./base/timers.ts";
+import { keepAliveDuring, queueMicrotask } from "./base/timers.ts";
 import { bootstrapAddress } from "./base/bootstrap-address.ts";
 
 export type GofkaOptions = {
@@ -28,6 +28,8 @@ export type GofkaOptions = {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** What to log to stderr. */
   readonly logLevel?: LogLevel | "silent";
+  /** Whether the node keeps the process running when nothing else does. Default: only with a fixed port. */
+  readonly keepAlive?: boolean;
 };
 
 const STOP_WITHIN_MS = 5_000;
@@ -53,15 +55,23 @@ export class Gofka implements AsyncDisposable {
    */
   static async start(options: GofkaOptions = {}): Promise<Gofka> {
     checkOptions("Gofka.start", options);
-    const { hosts = 0, workers = hosts, logLevel = "warn", port, dataDir, config } = options;
+    const {
+      hosts = 0,
+      workers = hosts,
+      logLevel = "warn",
+      port,
+      dataDir,
+      config,
+      keepAlive,
+    } = options;
     const onFailed = (reason: string): void => {
       // There is nobody to tell inside another program but its process.
       queueMicrotask(() => {
         throw new Error(`the Gofka node ended: ${reason}`);
       });
     };
-    const node = await startEmbedded({ workers, port, dataDir, config, logLevel, onFailed });
-    return new Gofka(node);
+    const embedded = { workers, port, dataDir, config, logLevel, keepAlive, onFailed };
+    return new Gofka(await keepAliveDuring(startEmbedded(embedded)));
   }
 
   /**
@@ -79,7 +89,7 @@ export class Gofka implements AsyncDisposable {
    * coordinators, which is no order.
    */
   async groups(): Promise<readonly GroupSummary[]> {
-    return await this.node.query("listGroups", {});
+    return await keepAliveDuring(this.node.query("listGroups", {}));
   }
 
   /**
@@ -89,12 +99,12 @@ export class Gofka implements AsyncDisposable {
    * (KIP-800), or which topics changed. `undefined` when there is no such group.
    */
   async group(groupId: string): Promise<GroupReport | undefined> {
-    return (await this.node.query("reportGroup", { groupId })) ?? undefined;
+    return (await keepAliveDuring(this.node.query("reportGroup", { groupId }))) ?? undefined;
   }
 
   /** Answers what is in flight, closes everything, frees the port. May be called again. */
   async stop(): Promise<void> {
-    this.stopped ??= this.node.stop(STOP_WITHIN_MS).then(
+    this.stopped ??= keepAliveDuring(this.node.stop(STOP_WITHIN_MS)).then(
       () => {},
       (error: unknown) => {
         // It has not begun: whoever mends what was wrong may try again.

@@ -14,13 +14,13 @@ import type { NodeCounts } from "./actors/front-door/counters/reading.ts";
 import type { WorkerRequests, NodeQuery } from "./node-worker.ts";
 import type { RealWorkerSettings } from "./worker-main.ts";
 import type { HttpThread } from "./http/thread.ts";
-import { tcpSockets } from "./net/sockets.ts";
+import { backgroundSockets, tcpSockets } from "./net/sockets.ts";
 import type { BrokerSettings } from "./config/broker-config.ts";
 import { knowsClients } from "./config/listener-security.ts";
 import type { NodeOptions, Opened, Refused } from "./node.ts";
 import { Node } from "./node.ts";
-import type { Logger, SocketAddress, Threads } from "./runtime/ports.ts";
-import { realClock } from "./runtime/threads/clock.ts";
+import type { Clock, Logger, SocketAddress, Threads } from "./runtime/ports.ts";
+import { backgroundClock, realClock } from "./runtime/threads/clock.ts";
 import { JobPool } from "./runtime/threads/jobs.ts";
 import type { WorkerPool } from "./runtime/threads/worker-pool.ts";
 import type { LogOptions } from "./runtime/threads/log.ts";
@@ -39,6 +39,8 @@ export type StartNodeOptions = {
   readonly log: LogOptions;
   /** Threads that were begun ahead; the node ends them. */
   readonly ahead?: WorkerPool | undefined;
+  /** The node doesn't keep the process alive. Its start and its methods need `keepAliveDuring` then. */
+  readonly isBackground?: boolean;
   /** Ends a start that is under way: it rejects when threads, port and directories are free. */
   readonly cancel?: AbortSignal | undefined;
   /** The node had to end by itself: no worker runs any more, the port and the directory are free. */
@@ -107,7 +109,7 @@ async function startLocked(
   const nodeTls = await nodeTlsOf(config);
   if (nodeTls?.isNamed !== true) tellOfNamelessNodes(config, log);
   const threads = threading.threads(log);
-  const ports = { threads, sockets: tcpSockets, clock: realClock, log };
+  const ports = { threads, sockets: tcpSockets, clock: clockOf(options), log };
   const workerExtras: Omit<RealWorkerSettings, "config" | "doorCount"> = {
     inMemory,
     nodeTls,
@@ -135,7 +137,7 @@ async function startLocked(
   const node = new Node(ports, nodeOptions, (reason) => {
     void release().then(() => options.onFailed(reason));
   });
-  http = await beginHttp(config, node, log);
+  http = await beginHttp(options, node, log);
   stopFollowing = await followAllTokenKeys(config, node, log);
   const opened = await new Promise<Opened | Refused>((resolve) => {
     options.cancel?.addEventListener("abort", () => node.cancelStart(), { once: true });
@@ -165,13 +167,17 @@ async function startLocked(
 
 /** Before the node starts: who watches over it wants to know how that goes. */
 async function beginHttp(
-  config: BrokerSettings,
+  { config, isBackground = false }: StartNodeOptions,
   node: Node,
   log: Logger,
 ): Promise<HttpThread | null> {
   if (config.http === null) return null;
   const { answerHttp } = await import("./answer-http.ts");
-  return await answerHttp(config, config.http, node, log);
+  return await answerHttp(config, config.http, node, log, isBackground);
+}
+
+function clockOf({ isBackground }: StartNodeOptions): Clock {
+  return isBackground ? backgroundClock : realClock;
 }
 
 /** Of a node that speaks to others; one that runs on a single thread has no other to set aside. */
@@ -305,15 +311,14 @@ type Threading = {
 };
 
 /** The workers' own modules are loaded where workers run: not here, unless they run here. */
-async function inlineWorker(
-  { config, inMemory }: StartNodeOptions,
-  jobs: JobPool,
-): Promise<Threading> {
+async function inlineWorker(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
   const { createInlineThreads } = await import("./runtime/threads/inline.ts");
   const { lastingWorker } = await import("./worker-main.ts");
-  const { createWorker, close } = lastingWorker(config, inMemory);
+  const sockets = options.isBackground ? backgroundSockets : tcpSockets;
+  const { createWorker, close } = lastingWorker(options.config, options.inMemory, sockets);
+  const clock = clockOf(options);
   return {
-    threads: (log) => createInlineThreads({ createWorker, workerCount: 1, log, jobs }),
+    threads: (log) => createInlineThreads({ createWorker, workerCount: 1, log, jobs, clock }),
     end: async () => close(),
   };
 }
@@ -322,7 +327,7 @@ async function inlineWorker(
 async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
   const { createThreads } = await import("./runtime/threads/threads.ts");
   const workerModule = siblingUrl(import.meta.url, "worker-main");
-  const { workers: workerCount, log, ahead } = options;
+  const { workers: workerCount, log, ahead, isBackground = false } = options;
   const threads = createThreads({
     workerModule: new URL(workerModule),
     workerCount,
@@ -330,6 +335,7 @@ async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<
     ahead,
     log,
     jobs,
+    isBackground,
   });
   return {
     threads: () => threads,

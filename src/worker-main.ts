@@ -50,12 +50,16 @@ export const createWorker: CreateWorker = (ports, settings, events) => {
  * or its memory, are the node's. A write still under way when one of them dies would land in what the next one
  * has opened.
  */
-export function lastingWorker(config: BrokerSettings, inMemory: boolean): LastingWorker {
-  if (inMemory) return { createWorker: workerOn(memoryDisk()), close: () => {} };
+export function lastingWorker(
+  config: BrokerSettings,
+  inMemory: boolean,
+  sockets = tcpSockets,
+): LastingWorker {
+  if (inMemory) return { createWorker: workerOn(memoryDisk(), sockets), close: () => {} };
   const { openFilesMax } = shareDescriptors(descriptorLimit(), 1);
   const roots = rootsOf(config);
   const disk = realDisk({ onTheSpotBytesMax: Infinity, openFilesMax, roots, reserve });
-  return { createWorker: workerOn(disk), close: () => disk.close() };
+  return { createWorker: workerOn(disk, sockets), close: () => disk.close() };
 }
 
 export type LastingWorker = { readonly createWorker: CreateWorker; readonly close: () => void };
@@ -79,7 +83,7 @@ export function diskFor(
 }
 
 /** On a disk that may outlive it. */
-export function workerOn(disk: Disk): CreateWorker {
+export function workerOn(disk: Disk, tcp = tcpSockets): CreateWorker {
   return (ports, settings, events) => {
     const {
       inMemory,
@@ -99,8 +103,8 @@ export function workerOn(disk: Disk): CreateWorker {
     const amongNodes =
       listeners.find(({ name }) => name === replication.interBrokerListener) ?? listeners[0];
     const sockets = nodeTls?.isNamed
-      ? { ...tcpSockets, bulkTls: nodeTls.dials, nodeTls: nodeTls.listens }
-      : { ...tcpSockets, bulkTls: dialsWith(amongNodes?.security) };
+      ? { ...tcp, bulkTls: nodeTls.dials, nodeTls: nodeTls.listens }
+      : { ...tcp, bulkTls: dialsWith(amongNodes?.security) };
     const spans = spansPort(rest.config.tracing, rest.config.nodeId, ports.log);
     const all = { ...ports, disk: guarded, sockets, peers: grpcPeers(nodeTls), spans };
     const { connectionsMax } = shareDescriptors(descriptorLimit(), ports.links.workerCount);

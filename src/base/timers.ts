@@ -24,6 +24,16 @@ export function pause(delayMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, delayMs));
 }
 
+/** Keeps the process alive until the work is settled, although all that it waits for may be unreferenced. */
+export async function keepAliveDuring<T>(work: Promise<T>): Promise<T> {
+  const timer = setInterval(() => {}, 0x7fff_ffff);
+  try {
+    return await work;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
 /** Node's own: a test runner may give its tests a copy. */
 const node = process.getBuiltinModule("node:process");
 const nextTick: unknown = Reflect.get(node, "nextTick");

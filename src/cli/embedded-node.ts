@@ -18,6 +18,8 @@ export type EmbeddedOptions = {
   readonly dataDir?: string | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
   readonly logLevel: LogLevel | "silent";
+  /** Undefined: only if other processes can know where to find the node. */
+  readonly keepAlive: boolean | undefined;
   /** The node had to end by itself. */
   readonly onFailed: (reason: string) => void;
 };
@@ -50,5 +52,8 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<RunningNo
     for (const warning of resolved.warnings) log.write("warn", warning, {});
   }
   const config = resolved.settings;
-  return await startNode({ config, workers, inMemory, log: { level: logLevel }, onFailed });
+  const hasFixedPort = config.listeners.some((listener) => listener.port !== 0);
+  const isBackground = config.quorum.listen === null && !(options.keepAlive ?? hasFixedPort);
+  const log = { level: logLevel };
+  return await startNode({ config, workers, inMemory, log, isBackground, onFailed });
 }

@@ -26,6 +26,7 @@ function wholeNumber(min: number, max: number): Rule {
 const common: Readonly<Record<string, Rule>> = {
   workers: wholeNumber(0, WORKERS_MAX),
   hosts: wholeNumber(0, WORKERS_MAX),
+  keepAlive: (value) => (typeof value === "boolean" ? undefined : "must be true or false"),
   dataDir: (value) =>
     typeof value === "string" && value !== ""
       ? undefined

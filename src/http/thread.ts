@@ -25,6 +25,8 @@ export type HttpThreadOptions = {
   readonly settings: HttpSettings;
   readonly answers: NodeAnswers;
   readonly log: Logger;
+  /** The thread doesn't keep the process alive once it listens. */
+  readonly isBackground?: boolean;
 };
 
 /** Resolves when it listens; throws when it cannot. */
@@ -69,7 +71,8 @@ export async function beginHttp(options: HttpThreadOptions): Promise<HttpThread>
 
 type Begun = { readonly worker: Worker; readonly port: number };
 
-async function begin({ module, settings, answers, log }: HttpThreadOptions): Promise<Begun> {
+async function begin(options: HttpThreadOptions): Promise<Begun> {
+  const { module, settings, answers, log } = options;
   const node = new MessageChannel();
   const news = new MessageChannel();
   const workerData: HttpThreadData = { settings, node: node.port2, news: news.port2 };
@@ -97,7 +100,9 @@ async function begin({ module, settings, answers, log }: HttpThreadOptions): Pro
     worker.once("exit", () => refuse("its thread has ended"));
   });
   try {
-    return { worker, port: await listening };
+    const port = await listening;
+    if (options.isBackground) for (const each of [worker, node.port1, news.port1]) each.unref();
+    return { worker, port };
   } catch (error) {
     await worker.terminate();
     throw error;

@@ -20,7 +20,6 @@ import type {
   ConnectionEvents,
   Listener,
   ListenerEvents,
-  ListenOptions,
   NodeSockets,
   SocketAddress,
   Sockets,
@@ -30,6 +29,7 @@ import { holdAddress } from "./held-address.ts";
 import { plainAddress } from "./listen-addresses.ts";
 import { machineName } from "./machine-name.ts";
 import type { NodeDoor } from "./node-door.ts";
+import type { TcpListenOptions } from "./tcp-listener.ts";
 import { socketOptions, TcpListener } from "./tcp-listener.ts";
 
 /** How long a peer that has ended its side may take to read what was written to it. */
@@ -147,7 +147,7 @@ function ownBytes(chunk: Buffer): Uint8Array {
   return whole ? new Uint8Array(chunk.buffer) : new Uint8Array(chunk);
 }
 
-function listen(options: ListenOptions, events: ListenerEvents): Listener {
+function listen(options: TcpListenOptions, events: ListenerEvents): Listener {
   const present = (connection: TcpConnection): void =>
     connection.tell(events.connection(connection));
   const listener = new TcpListener(options, {
@@ -226,3 +226,9 @@ function connect(...[to, events, withinMs = Infinity, tls]: Parameters<Sockets["
 }
 
 export const tcpSockets: NodeSockets = { listen, connect, hold: holdAddress, machineName };
+
+/** Its listeners and their connections don't keep the process alive. */
+export const backgroundSockets: NodeSockets = {
+  ...tcpSockets,
+  listen: (options, events) => listen({ ...options, isBackground: true }, events),
+};

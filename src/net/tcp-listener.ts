@@ -48,6 +48,8 @@ export type TcpListenOptions = ListenOptions & {
   readonly protocols?: readonly string[];
   /** Whether nodes alone are meant to come. */
   readonly isForNodes?: boolean;
+  /** Neither the listener nor its connections keep the process alive. */
+  readonly isBackground?: boolean;
 };
 
 export class TcpListener implements Listener {
@@ -159,6 +161,7 @@ export class TcpListener implements Listener {
   #openOne(host: string, port: number): Promise<SocketAddress> {
     const { backlog = BACKLOG, shared: reusePort } = this.#options;
     const server = this.#createServer();
+    if (this.#options.isBackground) server.unref().on("connection", (socket) => socket.unref());
     return new Promise((resolve, reject) => {
       server.once("error", reject);
       server.listen({ host, port, backlog, reusePort }, () => {

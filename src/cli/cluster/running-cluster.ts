@@ -42,6 +42,8 @@ export type ClusterOptions = {
   readonly workers?: number;
   /** Another name of `workers`. */
   readonly hosts?: number;
+  /** Whether the nodes keep this process running when nothing else does. Default: only with `dataDir`. */
+  readonly keepAlive?: boolean;
 };
 
 export type ClusterPlace = {
@@ -65,10 +67,12 @@ export class GofkaClusterNode {
   private readonly plan: ClusterPlan;
   private readonly own: NodePlan;
   private readonly folder: string;
+  private readonly keepsAlive: boolean;
   private launched: Launched | undefined;
   private guard: ChildProcess | undefined;
 
-  constructor(plan: ClusterPlan, own: NodePlan, folder: string) {
+  constructor(plan: ClusterPlan, own: NodePlan, folder: string, keepsAlive = true) {
+    this.keepsAlive = keepsAlive;
     this.plan = plan;
     this.own = own;
     this.folder = folder;
@@ -90,6 +94,7 @@ export class GofkaClusterNode {
   async start(): Promise<void> {
     if (this.state !== "stopped") throw new Error(`node ${this.nodeId} runs already`);
     this.launched = launch(this.plan, this.own, this.folder, { tied: true });
+    if (!this.keepsAlive) this.launched.child.unref();
     await this.launched.ready();
   }
 
@@ -99,7 +104,7 @@ export class GofkaClusterNode {
     this.resume();
     this.signal("SIGTERM");
     const late = setTimeout(() => this.signal("SIGKILL"), STOP_WITHIN_MS);
-    await this.launched?.ended;
+    await this.ended();
     clearTimeout(late);
   }
 
@@ -108,6 +113,11 @@ export class GofkaClusterNode {
     if (this.state === "stopped") return;
     this.signal("SIGKILL");
     this.letGo();
+    await this.ended();
+  }
+
+  private async ended(): Promise<void> {
+    this.launched?.child.ref();
     await this.launched?.ended;
   }
 
@@ -123,6 +133,7 @@ export class GofkaClusterNode {
       stdio: ["pipe", "ignore", "ignore"],
     });
     this.guard.stdin?.on("error", () => {});
+    this.guard.unref();
     this.signal("SIGSTOP");
   }
 
@@ -155,14 +166,16 @@ export class GofkaCluster implements AsyncDisposable {
   private readonly isTemporary: boolean;
   private stopped: Promise<void> | undefined;
 
-  private constructor(plan: ClusterPlan, directory: string, isTemporary: boolean) {
+  private constructor(plan: ClusterPlan, directory: string, options: ClusterOptions) {
+    const { dataDir, keepAlive = dataDir !== undefined } = options;
     this.plan = plan;
     this.directory = directory;
-    this.isTemporary = isTemporary;
-    this.nodes = plan.nodes.map((node) => new GofkaClusterNode(plan, node, directory));
+    this.isTemporary = dataDir === undefined;
+    this.nodes = plan.nodes.map((node) => new GofkaClusterNode(plan, node, directory, keepAlive));
     this.bootstrapServers = plan.nodes.map(addressOf).join();
     const controllers = plan.nodes.map(({ controllerPort }) => `${HOST}:${controllerPort}`);
     this.controllerServers = controllers.join();
+    if (this.isTemporary) process.once("exit", this.abandonAtExit);
   }
 
   /** `place` is for new clusters; left out, they take any ports that are free. */
@@ -190,7 +203,7 @@ export class GofkaCluster implements AsyncDisposable {
           ? await newPlan(count, place?.firstPort ?? null, { hosts: workers, settings, isOpen })
           : { nodes: known.nodes, hosts: workers, settings, isOpen };
       writePlan(directory, plan);
-      const cluster = new GofkaCluster(plan, directory, dataDir === undefined);
+      const cluster = new GofkaCluster(plan, directory, options);
       try {
         await Promise.all(cluster.nodes.map((node) => node.start()));
         return cluster;
@@ -247,8 +260,16 @@ export class GofkaCluster implements AsyncDisposable {
     this.removeTemporary();
   }
 
+  /** Without this, each program that ends before `stop()` would leave a directory behind. */
+  private readonly abandonAtExit = (): void => {
+    for (const node of this.nodes) void node.kill();
+    this.removeTemporary();
+  };
+
   private removeTemporary(): void {
-    if (this.isTemporary) rmSync(this.directory, { recursive: true, force: true });
+    process.off("exit", this.abandonAtExit);
+    // A node that has just been killed may still create a file.
+    if (this.isTemporary) rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 

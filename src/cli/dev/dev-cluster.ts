@@ -71,7 +71,14 @@ async function startOne(plan: DevPlan, port: number): Promise<Started> {
   if (advertised === undefined) own["gofka.advertise.reached.host"] = "true";
   else own["advertised.listeners"] = `PLAINTEXT://${advertised}`;
   const config = { ...own, ...settings };
-  const node = await startEmbedded({ workers: 0, dataDir, config, logLevel, onFailed });
+  const node = await startEmbedded({
+    workers: 0,
+    dataDir,
+    config,
+    logLevel,
+    keepAlive: true,
+    onFailed,
+  });
   const { port: reached } = node.address;
   return {
     bootstrapServers: `localhost:${reached}`,
@@ -86,7 +93,7 @@ async function startSeveral(plan: DevPlan, port: number): Promise<Started> {
   const firstPort = port === 0 ? null : port;
   const config = { "gofka.advertise.reached.host": "true", ...settings };
   const options = { nodes, config, ...(dataDir === undefined ? {} : { dataDir }) };
-  const cluster = await GofkaCluster.start(options, { firstPort, isOpen });
+  const cluster = await GofkaCluster.start({ ...options, keepAlive: true }, { firstPort, isOpen });
   return {
     bootstrapServers: cluster.bootstrapServers,
     port: Number(cluster.nodes[0]?.bootstrapServers.split(":").at(-1)),

@@ -11,9 +11,11 @@ const DELAY_MS_MAX = 0x7fff_ffff;
 class Timer {
   private timeout: NodeJS.Timeout;
   private readonly dueMs: number;
+  private readonly isBackground: boolean;
   private readonly fire: () => void;
 
-  constructor(delayMs: number, fire: () => void) {
+  constructor(delayMs: number, fire: () => void, isBackground = false) {
+    this.isBackground = isBackground;
     this.dueMs = monotonicMs() + delayMs;
     this.fire = fire;
     this.timeout = this.wait(delayMs);
@@ -24,7 +26,8 @@ class Timer {
   }
 
   private wait(delayMs: number): NodeJS.Timeout {
-    return setTimeout(() => this.wake(), Math.min(Math.ceil(delayMs), DELAY_MS_MAX));
+    const timeout = setTimeout(() => this.wake(), Math.min(Math.ceil(delayMs), DELAY_MS_MAX));
+    return this.isBackground ? timeout.unref() : timeout;
   }
 
   /** Node's timers count from a clock of whole milliseconds and may come a fraction too early. */
@@ -41,4 +44,10 @@ export const realClock: Clock = {
   startTimer: (delayMs, fire): TimerHandle => ({ timer: new Timer(Math.max(0, delayMs), fire) }),
   stopTimer: ({ timer }) => (timer as Timer).stop(),
   soon: (run) => void setImmediate(run),
+};
+
+/** Its timers don't keep the process alive. */
+export const backgroundClock: Clock = {
+  ...realClock,
+  startTimer: (delayMs, fire) => ({ timer: new Timer(Math.max(0, delayMs), fire, true) }),
 };

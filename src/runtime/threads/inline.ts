@@ -12,6 +12,7 @@ import { assert } from "../../base/assert.ts";
 import { failure, success } from "../../base/outcome.ts";
 import { setImmediate } from "../../base/timers.ts";
 import type {
+  Clock,
   WorkerEnd,
   WorkerEvents,
   WorkerThread,
@@ -33,6 +34,8 @@ export type InlineThreadsOptions = {
   readonly workerCount: number;
   readonly log: Logger;
   readonly jobs?: Jobs;
+  /** Default: the real one. */
+  readonly clock?: Clock;
 };
 
 type StartEvents = { ready(): void } & WorkerEvents;
@@ -81,9 +84,9 @@ class InlineWorker implements WorkerThread {
   }
 
   start(options: InlineThreadsOptions, settings: unknown): void {
-    const { createWorker, log, jobs = noJobs } = options;
+    const { createWorker, log, jobs = noJobs, clock = realClock } = options;
     const ports = {
-      clock: realClock,
+      clock,
       random: realRandom,
       links: this.links,
       jobs,

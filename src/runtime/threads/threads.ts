@@ -43,6 +43,8 @@ export type ThreadsOptions = {
   readonly log: LogOptions;
   /** Runs the workers' jobs; left out, jobs are refused. Closed by whoever made it. */
   readonly jobs?: JobPool;
+  /** Workers that are ready don't keep the process alive. */
+  readonly isBackground?: boolean;
 };
 
 /** How long a worker may take to stop beyond its own time before its thread is ended by force. */
@@ -84,6 +86,12 @@ export function createThreads(options: ThreadsOptions): Threads {
       };
       const worker = new WorkerOfThread(control.port1, {
         ...events,
+        ready: () => {
+          if (options.isBackground) {
+            for (const each of [control.port1, jobChannel?.port1, workerPool]) each?.unref();
+          }
+          events.ready();
+        },
         ended: (end) => {
           workers.delete(workerIndex);
           jobChannel?.port1.close();

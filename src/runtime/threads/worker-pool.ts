@@ -10,6 +10,8 @@ import { siblingUrl } from "./sibling-url.ts";
 export type WorkerPool = {
   readonly threadCount: number;
   readonly pool: Piscina;
+  /** The tasks that run now no longer keep the process alive. */
+  unref(): void;
   /** Ends its threads, whatever they do. */
   end(): Promise<void>;
 };
@@ -19,6 +21,15 @@ export type WorkerPool = {
  * room for it cost 60 MiB and brought no throughput; half as much cost a tenth of it.
  */
 const YOUNG_GENERATION_MIB = 24;
+
+type PoolThread = { readonly destroyed: boolean };
+
+/** Piscina references a thread's port while a task runs. The only way to undo that is behind its one symbol. */
+function unrefTask(thread: PoolThread): void {
+  for (const key of Object.getOwnPropertySymbols(thread)) {
+    (Reflect.get(thread, key) as { unref(): void }).unref();
+  }
+}
 
 export function beginWorkerPool(threadCount: number): WorkerPool {
   passCompileCacheOn();
@@ -33,5 +44,14 @@ export function beginWorkerPool(threadCount: number): WorkerPool {
   });
   // Heard when a thread dies that runs no worker: another one is started at once.
   pool.on("error", () => {});
-  return { threadCount, pool, end: () => pool.close({ force: true }) };
+  let threads: PoolThread[] = [];
+  pool.on("workerCreate", (thread: PoolThread) => {
+    threads = [...threads.filter(({ destroyed }) => !destroyed), thread];
+  });
+  return {
+    threadCount,
+    pool,
+    unref: () => threads.forEach(unrefTask),
+    end: () => pool.close({ force: true }),
+  };
 }
