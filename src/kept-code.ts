@@ -7,12 +7,16 @@
 // Lives on: main thread, worker thread, job thread; in the published package. In the repository the sources run as they are.
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import { createRequire, getCompileCacheDir } from "node:module";
+import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { cachedDataVersionTag } from "node:v8";
 import { Script } from "node:vm";
 import { threadId } from "node:worker_threads";
-import { startIsOver, takeCompileCacheOver } from "./runtime/threads/compile-cache.ts";
+import {
+  compileCacheFolder,
+  startIsOver,
+  takeCompileCacheOver,
+} from "./runtime/threads/compile-cache.ts";
 
 type Exports = Readonly<Record<string, unknown>>;
 
@@ -35,7 +39,7 @@ function compile(file: string): Script {
   // The build leaves nothing but ASCII, and one byte a letter is what V8 reads fastest.
   const text = readFileSync(file, "latin1");
   const source = `(function (exports, require, module, __filename, __dirname) {${text}\n})`;
-  const folder = getCompileCacheDir();
+  const folder = compileCacheFolder();
   if (folder === undefined) return new Script(source, { filename: file });
 
   const kept = join(folder, `${basename(file)}.compiled`);

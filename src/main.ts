@@ -73,7 +73,8 @@ function keepCompiledCode(): void {
   if (process.env["NODE_COMPILE_CACHE"] !== undefined) return;
   const caches = process.env["XDG_CACHE_HOME"] || cachesAtHome();
   // HOME may be empty: the folder that the process was started in is not for that.
-  if (caches !== undefined && isAbsolute(caches)) module.enableCompileCache(join(caches, "gofka"));
+  if (caches !== undefined && isAbsolute(caches))
+    module.enableCompileCache?.(join(caches, "gofka"));
 }
 
 /** Undefined for a user without a home: services and containers have ids that the system does not know. */

@@ -4,7 +4,7 @@
 // Lives on: worker thread, main thread.
 
 import { channel } from "node:diagnostics_channel";
-import { enableCompileCache, getCompileCacheDir } from "node:module";
+import module from "node:module";
 import { dirname } from "node:path";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
@@ -13,14 +13,19 @@ const FOLDER = "gofka: folder of compiled code";
 /** Told in a thread when its start is over: what it has compiled by then the next one will need. */
 export const startIsOver = channel("gofka: start is over");
 
+/** Undefined if the process has none. Deno has no such function. */
+export function compileCacheFolder(): string | undefined {
+  return module.getCompileCacheDir?.();
+}
+
 /** To threads that begin from now on. */
 export function passCompileCacheOn(): void {
-  const made = getCompileCacheDir();
+  const made = compileCacheFolder();
   // Node names the folder that it made in the one it was given.
   if (made !== undefined) setEnvironmentData(FOLDER, dirname(made));
 }
 
 export function takeCompileCacheOver(): void {
   const folder = getEnvironmentData(FOLDER);
-  if (typeof folder === "string") enableCompileCache(folder);
+  if (typeof folder === "string") module.enableCompileCache(folder);
 }

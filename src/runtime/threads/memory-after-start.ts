@@ -12,7 +12,7 @@
 //
 // Lives on: worker thread, main thread.
 
-import { flushCompileCache } from "node:module";
+import module from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
@@ -42,7 +42,7 @@ export function allowGivingMemoryBack(): void {
 export function giveMemoryBackAfterStart(): void {
   setTimeout(() => startIsOver.publish(undefined), LOOK_EVERY_MS).unref();
   if (getEnvironmentData(IS_ALLOWED) !== true) return;
-  flushCompileCache();
+  module.flushCompileCache?.();
   let looks = 0;
   let before = performance.eventLoopUtilization();
   const timer = setInterval(() => {
