@@ -11,12 +11,15 @@ import { build } from "esbuild";
 import * as library from "../src/index.ts";
 import { whyTooOld } from "../src/node-version.ts";
 import { Project } from "./support/installed-package.ts";
+import { runProgram } from "./support/node-process.ts";
+import { scratchDirectory } from "./support/scratch.ts";
 
 const root = join(import.meta.dirname, "..");
 
 let project: Project;
 before(() => {
   project = new Project();
+  project.install("kafkajs");
 });
 after(() => project.remove());
 
@@ -73,13 +76,51 @@ describe("the package", () => {
     assert.deepEqual(project.runFile("imported.mjs", imported), started);
   });
 
+  it("starts a node where there is no compile cache, as in Deno", () => {
+    const without = `for (const name of ["getCompileCacheDir", "enableCompileCache"]) {
+      delete require("node:module")[name];
+    }`;
+    const loaded = `const { Gofka, StartRefused } = require("gofka");`;
+    const onThreads = start.replace("Gofka.start()", "Gofka.start({ workers: 1 })");
+    assert.deepEqual(project.runFile("no-cache.cjs", without + loaded + start), started);
+    assert.deepEqual(
+      project.runFile("no-cache-threads.cjs", without + loaded + onThreads),
+      started,
+    );
+  });
+
+  it("installs no package that has an install script, which pnpm refuses", () => {
+    type Entry = { readonly dev?: boolean; readonly hasInstallScript?: boolean };
+    const lock = readFileSync(join(root, "package-lock.json"), "utf8");
+    const { packages } = JSON.parse(lock) as { packages: Record<string, Entry> };
+    const scripted = Object.entries(packages).filter(
+      ([, each]) => each.hasInstallScript && !each.dev,
+    );
+    assert.deepEqual(scripted, []);
+  });
+
+  it("starts a cluster with its dependencies alone", () => {
+    const program = `
+      const { Gofka } = require("gofka");
+      Gofka.startCluster({ nodes: 2, workers: 1 }).then((cluster) => cluster.stop());
+    `;
+    assert.deepEqual(project.runFile("cluster.cjs", program), { status: 0, output: "" });
+  });
+
   it("runs the example for Node's test runner", () => {
     const example = "node-test.test.mjs";
     cpSync(join(root, "docs/examples", example), join(project.folder, example));
-    project.install("kafkajs");
     const { status, output } = project.run(["--test", example]);
     assert.equal(status, 0, output);
     assert.match(output, /pass 1$/m);
+  });
+
+  it("runs the README's test, which also ends if it fails", () => {
+    const readme = readFileSync(join(root, "README.md"), "utf8");
+    const [example] = /^\/\/ orders\.test\.mjs[^]*?(?=^```)/m.exec(readme)!;
+    assert.equal(project.runFile("orders.test.mjs", example).status, 0);
+    const failing = example.replace(/^ {2}await producer\.send.*$/m, 'throw new Error("wrong");');
+    assert.equal(project.runFile("failing.test.mjs", failing).status, 1);
   });
 
   it("has the command", () => {
@@ -114,7 +155,31 @@ describe("a bundle of a program that uses the package", () => {
     }
     rmSync(elsewhere, { recursive: true });
   });
+
+  for (const format of ["esm", "cjs"] as const) {
+    it(`contains one copy of the client and of streams, and runs anywhere: ${format}`, async (t) => {
+      await using node = await library.Gofka.start();
+      const outfile = join(scratchDirectory(t), format === "esm" ? "client.mjs" : "client.cjs");
+      const stdin = { contents: bundledClient, resolveDir: project.folder };
+      await bundle("", { format, stdin, outfile });
+      const child = runProgram(t, [outfile, node.bootstrapServers]);
+      await child.ended();
+      assert.equal(child.stdout + child.stderr, "true true\n0\n");
+    });
+  }
 });
+
+const bundledClient = `
+  import { Kafka } from "gofka/client";
+  import { StreamsBuilder } from "gofka/streams";
+  const required = { ...require("gofka/client"), ...require("gofka/streams") };
+  console.log(required.Kafka === Kafka, required.StreamsBuilder === StreamsBuilder);
+  const producer = new Kafka({ brokers: process.argv[2] }).producer({ compression: "snappy" });
+  producer
+    .send({ topic: "bundled", messages: [{ value: "a".repeat(10_000) }] })
+    .then(([{ baseOffset }]) => console.log(baseOffset))
+    .then(() => producer.disconnect());
+`;
 
 /** What the package has exported since its first version. */
 const program = `

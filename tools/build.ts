@@ -23,7 +23,7 @@ import { gatherDeclarations } from "./declarations.ts";
 /** Where to; a folder that is made anew. */
 const dist = process.argv[2] ?? "dist";
 
-type Manifest = { readonly name: string; readonly version: string };
+type Manifest = { readonly name: string; readonly version: string; readonly dependencies?: object };
 
 /**
  * What every start runs first, and what threads run: a script each, whose compiled code is kept
@@ -77,10 +77,18 @@ type Script = {
 };
 
 /**
- * Loaded by every start are pino, which is two dozen files, comlink and msgpackr: these are bundled. The
- * rest is native, finds files of its own beside itself, or is loaded by few.
+ * Packages that users install: they are native, find files beside themselves, or are loaded by few. All others are
+ * bundled, so that no package with an install script is installed (ADR 0008).
  */
-const external = ["@grpc/grpc-js", "@node-rs/crc32", "pino-pretty", "piscina", "snappy"];
+const external = Object.keys(readManifest(".").dependencies ?? {});
+
+/** gRPC has a file of its own, which only nodes of a cluster load. */
+const grpcAsFile: Plugin = {
+  name: "gRPC as a file",
+  setup(build) {
+    build.onResolve({ filter: /^@grpc\/grpc-js$/ }, () => ({ path: "./grpc.cjs", external: true }));
+  },
+};
 
 /** CommonJS that is bundled still asks for Node's own modules by `require`. */
 const banner =
@@ -140,7 +148,7 @@ async function bundleScript(wanted: Script): Promise<readonly string[]> {
     entryNames: `${name}-[hash]`,
     outExtension: { ".js": ".cjs" },
     external: external.filter((each) => each !== "piscina" || hasPiscina !== true),
-    plugins: asks === undefined ? [] : [asFiles(asks)],
+    plugins: asks === undefined ? [grpcAsFile] : [grpcAsFile, asFiles(asks)],
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: hasPiscina === true ? `${scriptBanner} ${piscinaBanner}` : scriptBanner },
     format: "cjs",
@@ -174,7 +182,7 @@ async function bundleLibrary(): Promise<readonly string[]> {
     entryPoints: { library: "src/index.ts" },
     outExtension: { ".js": ".cjs" },
     external,
-    plugins: [asFiles(/^\.\/worker-main\.ts$/)],
+    plugins: [grpcAsFile, asFiles(/^\.\/worker-main\.ts$/)],
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: scriptBanner },
     format: "cjs",
@@ -184,7 +192,19 @@ async function bundleLibrary(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
-/** One file for `import` and `require` alike. The client starts no threads: programs may bundle it. */
+async function bundleGrpc(): Promise<readonly string[]> {
+  const { metafile } = await build({
+    ...common,
+    entryPoints: { grpc: "@grpc/grpc-js" },
+    outExtension: { ".js": ".cjs" },
+    // Loaded for channelz and ORCA only, which are off.
+    external: ["@grpc/proto-loader"],
+    format: "cjs",
+  });
+  return Object.keys(metafile.inputs);
+}
+
+/** One file for Node's `import` and `require`, so that a program that uses both has each class once. */
 async function bundleShared(name: "client" | "streams"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
@@ -197,6 +217,23 @@ async function bundleShared(name: "client" | "streams"): Promise<readonly string
     supported: { "dynamic-import": false },
   });
   writeFileSync(`${dist}/${name}.js`, `export * from "./${name}.cjs";\n`);
+  return Object.keys(metafile.inputs);
+}
+
+/** A bundler that writes CommonJS leaves `import.meta` empty. */
+const moduleBanner =
+  'import { pathToFileURL as urlOfOwnPath } from "node:url"; const importMetaUrl = import.meta.url ?? urlOfOwnPath(__filename).href;';
+
+/** The same as an ES module. Bundlers take it for `import` and `require` alike, by the export condition `module`. */
+async function bundleForBundlers(name: "client" | "streams"): Promise<readonly string[]> {
+  const { metafile } = await build({
+    ...common,
+    entryPoints: { [name]: `src/${name}.ts` },
+    outExtension: { ".js": ".mjs" },
+    define: { "import.meta.url": "importMetaUrl" },
+    banner: { js: moduleBanner },
+    format: "esm",
+  });
   return Object.keys(metafile.inputs);
 }
 
@@ -299,7 +336,10 @@ const bundles = [
   bundleLibrary(),
   bundleShared("client"),
   bundleShared("streams"),
+  bundleForBundlers("client"),
+  bundleForBundlers("streams"),
   bundleStreamsThread(),
+  bundleGrpc(),
   bundleLoader(),
   ...scripts.map(bundleScript),
 ];

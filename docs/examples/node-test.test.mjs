@@ -6,29 +6,30 @@ import { Gofka } from "gofka";
 import { Kafka, logLevel } from "kafkajs";
 
 let node;
-let kafka;
+let producer;
+let consumer;
 
 before(async () => {
   node = await Gofka.start(); // any free port, data in memory
-  kafka = new Kafka({ brokers: [node.bootstrapServers], logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({ brokers: [node.bootstrapServers], logLevel: logLevel.NOTHING });
+  producer = kafka.producer();
+  consumer = kafka.consumer({ groupId: "test" });
 });
 
 after(async () => {
+  await consumer?.disconnect();
+  await producer?.disconnect();
   await node?.stop();
 });
 
 test("an order arrives", async () => {
-  const producer = kafka.producer();
   await producer.connect();
   await producer.send({ topic: "orders", messages: [{ value: "one coffee" }] });
-  await producer.disconnect();
 
-  const consumer = kafka.consumer({ groupId: "test" });
   await consumer.connect();
   await consumer.subscribe({ topic: "orders", fromBeginning: true });
   const arrived = await new Promise((resolve) => {
     void consumer.run({ eachMessage: async ({ message }) => resolve(String(message.value)) });
   });
-  await consumer.disconnect();
   assert.equal(arrived, "one coffee");
 });

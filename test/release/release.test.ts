@@ -1,11 +1,13 @@
 // What `npm run release` changes in the repository.
 
 import { strict as assert } from "node:assert";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, it } from "node:test";
 import { closeSection } from "../../tools/release/changelog.ts";
+import { copyWithVersion, developmentVersion } from "../../tools/release/development.ts";
 import {
   currentVersion,
   places,
@@ -13,6 +15,7 @@ import {
   setVersion,
   versionProblem,
 } from "../../tools/release/places.ts";
+import { scratchDirectory } from "../support/scratch.ts";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -55,6 +58,36 @@ describe("the version of a release", () => {
     for (const next of ["", "1", "v1.0.0", "1.0", "01.0.0", "1.0.0-beta", "1.0.0\n"]) {
       assert.match(versionProblem(next, "0.1.9")!, /is no version/);
     }
+  });
+});
+
+describe("the version of a build between releases", () => {
+  it("differs for each commit and change, and stands in the npm and Python packages", (test) => {
+    const [clone, copy] = [scratchDirectory(test), scratchDirectory(test)];
+    for (const { file } of places) cpSync(join(root, file), join(clone, file));
+    setVersion(clone, currentVersion(root), "1.2.9");
+    const git = (line: string): string => {
+      const words = ["-c", "user.name=a", "-c", "user.email=a@example.org", ...line.split(" ")];
+      return execFileSync("git", words, { cwd: clone, encoding: "utf8" }).trim();
+    };
+    for (const line of ["init -q", "add .", "commit -qm first"]) git(line);
+    const first = developmentVersion(clone);
+    git("commit -qm second --allow-empty");
+    const commit = git("rev-parse --short=8 HEAD");
+    const second = developmentVersion(clone);
+    assert.match(first, /^1\.2\.10-dev\.1\.g[0-9a-f]{8}$/);
+    assert.equal(second, `1.2.10-dev.2.g${commit}`);
+    writeFileSync(join(clone, "new.txt"), "");
+    assert.equal(developmentVersion(clone, 5_000), `${second}.t5`);
+
+    copyWithVersion(clone, copy, second);
+    const project = "clients/python/pyproject.toml";
+    assert.deepEqual(
+      placesWithout(copy, second).map(({ file }) => file),
+      [project],
+    );
+    assert.ok(readFileSync(join(copy, project), "utf8").includes(`"1.2.10.dev2+g${commit}"`));
+    assert.deepEqual(placesWithout(clone, "1.2.9"), []);
   });
 });
 

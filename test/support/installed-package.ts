@@ -4,7 +4,15 @@
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -22,14 +30,15 @@ export class Project {
     const installed = join(this.folder, "node_modules/gofka");
     mkdirSync(installed, { recursive: true });
     cpSync(join(root, "package.json"), join(installed, "package.json"));
-    symlinkSync(join(root, "node_modules"), join(installed, "node_modules"));
+    const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+    for (const name of Object.keys(dependencies as object)) this.install(name, installed);
     const built = this.run(["tools/build.ts", join(installed, "dist")], root);
     assert.equal(built.status, 0, built.output);
   }
 
   /** Another package of the repository's. */
-  install(name: string): void {
-    const installed = join(this.folder, "node_modules", name);
+  install(name: string, into = this.folder): void {
+    const installed = join(into, "node_modules", name);
     mkdirSync(dirname(installed), { recursive: true });
     symlinkSync(join(root, "node_modules", name), installed);
   }

@@ -31,10 +31,15 @@ export function packagesIn(folder: string): Packages {
   return { npm: one(".tgz"), wheel: one(".whl"), sdist: one(".tar.gz") };
 }
 
-export function buildPackages(root: string, folder: string, scratch: string): Packages {
+/** Empties the folder first. */
+export function buildNpmPackage(root: string, folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   run("npm", ["pack", "--pack-destination", folder], { cwd: root });
+}
+
+export function buildPackages(root: string, folder: string, scratch: string): Packages {
+  buildNpmPackage(root, folder);
   const python = makePython(join(scratch, "build"), ["build"]);
   run(python, ["-m", "build", "--outdir", folder, join(root, "clients/python")], { cwd: scratch });
   return packagesIn(folder);

@@ -14,7 +14,6 @@ export type Place = {
 };
 
 const inJson = (version: string): string => `"version": "${version}"`;
-const packed = (version: string): string => `gofka-${version}.tgz`;
 
 export const places: readonly Place[] = [
   { file: "package.json", around: inJson, times: 1 },
@@ -32,8 +31,6 @@ export const places: readonly Place[] = [
     around: (v) => `\n__version__ = "${v}"`,
     times: 1,
   },
-  { file: "README.md", around: packed, times: 2 },
-  { file: "docs/GETTING-STARTED.md", around: packed, times: 2 },
 ];
 
 /** Why a version can't be the next one; undefined: it can. */

@@ -1,0 +1,31 @@
+// Builds packages to install in other projects, with the commit in their version:
+//
+//   npm run package               the npm package, into packed/
+//   npm run package -- --python   also the Python client's wheel and sdist
+//
+// Lives on: the developer's machine.
+
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { copyWithVersion, developmentVersion } from "./release/development.ts";
+import { buildNpmPackage, buildPackages } from "./release/packages.ts";
+
+const root = join(import.meta.dirname, "..");
+const folder = join(root, "packed");
+
+const scratch = mkdtempSync(join(tmpdir(), "gofka-package-"));
+try {
+  const { values } = parseArgs({ options: { python: { type: "boolean" } } });
+  const copy = join(scratch, "gofka");
+  copyWithVersion(root, copy, developmentVersion(root));
+  if (values.python === true) buildPackages(copy, folder, scratch);
+  else buildNpmPackage(copy, folder);
+  for (const file of readdirSync(folder)) console.log(join(folder, file));
+} catch (error) {
+  console.error(`package: ${(error as Error).message}`);
+  process.exitCode = 1;
+} finally {
+  rmSync(scratch, { recursive: true, force: true });
+}

@@ -1,0 +1,41 @@
+// Versions of builds between releases. npm and pip take two files with one version for the same package, so each
+// commit gets its own.
+//
+// Lives on: the developer's machine.
+
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { currentVersion, setVersion } from "./places.ts";
+
+function git(root: string, ...words: string[]): string {
+  return execFileSync("git", words, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 26 }).trim();
+}
+
+/**
+ * After 0.1.0, commit number 812 is `0.1.1-dev.812.g1a2b3c4d`: newer than the last release, and older than the next.
+ * Uncommitted changes add the time.
+ */
+export function developmentVersion(root: string, nowMs = Date.now()): string {
+  const next = currentVersion(root).replace(/\d+$/, (patch) => String(Number(patch) + 1));
+  const count = git(root, "rev-list", "--count", "HEAD");
+  const commit = git(root, "rev-parse", "--short=8", "HEAD");
+  const changed = git(root, "status", "--porcelain") === "" ? "" : `.t${Math.floor(nowMs / 1000)}`;
+  return `${next}-dev.${count}.g${commit}${changed}`;
+}
+
+/** Copies the repository's files to `copy` and sets the version there. */
+export function copyWithVersion(root: string, copy: string, version: string): void {
+  const files = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split(
+    "\0",
+  );
+  for (const file of files) {
+    if (file !== "" && existsSync(join(root, file))) cpSync(join(root, file), join(copy, file));
+  }
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
+  setVersion(copy, currentVersion(root), version);
+  // pip needs PEP 440. `__version__` stays as it is: brokers reject a client version that has a plus sign.
+  const project = join(copy, "clients/python/pyproject.toml");
+  const forPip = version.replace(/-dev\.(\d+)\./, ".dev$1+");
+  writeFileSync(project, readFileSync(project, "utf8").replace(version, forPip));
+}
