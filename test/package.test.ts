@@ -25,7 +25,7 @@ after(() => project.remove());
 
 /** Starts a node and prints how it went; `Gofka` and `StartRefused` are there. */
 const start = `
-  Gofka.start({ config: { "no.such.setting": 1 } })
+  Gofka.start({ config: { "num.partition": 1 } })
     .catch((error) => console.log("refused", error instanceof StartRefused))
     .then(() => Gofka.start())
     .then(async (node) => {

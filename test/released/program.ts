@@ -114,7 +114,7 @@ async function useNode(): Promise<void> {
     await using quiet = await Gofka.start({ logLevel: level });
     check(quiet.port > 0, "the port");
   }
-  const refused: unknown = await Gofka.start({ config: { "no.such.key": 1 } }).catch(
+  const refused: unknown = await Gofka.start({ config: { "num.partition": 1 } }).catch(
     (error: unknown) => error,
   );
   check(refused instanceof StartRefused && refused instanceof Refused, "a refusal");
