@@ -238,8 +238,14 @@ export class Cluster {
       };
     };
     const api = { request: MetadataRequest, response: MetadataResponse };
-    const asked = this.callAny(api, body, (outcome) => {
-      if (!outcome.ok) return done(outcome);
+    // A closed client fails the call before it returns.
+    let asked: SocketAddress | undefined = undefined;
+    asked = this.callAny(api, body, (outcome) => {
+      if (!outcome.ok) {
+        // A broker that can't follow the metadata closes the connection, and other requests may open one there again.
+        if (asked !== undefined) this.doubted = keyOf(asked);
+        return done(outcome);
+      }
       const known = (names ?? this.topicNames()).filter((name) => this.topic(name) !== undefined);
       this.picture.learn(outcome.value, { isWhole: names === null, hasEpochs });
       const isDenied = known.some((name) => this.topic(name) === undefined);

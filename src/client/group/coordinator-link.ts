@@ -69,8 +69,9 @@ export class CoordinatorLink {
     return this.nodeId !== undefined;
   }
 
-  /** It is another one by now, or will be. */
+  /** The coordinator has moved. The broker that named it may not know that, so another one is asked next. */
   forget(): void {
+    if (this.nodeId !== undefined) this.inVain = this.asked;
     this.nodeId = undefined;
   }
 
