@@ -70,6 +70,7 @@ class Broker implements Handlers<Self> {
       image: undefined,
       topicSettings: undefined,
       brokersTold: "",
+      fencedTold: [],
       partitions: new Map(),
       coordinators: new Set(),
       transactionCoordinators: new Map(),

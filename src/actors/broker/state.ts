@@ -91,6 +91,8 @@ export type BrokerState = {
   image: MetadataImage | undefined;
   /** What the replicator has been told of them; "": nothing yet. */
   brokersTold: string;
+  /** Fenced brokers that the transaction link knows of. */
+  fencedTold: readonly number[];
   readonly partitions: Map<string, OwnPartition>;
   /** Keys of the partitions whose groups are coordinated here. */
   readonly coordinators: Set<string>;

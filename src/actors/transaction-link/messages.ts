@@ -79,6 +79,8 @@ export type TransactionLinkProtocol = {
 
   /** All brokers there are, this one among them; said on every change. */
   brokersKnown: Cast<{ readonly brokers: readonly KnownBroker[] }>;
+  /** Brokers that have just been fenced. */
+  brokersFenced: Cast<{ readonly nodeIds: readonly number[] }>;
   /** Who leads the partitions of `__transaction_state`; -1: nobody. */
   coordinatorsMoved: Cast<{ readonly topicId: string; readonly leaders: readonly number[] }>;
 };

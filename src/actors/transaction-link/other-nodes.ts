@@ -74,6 +74,12 @@ export class OtherNodes {
     }
   }
 
+  /** Its stream may stay open while it is frozen or cut off. Callers ask the new leaders instead. */
+  fenced(nodeId: number): void {
+    const node = this.#nodes.get(nodeId);
+    if (node !== undefined) this.#giveUp(node, () => true);
+  }
+
   #of(nodeId: number): Node {
     let node = this.#nodes.get(nodeId);
     if (node === undefined) {

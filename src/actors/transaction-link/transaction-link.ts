@@ -231,6 +231,10 @@ class TransactionLink implements Handlers<Self> {
     this.#others.brokersKnown(new Map(brokers.map((broker) => [broker.nodeId, broker])));
   }
 
+  onBrokersFenced({ nodeIds }: Args<"brokersFenced">): void {
+    for (const nodeId of nodeIds) this.#others.fenced(nodeId);
+  }
+
   onBulkOpened({ nodeId, workerIndex }: Args<"bulkOpened">): void {
     this.#others.opened(nodeId, workerIndex);
   }
