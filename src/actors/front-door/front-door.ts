@@ -303,6 +303,11 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
 
   onMetadataBehind({ isBehind }: Args<"metadataBehind">): void {
     this.desk.standing.isBehind = isBehind;
+    if (!this.desk.standing.isBehind) return;
+    // These requests may wait for followers that have turned to a new leader, and this node wouldn't learn of it.
+    for (const connection of this.connections.values()) {
+      if (connection.runningRequests > 0) connection.destroy();
+    }
   }
 
   onPartitionReadable(readable: Args<"partitionReadable">): void {

@@ -47,6 +47,7 @@ import { errorOfFault, findPartition, needOfTopic, topicOf } from "../lookup.ts"
 import type { RequestContext } from "../request-context.ts";
 import { factsOf } from "../tracing/produce-facts.ts";
 import { closeConnection, nothing } from "../unanswered.ts";
+import { withoutStaleRefusals } from "../transactions/stale-refusals.ts";
 import { handler } from "./handler.ts";
 
 type Response = Answer<typeof ProduceResponse>;
@@ -109,7 +110,9 @@ export const produce = handler({
     }
     const { traced } = context;
     const askedMs = traced === undefined ? 0 : context.nowMs;
-    const answers = yield* askAll<ProduceReply>(split.questions);
+    const given = yield* askAll<ProduceReply>(split.questions);
+    const { transactionalId: id } = request;
+    const answers = id === null ? given : yield* withoutStaleRefusals(context.desk, id, given);
     if (traced !== undefined) traced.facts = factsOf(split.asked, answers, context.nowMs - askedMs);
     for (const [at, { responses, place, index, topic, records, bytes }] of split.asked.entries()) {
       const answer = answers[at]!;

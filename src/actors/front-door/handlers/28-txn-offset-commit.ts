@@ -17,6 +17,7 @@ import {
 import { allOf, onGroup, onTopic, onTransactionalId } from "../../../security/need.ts";
 import { askGroup } from "../groups/ask-group.ts";
 import { commitKnown } from "../groups/commit-known.ts";
+import { isStaleRefusal } from "../transactions/stale-refusals.ts";
 import { handler } from "./handler.ts";
 
 const LOADING_FROM_VERSION = 2;
@@ -65,6 +66,10 @@ export const txnOffsetCommit = handler({
         config.group.offsetsCommitTimeoutMs,
       ),
     );
+    const codes = answers.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
+    if (yield* isStaleRefusal(context.desk, request.transactionalId, codes)) {
+      return refusedAll(ErrorCode.NOT_COORDINATOR, request);
+    }
     const topics = answers.map(({ topic: { name }, partitions }) => ({
       name,
       isKnown: partitions.every(({ isKnown }) => isKnown),

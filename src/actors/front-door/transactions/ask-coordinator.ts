@@ -15,12 +15,14 @@ import type {
   TransactionCoordinatorProtocol,
 } from "../../transaction/messages.ts";
 import type { RequestContext } from "../request-context.ts";
+import { isStaleRefusal } from "./stale-refusals.ts";
 
 /** Longer than a disk or a replica takes, shorter than clients wait. */
 const ANSWER_WITHIN_MS = 25_000;
 
 type P = TransactionCoordinatorProtocol;
 type Coordinator = ActorRef<P>;
+type Coded = { readonly errorCode?: ErrorCode; readonly errorCodes?: readonly ErrorCode[] };
 
 /** What the coordinator answers, or the code of what keeps it from answering. */
 export function* askCoordinator<K extends Calls<P>>(
@@ -28,10 +30,15 @@ export function* askCoordinator<K extends Calls<P>>(
   kind: K,
   args: ArgsOf<P, K> & { readonly transactionalId: string },
 ): Routine<ReplyOf<P, K> | ErrorCode> {
+  const { desk } = context;
+  if (!desk.standing.isSure) yield* desk.standing.awaitAnswer();
   const coordinator = coordinatorOf(context, args.transactionalId);
   if (typeof coordinator === "number") return coordinator;
   const outcome = yield* ask<P, K>(coordinator, kind, args, ANSWER_WITHIN_MS);
-  return outcome.ok ? outcome.value : errorOfCoordinator(outcome);
+  if (!outcome.ok) return errorOfCoordinator(outcome);
+  const { errorCode = ErrorCode.NONE, errorCodes = [errorCode] } = outcome.value as Coded;
+  const isStale = yield* isStaleRefusal(desk, args.transactionalId, errorCodes);
+  return isStale ? ErrorCode.NOT_COORDINATOR : outcome.value;
 }
 
 /**
@@ -80,8 +87,9 @@ function coordinatorOf(
   const topic = image.topicByName(TRANSACTIONS_TOPIC);
   if (topic === undefined) return ErrorCode.NOT_COORDINATOR;
   const index = partitionOfId(transactionalId, topic.partitions.length);
-  if (topic.partitions[index]?.leader !== desk.nodeId) return ErrorCode.NOT_COORDINATOR;
-  return desk.transactionCoordinatorRefs.of(topic, index);
+  const partition = topic.partitions[index];
+  const isHere = partition?.leader === desk.nodeId && desk.standing.maySpeakFor(partition);
+  return isHere ? desk.transactionCoordinatorRefs.of(topic, index) : ErrorCode.NOT_COORDINATOR;
 }
 
 /** All coordinators of this node. */
