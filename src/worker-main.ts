@@ -6,6 +6,7 @@
 import { totalmem } from "node:os";
 import type { NodeTls } from "./base/tls-settings.ts";
 import { nativePackages, onMissingNative } from "./codec/native.ts";
+import { isOnlyVoter } from "./config/quorum.ts";
 import type { BrokerSettings } from "./config/broker-config.ts";
 import { dialsWith } from "./config/listener-security.ts";
 import { grpcPeers } from "./net/peers.ts";
@@ -77,7 +78,12 @@ export function diskFor(
   if (inMemory) return memoryDisk();
   const { openFilesMax } = shareDescriptors(descriptorLimit(), links.workerCount);
   const isAside = links.workerIndex >= links.workerCount;
-  const shared = { poolThreadsMax, roots: rootsOf(config), reserve };
+  const shared = {
+    poolThreadsMax,
+    roots: rootsOf(config),
+    reserve,
+    avoidsWaiting: config.quorum.listen !== null && !isOnlyVoter(config),
+  };
   // A write on the spot would stop the metadata worker, and the node's heartbeats with it, on a disk that hangs.
   return realDisk({ openFilesMax, ...(isAside ? { onTheSpotBytesMax: -1 } : shared) });
 }

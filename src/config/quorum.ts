@@ -158,3 +158,14 @@ function clusterIdOf(voters: readonly QuorumVoter[]): string {
   for (let word = 0; word < 4; word++) view.setUint32(4 * word, fnv1a32(`${word} ${text}`));
   return uuidText(bytes);
 }
+
+/** Whether the settings name no voter but this node. */
+export function isOnlyVoter({
+  nodeId,
+  quorum,
+}: {
+  nodeId: number;
+  quorum: QuorumSettings;
+}): boolean {
+  return quorum.voters.length === 1 && quorum.voters[0]!.nodeId === nodeId;
+}

@@ -35,6 +35,7 @@ const untilMs = performance.now() + Number(given.minutes) * 60_000;
 const TOPIC = "led";
 const PARTITIONS = 6;
 const DISK_MEGABYTES = 192;
+const LOG_CHARACTERS = 20_000;
 const FROZEN_MS = 12_000;
 
 type DiskNode = FailingNode & { readonly disks: readonly SmallDisk[]; stop(): Promise<void> };
@@ -191,6 +192,9 @@ try {
     }
     return `${round} rounds`;
   });
+  // The rounds ended early: the nodes' logs say why.
+  if (round < rounds)
+    for (const node of cluster.running) console.log(node.output().slice(-LOG_CHARACTERS));
   for (const [fault, silencesMs] of Object.entries(story.silencesMs)) {
     console.log(`      ${fault}: ${figures(silencesMs)}`);
   }

@@ -9,6 +9,7 @@
 import type { Fault } from "../../base/outcome.ts";
 import { failure, FaultRaised } from "../../base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
+import { isOnlyVoter } from "../../config/quorum.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { DirectoryEntry } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -60,10 +61,17 @@ const doubtful = {
 
 type Looked = Found | { readonly path: string; readonly failure: string };
 
-export function identityOf({ nodeId, quorum }: BrokerSettings): NewIdentity {
-  const { clusterId, isNamed, begins, listen, voters } = quorum;
-  const isOnlyVoter = voters.length === 1 && voters[0]!.nodeId === nodeId;
-  return { nodeId, clusterId, isNamed, begins, hasOthers: listen !== null, isOnlyVoter };
+export function identityOf(config: BrokerSettings): NewIdentity {
+  const { clusterId, isNamed, begins, listen } = config.quorum;
+  const { nodeId } = config;
+  return {
+    nodeId,
+    clusterId,
+    isNamed,
+    begins,
+    hasOthers: listen !== null,
+    isOnlyVoter: isOnlyVoter(config),
+  };
 }
 
 export class Preparation {

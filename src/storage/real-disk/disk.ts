@@ -22,7 +22,7 @@ import { NameChanges } from "./name-changes.ts";
 import { OpenFiles } from "./open-files.ts";
 import type { Reserve } from "./room.ts";
 import { spaceAt } from "./space.ts";
-import { ON_THE_SPOT_BYTES_MAX, Writes } from "./writes.ts";
+import { ON_THE_SPOT_BYTES_MAX, WriteRate, Writes } from "./writes.ts";
 
 export type RealDisk = Disk & {
   /** Closes every descriptor. Nothing may be in flight. */
@@ -39,6 +39,8 @@ export type RealDiskOptions = {
   readonly openFilesMax?: number;
   /** Larger writes are left to the thread pool. Infinity: all are answered on the spot. */
   readonly onTheSpotBytesMax?: number;
+  /** Other nodes can take over if a disk hangs, so the thread avoids waiting for one where that is cheap. */
+  readonly avoidsWaiting?: boolean;
   /** Directories that may be disks of their own. */
   readonly roots?: readonly string[];
   /** Threads of the process's pool that may be at work for each of these at a time. */
@@ -50,6 +52,7 @@ export type RealDiskOptions = {
 export function realDisk({
   openFilesMax = OPEN_FILES_MAX,
   onTheSpotBytesMax = ON_THE_SPOT_BYTES_MAX,
+  avoidsWaiting = false,
   roots = [],
   poolThreadsMax = Infinity,
   reserve,
@@ -59,8 +62,13 @@ export function realDisk({
   const directories = new DirectorySyncs(lanes);
   const buffers = new LentBuffers(new BufferPool(READ_BYTES_KEPT_MAX), LENT_BYTES_MIN);
   const order = new PathOrder();
-  const writes = new Writes({ files, lanes, order }, onTheSpotBytesMax);
-  const names = new NameChanges({ files, lanes, order }, whenNamesGoToThePool(onTheSpotBytesMax));
+  const writes = new Writes(
+    { files, lanes, order },
+    onTheSpotBytesMax,
+    avoidsWaiting ? new WriteRate() : undefined,
+  );
+  const inThePool = avoidsWaiting ? "always" : whenNamesGoToThePool(onTheSpotBytesMax);
+  const names = new NameChanges({ files, lanes, order }, inThePool);
   const parts = { files, lanes, order, writes, names, directories, buffers };
   return {
     submit: (request, done) => submit(parts, request, done),
@@ -103,6 +111,7 @@ function start(parts: Parts, request: DiskRequest, done: Done): Outcome<unknown>
         return parts.writes.write(request.args, done);
       case "syncDirectory":
         return parts.directories.sync(request.args.path, done);
+      case "truncate":
       case "create":
       case "rename":
       case "unlink":
@@ -117,10 +126,7 @@ function start(parts: Parts, request: DiskRequest, done: Done): Outcome<unknown>
   }
 }
 
-type Immediate = Extract<
-  DiskRequest,
-  { operation: "read" | "size" | "truncate" | "list" | "space" | "bootId" }
->;
+type Immediate = Extract<DiskRequest, { operation: "read" | "size" | "list" | "space" | "bootId" }>;
 
 /** Throws what node:fs throws. */
 function carryOut({ files, buffers }: Parts, request: Immediate): unknown {
@@ -129,12 +135,6 @@ function carryOut({ files, buffers }: Parts, request: Immediate): unknown {
       return read(files, buffers, request.args);
     case "size":
       return fs.fstatSync(files.forReading(request.args.path).fd).size;
-    case "truncate": {
-      const file = files.forWriting(request.args.path);
-      fs.ftruncateSync(file.fd, request.args.size);
-      file.isDirty = true;
-      return null;
-    }
     case "list":
       return list(request.args.path);
     case "space":

@@ -1,4 +1,4 @@
-// Making, renaming and removing files and directories. Each takes some microseconds, and tens of
+// Making, truncating, renaming and removing files and directories. Each takes some microseconds, and tens of
 // milliseconds while the file system's journal is being written. So it is done on the spot when the disk
 // has nothing else under way, and left to the thread pool when it has.
 //
@@ -9,15 +9,16 @@ import { dirname } from "node:path";
 import { codeOf } from "../../base/errno.ts";
 import type { Outcome } from "../../base/outcome.ts";
 import { success } from "../../base/outcome.ts";
+import { setImmediate } from "../../base/timers.ts";
 import type { DiskRequest } from "../../runtime/ports.ts";
 import { diskFault } from "./faults.ts";
 import type { DiskLanes } from "./lanes.ts";
-import type { OpenFiles } from "./open-files.ts";
+import type { OpenFile, OpenFiles } from "./open-files.ts";
 import { CREATE_FLAGS } from "./open-files.ts";
 import type { PathOrder } from "../../runtime/path-order.ts";
 import { pathsOf } from "../../runtime/path-order.ts";
 
-type Operation = "create" | "rename" | "unlink" | "makeDirectory" | "removeDirectory";
+type Operation = "create" | "truncate" | "rename" | "unlink" | "makeDirectory" | "removeDirectory";
 export type NameChange = Extract<DiskRequest, { operation: Operation }>;
 type Done = (outcome: Outcome<unknown>) => void;
 type Called = (error: Error | null) => void;
@@ -72,6 +73,12 @@ export class NameChanges {
     switch (request.operation) {
       case "create":
         return this.#files.create(request.args.path);
+      case "truncate": {
+        const file = this.#files.forWriting(request.args.path);
+        fs.ftruncateSync(file.fd, request.args.size);
+        file.isDirty = true;
+        return;
+      }
       case "rename": {
         const { from, to } = request.args;
         fs.renameSync(from, to);
@@ -101,6 +108,8 @@ export class NameChanges {
           if (codeOf(error) === "EMFILE") this.#again(request, called);
           else called(error);
         });
+      case "truncate":
+        return this.#truncateLater(args.path, args.size, called);
       case "rename":
         return fs.rename(args.from, args.to, (error) => {
           if (error === null) this.#files.moved(args.from, args.to);
@@ -121,6 +130,21 @@ export class NameChanges {
       case "removeDirectory":
         return fs.rmdir(args.path, called);
     }
+  }
+
+  #truncateLater(path: string, size: number, called: Called): void {
+    let file: OpenFile;
+    try {
+      file = this.#files.forWriting(path);
+    } catch (error) {
+      return void setImmediate(called, error as Error);
+    }
+    file.inFlight += 1;
+    fs.ftruncate(file.fd, size, (error) => {
+      file.isDirty = true;
+      this.#files.settled(file);
+      called(error);
+    });
   }
 
   #again(request: NameChange, called: Called): void {

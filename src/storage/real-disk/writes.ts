@@ -5,11 +5,15 @@
 // A disk that has kept an operation waiting may do so again. While it is slow small writes go to the pool
 // too, so that only what touches the disk waits for it: metadata, heartbeats and reads from memory go on.
 //
+// A write on the spot to a disk that has just begun to hang stops the worker and all of its connections. Where other nodes could
+// take over, small writes go to the pool as well, unless they are so many that the hand-overs would cost throughput (ADR 0028).
+//
 // Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 import type { Outcome } from "../../base/outcome.ts";
 import { success } from "../../base/outcome.ts";
+import { monotonicMs } from "../../base/timers.ts";
 import type { DiskArgs } from "../../runtime/ports.ts";
 import { diskFault } from "./faults.ts";
 import type { DiskLane, DiskLanes } from "./lanes.ts";
@@ -18,6 +22,35 @@ import type { PathOrder } from "../../runtime/path-order.ts";
 
 /** Copying more than this takes longer than waking a thread of the pool does. */
 export const ON_THE_SPOT_BYTES_MAX = 128 * 1024;
+const WINDOW_MS = 100;
+/** 2,000 a second. */
+const FEW_WRITES_PER_WINDOW = 200;
+
+/** Counts writes, to tell whether they are few enough for the thread pool. */
+export class WriteRate {
+  readonly #nowMs: () => number;
+  #windowEndMs = -Infinity;
+  #count = 0;
+  #wereMany = false;
+
+  constructor(nowMs = monotonicMs) {
+    this.#nowMs = nowMs;
+  }
+
+  /** Counts one write. True if this window and the one before have had few. */
+  isLow(): boolean {
+    const nowMs = this.#nowMs();
+    if (nowMs >= this.#windowEndMs) {
+      const isNext = nowMs < this.#windowEndMs + WINDOW_MS;
+      this.#wereMany = isNext && this.#count > FEW_WRITES_PER_WINDOW;
+      this.#windowEndMs = nowMs + WINDOW_MS;
+      this.#count = 0;
+    }
+    this.#count += 1;
+    return !this.#wereMany && this.#count <= FEW_WRITES_PER_WINDOW;
+  }
+}
+
 type Written = { readonly bytesWritten: number };
 type Done = (outcome: Outcome<unknown>) => void;
 type Parts = {
@@ -31,8 +64,11 @@ export class Writes {
   readonly #lanes: Pick<DiskLanes, "of">;
   readonly #order: PathOrder;
   readonly #onTheSpotBytesMax: number;
+  readonly #rate: WriteRate | undefined;
 
-  constructor({ files, lanes, order }: Parts, onTheSpotBytesMax: number) {
+  /** With `rate`, small writes go to the pool while it is low. */
+  constructor({ files, lanes, order }: Parts, onTheSpotBytesMax: number, rate?: WriteRate) {
+    this.#rate = rate;
     this.#files = files;
     this.#lanes = lanes;
     this.#order = order;
@@ -66,7 +102,7 @@ export class Writes {
 
   #isForThePool(bytes: number, pace: DiskLane["pace"]): boolean {
     if (this.#onTheSpotBytesMax === Infinity) return false;
-    return bytes > this.#onTheSpotBytesMax || pace.isSlow;
+    return bytes > this.#onTheSpotBytesMax || pace.isSlow || this.#rate?.isLow() === true;
   }
 
   #begin(path: string, file: OpenFile, pace: DiskLane["pace"], done: Done): Later["settle"] {

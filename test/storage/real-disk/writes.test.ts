@@ -10,7 +10,7 @@ import { success } from "../../../src/base/outcome.ts";
 import { OpenFiles } from "../../../src/storage/real-disk/open-files.ts";
 import { DiskLane, Pace } from "../../../src/storage/real-disk/lanes.ts";
 import { PathOrder } from "../../../src/runtime/path-order.ts";
-import { ON_THE_SPOT_BYTES_MAX, Writes } from "../../../src/storage/real-disk/writes.ts";
+import { ON_THE_SPOT_BYTES_MAX, WriteRate, Writes } from "../../../src/storage/real-disk/writes.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
 class Desk {
@@ -19,14 +19,18 @@ class Desk {
   readonly path: string;
   private readonly writes: Writes;
 
-  constructor(t: TestContext) {
+  constructor(t: TestContext, avoidsWaiting = false) {
     const lane = new DiskLane(Infinity, this.pace);
     const lanes = { of: () => lane };
     const files = new OpenFiles(8, lanes);
     t.after(() => files.closeAll());
     this.path = join(scratchDirectory(t), "file");
     files.create(this.path);
-    this.writes = new Writes({ files, lanes, order: new PathOrder() }, ON_THE_SPOT_BYTES_MAX);
+    this.writes = new Writes(
+      { files, lanes, order: new PathOrder() },
+      ON_THE_SPOT_BYTES_MAX,
+      avoidsWaiting ? new WriteRate(() => this.nowMs) : undefined,
+    );
   }
 
   async write(length: number): Promise<"on the spot" | "later"> {
@@ -39,6 +43,16 @@ class Desk {
 }
 
 describe("writes", () => {
+  it("of a node in a cluster go to the thread pool while they are few", async (t) => {
+    const desk = new Desk(t, true);
+    for (let count = 0; count < 200; count++) assert.equal(await desk.write(1), "later");
+    assert.equal(await desk.write(1), "on the spot");
+    desk.nowMs += 100;
+    assert.equal(await desk.write(1), "on the spot");
+    desk.nowMs += 100;
+    assert.equal(await desk.write(1), "later");
+  });
+
   it("of more than a bound go to the thread pool", async (t) => {
     const desk = new Desk(t);
     assert.equal(await desk.write(ON_THE_SPOT_BYTES_MAX), "on the spot");
