@@ -6,9 +6,11 @@
 //
 // Nodes and the client run with their default timeouts. Each node has two data directories on small file systems of their own, so it needs root and loop devices.
 
+import { execFile } from "node:child_process";
 import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { Client } from "../../src/client/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
 import { realClock } from "../../src/runtime/threads/clock.ts";
@@ -32,6 +34,7 @@ const { values: given } = parseArgs({
 const rounds = Number(given.rounds);
 const untilMs = performance.now() + Number(given.minutes) * 60_000;
 
+const MAIN = join(import.meta.dirname, "../../src/main.ts");
 const TOPIC = "led";
 const PARTITIONS = 6;
 const DISK_MEGABYTES = 192;
@@ -143,6 +146,13 @@ async function backUp(node: DiskNode): Promise<void> {
   while (story.counts().some((count, at) => count < before[at]! + 100)) await sleep(20);
 }
 
+/** As an operator does before touching the next node. */
+async function waitUntilHealthy(): Promise<void> {
+  const servers = nodes.map(({ bootstrapServers }) => bootstrapServers).join();
+  const words = ["cluster", "wait", "--brokers", "3", "--healthy", "--timeout", "400"];
+  await promisify(execFile)(process.execPath, [MAIN, ...words, "--bootstrap-server", servers]);
+}
+
 function figures(values: readonly number[]): string {
   const sorted = values.toSorted((a, b) => a - b);
   const [median = 0, longest = 0] = [sorted[sorted.length >> 1], sorted.at(-1)];
@@ -182,27 +192,30 @@ const story = new FailoverStory(
     (protocol) => new GroupReader(client, TOPIC, PARTITIONS, protocol),
   ),
 );
+let isThrough = false;
 try {
   await checks.check("disks are lost and the cluster goes on", async () => {
     for (; round < rounds && performance.now() < untilMs; round++) {
       const fault = faults[round % faults.length]!;
+      await waitUntilHealthy();
       await story.round(fault, round % PARTITIONS);
       const lastMs = Math.round(story.silencesMs[fault.name]!.at(-1)!);
       console.log(`      round ${round + 1}: ${fault.name}: ${lastMs} ms`);
     }
+    isThrough = true;
     return `${round} rounds`;
   });
-  // The rounds ended early: the nodes' logs say why.
-  if (round < rounds)
-    for (const node of cluster.running) console.log(node.output().slice(-LOG_CHARACTERS));
   for (const [fault, silencesMs] of Object.entries(story.silencesMs)) {
     console.log(`      ${fault}: ${figures(silencesMs)}`);
   }
-  await checks.check("every acknowledged record is there once, in order, and read", async () => {
-    await story.verify(client);
-    const { acknowledged, lost, duplicated } = story.tally;
-    return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;
-  });
+  if (!isThrough) {
+    for (const node of cluster.running) console.log(node.output().slice(-LOG_CHARACTERS));
+  } else
+    await checks.check("every acknowledged record is there once, in order, and read", async () => {
+      await story.verify(client);
+      const { acknowledged, lost, duplicated } = story.tally;
+      return `${acknowledged} acknowledged, ${lost} lost, ${duplicated} duplicated`;
+    });
 } finally {
   await leave();
 }
