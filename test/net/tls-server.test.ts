@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { connect } from "node:net";
 import { connect as connectTls } from "node:tls";
@@ -20,7 +21,12 @@ import { scratchDirectory } from "../support/scratch.ts";
 const DAY_MS = 24 * 60 * 60 * 1000;
 const stored = (file: string) => ({ file, password: null });
 
-async function guarded(t: TestContext, clientAuth: ClientAuth, handshakeMs?: number) {
+async function guarded(
+  t: TestContext,
+  clientAuth: ClientAuth,
+  handshakeMs?: number,
+  whose: "client" | "node" = "client",
+) {
   const authority = new Authority(scratchDirectory(t));
   const authorities = stored(authority.file);
   const settings = tlsSettings(stored(authority.sign("node")), { authorities, clientAuth });
@@ -37,7 +43,7 @@ async function guarded(t: TestContext, clientAuth: ClientAuth, handshakeMs?: num
     },
     renewed: (outcome: Outcome<null>) => void renewals.push(outcome.ok ? "taken" : outcome.detail),
   };
-  const guard = new TlsGuard(settings, read.value, events, "client", handshakeMs);
+  const guard = new TlsGuard(settings, read.value, events, whose, handshakeMs);
   let letIn = 0;
   const server: Server = guard.createServer({}, (socket) => {
     letIn += 1;
@@ -123,8 +129,12 @@ describe("a TLS handshake", () => {
 });
 
 /** Connects twice. Whether the second connection took up the session of the first. */
-async function resumes(port: number, maxVersion: "TLSv1.2" | "TLSv1.3"): Promise<boolean> {
-  const dial = { port, maxVersion, rejectUnauthorized: false };
+async function resumes(
+  port: number,
+  maxVersion: "TLSv1.2" | "TLSv1.3",
+  own: Buffer,
+): Promise<boolean> {
+  const dial = { port, maxVersion, rejectUnauthorized: false, key: own, cert: own };
   const first = connectTls(dial)
     .on("error", () => {})
     .resume();
@@ -142,14 +152,20 @@ async function resumes(port: number, maxVersion: "TLSv1.2" | "TLSv1.3"): Promise
   return isReused;
 }
 
-it("clients can't resume a session, not even after the node's certificate was renewed", async (t) => {
-  const { authority, port, renewals } = await guarded(t, "requested");
-  const isResumed = async () => [await resumes(port, "TLSv1.2"), await resumes(port, "TLSv1.3")];
-  assert.deepEqual(await isResumed(), [false, false]);
-  authority.sign("node");
-  await until("the new certificate is used", () => renewals.includes("taken"));
-  assert.deepEqual(await isResumed(), [false, false]);
-});
+for (const whose of ["client", "node"] as const) {
+  it(`a ${whose} can't resume a session, not even after the listener's certificate was renewed`, async (t) => {
+    const { authority, port, renewals } = await guarded(t, "required", undefined, whose);
+    const own = readFileSync(authority.sign("other"));
+    const isResumed = async () => [
+      await resumes(port, "TLSv1.2", own),
+      await resumes(port, "TLSv1.3", own),
+    ];
+    assert.deepEqual(await isResumed(), [false, false]);
+    authority.sign("node");
+    await until("the new certificate is used", () => renewals.includes("taken"));
+    assert.deepEqual(await isResumed(), [false, false]);
+  });
+}
 
 it("a certificate that begins a moment later is used from then on", async (t) => {
   const { authority, renewals } = await guarded(t, "none");
