@@ -20,7 +20,7 @@ test("a transaction that runs out of time is aborted, and its producer fenced", 
   assert.equal(marker.isCommit, false);
   stage.mark();
   assert.equal(stage.status(), "CompleteAbort");
-  assert.equal(stage.end(producer).errorCode, ErrorCode.INVALID_TXN_STATE);
+  assert.equal(stage.end(producer).errorCode, PRODUCER_FENCED);
   assert.deepEqual(stage.add(producer), [PRODUCER_FENCED]);
 });
 

@@ -12,4 +12,13 @@ export const transactions: readonly Exception[] = [
     versions: [4, 5],
     kafka: /^"\(silence\)"$/,
   },
+  {
+    name: "a commit of a transaction that has been aborted",
+    reason: "PRODUCER_FENCED, as Kafka answers from 4.3.2 on; 4.3.1 answers INVALID_TXN_STATE",
+    api: /^EndTxn$/,
+    scenario: /^second protocol: abort$/,
+    path: /^errorCode$/,
+    kafka: /^48$/,
+    gofka: /^90$/,
+  },
 ];
