@@ -23,7 +23,7 @@ import {
   aBoolean,
   aFunction,
   anOffset,
-  aNumberFrom,
+  anInt32From,
   aPartition,
   aText,
   checkEntries,
@@ -60,7 +60,7 @@ const runRules = {
   eachMessage: aFunction,
   eachBatch: aFunction,
   eachBatchAutoResolve: aBoolean,
-  partitionsConsumedConcurrently: aNumberFrom(1),
+  partitionsConsumedConcurrently: anInt32From(1),
   autoCommit: aBoolean,
   autoCommitInterval: {
     wanted: "milliseconds",

@@ -4,7 +4,7 @@
 
 import { codecNames } from "../../codec/compression.ts";
 import type { OutgoingRecord } from "../producer-batch.ts";
-import { anArray, anything, checkEntry, needed, slipOf } from "./given-options.ts";
+import { anArray, anything, aPartition, checkEntry, needed, slipOf } from "./given-options.ts";
 import type { ProducerOptions } from "./producer-options.ts";
 
 /** Texts are sent as UTF-8. */
@@ -80,8 +80,8 @@ function checkRecordNames(record: TopicMessages): void {
   for (const name in record) {
     if (name === "topic" || name === "messages") continue;
     checkEntry("send", record, recordNames);
-    if (!Object.hasOwn(messageNames, name) || Reflect.get(record, name) === undefined) continue;
-    const lacks = (message: Message): boolean => message?.[name as keyof Message] === undefined;
+    if (!isMessageName(name) || Reflect.get(record, name) === undefined) continue;
+    const lacks = (message: Message): boolean => message?.[name] === undefined;
     if (Array.isArray(record.messages) && record.messages.some(lacks)) {
       throw new TypeError(`send to ${record.topic}: ${name} belongs in each message`);
     }
@@ -97,14 +97,22 @@ export function checkMessages(record: TopicMessages): void {
   for (let at = 0; at < messages.length; at++) {
     const message = messages[at] as Message | null | undefined;
     for (const name in message) {
-      if (name === "value" || name === "key" || slipOf(name, messageNames) === undefined) continue;
+      if (isMessageName(name) || slipOf(name, messageNames) === undefined) continue;
       checkEntry(`messages[${at}] for ${topic}`, message, messageNames);
     }
     const value = message?.value;
     const key = message?.key;
     if (message?.headers !== undefined)
       checkHeaders(message.headers, `messages[${at}] for ${topic}`);
-    if (!(timestampOf(message?.timestamp ?? 0) >= 0)) {
+    const partition = message?.partition ?? 0;
+    if (typeof partition !== "number" && !aPartition.fits(partition)) {
+      throw new TypeError(
+        `messages[${at}] for ${topic}: its partition has to be ${aPartition.wanted}`,
+      );
+    }
+    // Consumed messages from before Kafka 0.10 have -1.
+    const timestamp = timestampOf(message?.timestamp ?? 0);
+    if (!(timestamp >= 0 && timestamp < Infinity) && timestamp !== -1) {
       throw new TypeError(
         `messages[${at}] for ${topic}: its timestamp has to be milliseconds since 1970`,
       );
@@ -119,6 +127,17 @@ export function checkMessages(record: TopicMessages): void {
       );
     }
   }
+}
+
+/** Called for each property of each message: comparisons are faster than a look-up. */
+function isMessageName(name: string): name is keyof Message {
+  return (
+    name === "value" ||
+    name === "key" ||
+    name === "headers" ||
+    name === "partition" ||
+    name === "timestamp"
+  );
 }
 
 function isContent(value: unknown): value is Content | null {

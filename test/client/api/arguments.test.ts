@@ -47,6 +47,8 @@ const slips: Readonly<Record<keyof typeof clients, readonly Slip[]>> = {
     ["send", [{ topic, messages: [{ value: "v", Key: "k" }] }], /did you mean key\?/],
     ["send", [{ topic, messages: [{ value: "v", kye: "k" }] }], /did you mean key\?/],
     ["send", [{ topic, messages: [{ value: "v", headers: new Map() }] }], /headers have to be/],
+    ["send", [{ topic, messages: [{ value: "v", partition: "length" }] }], /partition has to be/],
+    ["send", [{ topic, messages: [{ value: "v", timestamp: "Infinity" }] }], /timestamp has to/],
     ["send", [], /needs an object/],
     ["sendBatch", [{ topicMessages: [{ topic, messages }], acks: 1 }], /acks is an option of/],
     ["sendBatch", [{ topicMessage: [] }], /did you mean topicMessages\?/],
@@ -63,6 +65,7 @@ const slips: Readonly<Record<keyof typeof clients, readonly Slip[]>> = {
     ["seek", [{ topic, partition: 0, offset: null }], /seek needs offset/],
     ["seek", [{ topic, partition: 0, offset: true }], /offset has to be a whole number/],
     ["pause", [[{ topic, partitons: [0] }]], /did you mean partitions\?/],
+    ["run", [{ partitionsConsumedConcurrently: Infinity }], /has to be a number from 1 to/],
     ["pause", [[topic]], /is not an object/],
     ["commitOffsets", [[{ topic, offset: 0 }]], /needs partition/],
     ["assign", [[{ topic, partition: 0, ofset: 5 }]], /did you mean offset\?/],
@@ -135,7 +138,15 @@ describe("extra properties", () => {
   it("of a consumed message or batch are accepted by send", async () => {
     await using producer = kafka.producer();
     const consumed = { topic: "other", partition: 1, offset: "7", size: 9, attributes: 0 };
-    const own = { batchContext: {}, isControlRecord: false, id: 1, seq: 2, day: 3, type: "t" };
+    const own = {
+      batchContext: {},
+      isControlRecord: false,
+      timestamp: -1,
+      id: 1,
+      seq: 2,
+      day: 3,
+      type: "t",
+    };
     const batch = { topic, partition: 1, highWatermark: 8 };
     const sent = await call(producer, "send", {
       ...batch,
