@@ -87,6 +87,8 @@ describe("the version of a build between releases", () => {
       [project],
     );
     assert.ok(readFileSync(join(copy, project), "utf8").includes(`"1.2.10.dev2+g${commit}"`));
+    const { scripts } = JSON.parse(readFileSync(join(copy, "package.json"), "utf8"));
+    assert.equal(scripts.prepare, undefined);
     assert.deepEqual(placesWithout(clone, "1.2.9"), []);
   });
 });

@@ -24,7 +24,7 @@ export function developmentVersion(root: string, nowMs = Date.now()): string {
   return `${next}-dev.${count}.g${commit}${changed}`;
 }
 
-/** Copies the repository's files to `copy` and sets the version there. */
+/** Copies the repository's files to `copy` and prepares them for packing. */
 export function copyWithVersion(root: string, copy: string, version: string): void {
   const files = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split(
     "\0",
@@ -34,6 +34,9 @@ export function copyWithVersion(root: string, copy: string, version: string): vo
   }
   symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
   setVersion(copy, currentVersion(root), version);
+  // npm warns of this script when it installs a file. It's needed for installs from a clone only.
+  const manifest = join(copy, "package.json");
+  writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/^ *"prepare":.*\n/m, ""));
   // pip needs PEP 440. `__version__` stays as it is: brokers reject a client version that has a plus sign.
   const project = join(copy, "clients/python/pyproject.toml");
   const forPip = version.replace(/-dev\.(\d+)\./, ".dev$1+");
