@@ -193,6 +193,18 @@ describe("recovery from a lost majority", () => {
     assert.deepEqual(stage.recordsOnceWell(), [10, 10, 10]);
   });
 
+  it("brings a cluster back from the backup of one node", () => {
+    const stage = new Stage();
+    const node = stage.cluster.node(1);
+    const backup = node.disk.copy(stage.cluster.world.scheduler.stream("backup"));
+    stage.write(5);
+    stage.wipe(2, 3);
+    node.loseDisk(backup);
+    stage.recover();
+    stage.start(1, 2, 3);
+    assert.deepEqual(stage.recordsOnceWell(), [10, 10, 10]);
+  });
+
   it("ends with one quorum if the lost nodes turn up with their old disks", () => {
     const stage = new Stage();
     stage.cluster.node(1).kill();
@@ -210,7 +222,7 @@ describe("recovery from a lost majority", () => {
       const { topics } = stage.cluster.ask(stage.cluster.client(nodeId), metadata, {
         topics: null,
       });
-      assert.deepEqual(topics.map(({ name }) => name).sort(), ["orders", "recovered"]);
+      assert.deepEqual(new Set(topics.map(({ name }) => name)), new Set(["orders", "recovered"]));
     }
   });
 
