@@ -3,6 +3,7 @@
 // Lives on: main thread.
 
 import { isVacant } from "../../../actors/raft-node/core/voters.ts";
+import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
 import { writeUuid } from "../../../base/uuid.ts";
 import type { VoterListener } from "../../../client/admin/cluster-state.ts";
 import { addVoter, removeVoter } from "../../../client/admin/cluster-state.ts";
@@ -74,6 +75,10 @@ leads the quorum. There this command moves the vote from the lost disk to the ne
     if (voter !== undefined && voter.directoryId !== null && !isVacant(voter)) {
       checkMajorityWithout(quorum, nodeId);
       await removeVoter(requests, { nodeId, directoryId: voter.directoryId });
+      const address = bootstrapAddress(listeners[0]!);
+      say(
+        `the old disk is no longer a voter; if the next step fails, run gofka cluster quorum add ${nodeId} --address ${address}`,
+      );
     }
     await addVoter(requests, { nodeId, directoryId }, listeners);
     say(`node ${nodeId} votes now`);
