@@ -176,10 +176,10 @@ export class ClusterWorld {
   private hasRecovered(): boolean {
     const { nodes, watch, replicas } = this;
     const voters = votersOf(watch.pinned!);
-    const isWell = nodes.every(({ state }, at) => {
+    const isWell = nodes.every(({ state, lacksDirectory }, at) => {
       const nodeId = at + 1;
       const votes = isVoter(voters, nodeId, watch.directoryOf(nodeId));
-      return state === "up" && votes && watch.hasAll(nodeId);
+      return state === "up" && !lacksDirectory && votes && watch.hasAll(nodeId);
     });
     return isWell && replicas?.isWhole === true;
   }

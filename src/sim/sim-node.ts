@@ -86,6 +86,8 @@ export class SimNode {
   readonly writesLostMs: number[] = [];
   /** When its process last stood still; one that is killed or begins anew has not. */
   stoodStill: { readonly fromMs: number; readonly toMs: number } | undefined;
+  /** A data directory was deleted under this process. The metadata may still count on it. */
+  lacksDirectory = false;
   private pausedMs = 0;
   /** Whatever it has had, the latest last. */
   readonly disks: SimDisk[];
@@ -202,6 +204,7 @@ export class SimNode {
   /** A data directory is deleted while the node runs. `before` has what the disk held until then. */
   loseDirectory(directory: string, before: SimDisk, prng: Prng): void {
     this.writesLostMs.push(this.scheduler.nowMs());
+    this.lacksDirectory = true;
     this.disks.splice(-1, 0, before);
     this.disk.replaceDirectory(directory, null, prng);
   }
@@ -260,6 +263,7 @@ export class SimNode {
     this.node = undefined;
     this.workers.clear();
     this.state = "down";
+    this.lacksDirectory = false;
     this.stoodStill = undefined;
     this.disk.kill();
     this.freezer.thaw();
