@@ -145,10 +145,11 @@ export class ClusterWorld {
           const isCalm = this.isCalm && this.faults.isSpared(name) && !reason.includes("simulated");
           this.verdict.hold(!bug && !isCalm, "a node stays up", () => `${name}: ${reason}`);
         },
-        logged: (level, event) => {
+        logged: (level, event, { fault }) => {
           const escaped = level === "error" && event === "unexpected exception in an actor";
           this.verdict.hold(!escaped, "no exception leaves an actor", () => `${name}: ${event}`);
           if (!CLOSED_UNTIL_RESTART.some((each) => event.startsWith(each))) return;
+          this.verdict.hold(fault !== "ENOSPC", "a replica outlasts a full disk", () => name);
           this.lacking.add(node);
           this.hadFaults.add(node);
         },

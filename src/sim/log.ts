@@ -9,9 +9,9 @@ export class SimLog implements Logger {
   private readonly scheduler: Scheduler;
   private readonly who: string;
   /** Called for every event, so that a checker may act on an `error` or `fatal` one. */
-  private readonly heard: ((level: LogLevel, event: string) => void) | undefined;
+  private readonly heard: Logger["write"] | undefined;
 
-  constructor(scheduler: Scheduler, who: string, heard?: (level: LogLevel, event: string) => void) {
+  constructor(scheduler: Scheduler, who: string, heard?: Logger["write"]) {
     this.scheduler = scheduler;
     this.who = who;
     this.heard = heard;
@@ -23,6 +23,6 @@ export class SimLog implements Logger {
     trace.line(this.scheduler.nowMs(), () => {
       return `${this.who} ${level} ${event} ${JSON.stringify(fields)}`;
     });
-    this.heard?.(level, event);
+    this.heard?.(level, event, fields);
   }
 }

@@ -58,7 +58,7 @@ export type SimNodeOptions = {
 export type SimNodeEvents = {
   /** The process ended though nobody asked it to, or could not start. */
   failed(reason: string): void;
-  logged(level: LogLevel, event: string): void;
+  logged(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
   /** A worker begins, with what its predecessor has left on disk. */
   workerStarts(): void;
 };
@@ -142,9 +142,7 @@ export class SimNode {
     const prng = this.scheduler.stream(life.name);
     this.process = life;
     const clock = new SimClock(life, this.wall, prng.stream("clock"), this.options.timerLatenessMs);
-    const log = new SimLog(this.scheduler, life.name, (level, event) =>
-      this.events.logged(level, event),
-    );
+    const log = new SimLog(this.scheduler, life.name, (...line) => this.events.logged(...line));
     const threads = this.newThreads(life);
     const sockets = new SimSockets(life, this.machine, this.machines);
     this.threads = threads;
@@ -332,9 +330,7 @@ export class SimNode {
       ),
       jobs: new SimJobs(life, prng.stream("jobs"), runJob),
       peers: new SimPeers(this.peers, this.machine.name, life),
-      log: new SimLog(this.scheduler, life.name, (level, event) =>
-        this.events.logged(level, event),
-      ),
+      log: new SimLog(this.scheduler, life.name, (...line) => this.events.logged(...line)),
     };
     return bug?.spoil === undefined ? ports : { ...ports, ...bug.spoil(ports, context) };
   }

@@ -87,8 +87,8 @@ export function* truncateFully(state: LogState, offset: number, nowMs: number): 
   state.logStartOffset = offset;
   state.epochs.clear();
   state.transactionsFrom = Infinity;
-  yield* endAt(state, offset, nowMs);
   state.recoveryPoint = offset;
+  yield* endAt(state, offset, nowMs);
 }
 
 /** Records below `offset` are no more. Segments that hold nothing else are set aside. */

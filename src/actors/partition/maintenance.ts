@@ -273,11 +273,12 @@ function* keepLogStart(p: PartitionState): Routine<ErrorCode> {
  * take for safely stored what is appended now. False: they could not be written.
  */
 export function* keepCut(p: PartitionState): Routine<boolean> {
-  const kept = yield* askForCheckpoints(p);
+  const epochs = yield* attempt(p.log.writeEpochs());
+  const kept = epochs.ok ? yield* askForCheckpoints(p) : epochs;
   p.cutUnkept = !kept.ok;
   if (kept.ok) return true;
   const { directory } = p;
-  p.out.log("warn", "a truncated log waits: the offset checkpoint files cannot be written", {
+  p.out.log("warn", "a truncated log waits: its checkpoint files cannot be written", {
     directory,
     detail: kept.detail,
   });

@@ -25,14 +25,16 @@ export class RegisteredDisks {
     }
   }
 
-  of(image: MetadataImage, nodeId: number): SimDisk | undefined {
+  /** That disk, and those that came after it: a node goes on writing after one of its directories was deleted. */
+  of(image: MetadataImage, nodeId: number): readonly SimDisk[] {
     const logDirs = image.brokers().get(nodeId)?.logDirs ?? [];
-    const disks = this.#disksOf(nodeId).slice(0, this.#seen.get(nodeId)?.disks);
-    return disks.findLast((disk) =>
+    const disks = this.#disksOf(nodeId);
+    const at = disks.slice(0, this.#seen.get(nodeId)?.disks).findLastIndex((disk) =>
       DATA_DIRECTORIES.some((directory) => {
         const directoryId = directoryIdOn(disk, directory);
         return directoryId !== undefined && logDirs.includes(directoryId);
       }),
     );
+    return at < 0 ? [] : disks.slice(at);
   }
 }

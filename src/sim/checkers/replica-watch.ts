@@ -233,14 +233,14 @@ export class ReplicaWatch {
   #mustHaveAll(
     { partitionId, partitionEpoch }: PartitionRegistration,
     id: number,
-    disk: SimDisk | undefined,
+    disks: readonly SimDisk[],
     who: string,
   ): void {
     const acked = this.#acked.get(partitionId);
     if (acked === undefined) return;
     const { offset, crc } = acked;
     const name = this.#nameOf(partitionId);
-    const has = disk !== undefined && crcAt(disk, name, offset) === crc;
+    const has = disks.some((disk) => crcAt(disk, name, offset) === crc);
     const what = `${who} has all that is acknowledged`;
     this.#verdict.hold(has, what, () => {
       return `node ${id} lacks ${partitionId}@${offset}, partition epoch ${partitionEpoch}`;

@@ -101,6 +101,16 @@ describe("AlterPartition", () => {
     assert.equal(refused.errorCode, ErrorCode.INELIGIBLE_REPLICA);
   });
 
+  test("doesn't take back a replica whose directory has failed", () => {
+    const context = stage();
+    const { image } = context;
+    const broker = { ...image.brokers().get(3)!, logDirs: [idOf(7)], isMigratingZkBroker: false };
+    assert.equal(alter(context, alteration(whole.slice(0, 2))).partitions[0]!.errorCode, 0);
+    carryOut(image, { records: [{ kind: "RegisterBrokerRecord", value: broker }], results: null });
+    const refused = alter(context, alteration(whole, { partitionEpoch: 1 })).partitions[0]!;
+    assert.equal(refused.errorCode, ErrorCode.INELIGIBLE_REPLICA);
+  });
+
   test("is believed of the leader only, in the run of it that is registered, and once", () => {
     const context = stage();
     const ask = (brokerId: number, brokerEpoch: number, partitions = [alteration(whole)]) =>

@@ -187,6 +187,24 @@ test("behind a cut nothing is written until the checkpoint files tell of no more
   assert.equal(again.value.baseOffset, 0);
 });
 
+test("a follower that is truncated on a full disk continues once its leader epochs can be written", () => {
+  const set = new ReplicaSet();
+  set.produce(["lost"], { acks: 1 });
+  // A checkpoint writes the epoch that is cut off later.
+  set.advance(120_000);
+  set.elect(2);
+  const { leaderEpoch, at, reply } = set.take(1);
+  const node = set.node(1);
+  node.disk.failNext("write", "ENOSPC", 2);
+  const args = { leaderEpoch, at, divergingEpoch: reply.divergingEpoch, startAt: null };
+  const cut = node.ask(partition, "truncate", args);
+  assert.deepEqual([cut.value.errorCode, cut.value.endOffset], [ErrorCode.KAFKA_STORAGE_ERROR, 0]);
+  set.elect(1);
+  const produced = set.produce(["new"], { acks: 1 });
+  node.answer("writeCheckpoints", { ok: true, value: null });
+  assert.equal(produced.value.baseOffset, 0);
+});
+
 describe("a leader that has been replaced and does not know it", () => {
   test("neither acknowledges nor changes the in-sync set", () => {
     const set = new ReplicaSet();

@@ -122,9 +122,8 @@ function isEligible(
   if (isr.includes(brokerId)) return broker.brokerEpoch === brokerEpoch || brokerEpoch === -1;
   // A blocked replica has every record while none are written, and would hold up the next one.
   if (isBlocked(context, partition, broker)) return false;
-  // The broker has yet to report which of its disks has the new copy. Earlier releases don't report it.
-  const isUnplaced =
-    !hasDisk(partition, broker) && broker.logDirs.length > 1 && writesEpochs(broker);
+  // Its directory has failed, or the broker has yet to report where the new copy lies. Earlier releases don't report that.
+  const isUnplaced = !hasDisk(partition, broker) && writesEpochs(broker);
   return !isUnplaced && broker.brokerEpoch === brokerEpoch;
 }
 

@@ -10,6 +10,7 @@ import type { EpochEnd } from "../../../storage/leader-epochs.ts";
 import { OLD_FORMAT_REASON } from "../../../storage/old-format.ts";
 import { brokerRef } from "../../broker/messages.ts";
 import { failPartition, syncInWriteQueue } from "../commit.ts";
+import { isPassing } from "../device-faults.ts";
 import { HighWatermark } from "../high-watermark.ts";
 import type { ArgsOf, PartitionState } from "../state.ts";
 import { UnsyncedFiles } from "../unsynced-files.ts";
@@ -64,12 +65,13 @@ function* endAt(p: PartitionState, end: number, isAnew: boolean): Routine<boolea
   if (p.fault !== undefined) return false;
   const { log } = p;
   const nowMs = p.environment.wallMs();
+  const before = log.logEndOffset;
   p.cutUnkept = true;
   const done = yield* attempt(
     isAnew ? log.truncateFullyAndStartAt(end, nowMs) : log.truncateTo(end, nowMs),
   );
-  if (!done.ok) {
-    // Half of it may have been done.
+  // On a full disk only the leader epochs may be left to write, which `keepCut` does. Any other fault may leave half of it done.
+  if (!done.ok && !(isPassing(done) && log.logEndOffset !== before)) {
     failPartition(p, done, "truncation");
     return false;
   }
