@@ -104,12 +104,14 @@ describe("a topic with too few replicas", () => {
     const machines = (await Machines.make(t)).start();
     gofka(machines, "topics create two --replicas 2");
     gofka(machines, "topics create one --replicas 1");
-    assert.match(gofka(machines, "cluster health", 3), /one \(1 of 3\), two \(2 of 3\); run gofka/);
+    const report = gofka(machines, "cluster health", 3);
+    assert.match(report, /^1 topic .*: two \(2 of 3\); run gofka/m);
+    assert.match(report, /^warning: .*: one \(1 of 3\); run gofka/m);
     await untilMetric(machines, 1, "gofka_topics_short_of_replicas", [2]);
     assert.equal((await machines.readiness(1)).status, "ready");
     gofka(machines, "partitions reassign two --replicas 3 --yes");
-    gofka(machines, "topics alter one --set min.insync.replicas=1");
     machines.waitUntilWell();
+    gofka(machines, "topics alter one --set min.insync.replicas=1");
     await untilMetric(machines, 1, "gofka_topics_short_of_replicas", [0]);
     gofka(machines, "topics create four --config min.insync.replicas=4");
     await until("the warning is there", async () =>

@@ -60,7 +60,8 @@ it("gives every partition more replicas, and waits until they are in sync", asyn
 });
 
 it("status isn't well while a topic has fewer replicas than the default", async (t) => {
-  await using cluster = await Gofka.startCluster({ config: { "default.replication.factor": 3 } });
+  const config = { "default.replication.factor": 3, "min.insync.replicas": 2 };
+  await using cluster = await Gofka.startCluster({ config });
   const plan = readPlan(cluster.directory)!;
   const run = gofkaAt(cluster.bootstrapServers);
   await run("topics create thin --replicas 2");

@@ -9,7 +9,13 @@ import { wantedReplicas } from "../../../metadata/wanted-replicas.ts";
 import { counted } from "../../frame/counted.ts";
 import { namesInLine } from "../choose.ts";
 
-export type ShortTopic = { readonly name: string; readonly has: number; readonly wanted: number };
+export type ShortTopic = {
+  readonly name: string;
+  readonly has: number;
+  readonly wanted: number;
+  /** It has copies, but stops taking `acks=all` writes when any one of their nodes is down. */
+  readonly isFragile: boolean;
+};
 
 /** Settings that the client may not read count as 1. The cluster's own topics have settings of their own. */
 export async function shortTopics(
@@ -28,21 +34,25 @@ export async function shortTopics(
   );
   const defaultFactor = Number(values.get(`broker ${brokerId}`)?.value ?? 1);
   return topics.flatMap(({ name, partitions }) => {
-    const minInSync = values.get(`topic ${name}`);
+    const setting = values.get(`topic ${name}`);
+    const minInSync = Number(setting?.value ?? 1);
     const wanted = wantedReplicas({
       defaultFactor,
-      minInSync: Number(minInSync?.value ?? 1),
-      isMinInSyncOwn: minInSync?.source === "topic",
+      minInSync,
+      isMinInSyncOwn: setting?.source === "topic",
     });
     const has = partitions.reduce(
       (least, { replicas }) => Math.min(least, replicas.length),
       wanted,
     );
-    return has < wanted ? [{ name, has, wanted }] : [];
+    return has < wanted ? [{ name, has, wanted, isFragile: has > 1 && has <= minInSync }] : [];
   });
 }
 
-/** Problems where there are brokers for more replicas, and warnings where there are none. */
+/**
+ * Fragile topics are problems if there are brokers for more replicas. The rest are warnings: people choose a single replica on
+ * purpose, and `cluster wait --healthy` has to end for them.
+ */
 export function aboutShortTopics(topics: readonly ShortTopic[], brokers: number) {
   const sentence = (some: readonly ShortTopic[], advice: (first: ShortTopic) => string) => {
     if (some[0] === undefined) return [];
@@ -51,15 +61,23 @@ export function aboutShortTopics(topics: readonly ShortTopic[], brokers: number)
       `${counted(some.length, "topic")} with fewer replicas than default.replication.factor or min.insync.replicas: ${namesInLine(names, 5)}; ${advice(some[0])}`,
     ];
   };
+  const growable = topics.filter(({ has }) => has < brokers);
+  const grow = ({ name, wanted }: ShortTopic): string =>
+    `run gofka partitions reassign ${name} --replicas ${Math.min(wanted, brokers)}, or accept it with gofka topics alter ${name} --set min.insync.replicas=1`;
   return {
     problems: sentence(
-      topics.filter(({ has }) => has < brokers),
-      ({ name, wanted }) =>
-        `run gofka partitions reassign ${name} --replicas ${Math.min(wanted, brokers)}, or accept it with gofka topics alter ${name} --set min.insync.replicas=1`,
+      growable.filter(({ isFragile }) => isFragile),
+      grow,
     ),
-    warnings: sentence(
-      topics.filter(({ has }) => has >= brokers),
-      () => `the cluster has only ${counted(brokers, "broker")}`,
-    ),
+    warnings: [
+      ...sentence(
+        growable.filter(({ isFragile }) => !isFragile),
+        grow,
+      ),
+      ...sentence(
+        topics.filter(({ has }) => has >= brokers),
+        () => `the cluster has only ${counted(brokers, "broker")}`,
+      ),
+    ],
   };
 }

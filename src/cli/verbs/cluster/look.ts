@@ -24,7 +24,7 @@ export type Look = {
   readonly notPreferred: number;
   /** What is not well, a sentence each. */
   readonly problems: readonly string[];
-  /** Risks that this cluster has no means to remove. */
+  /** Risks that an administrator may have chosen, or that the cluster has no means to remove. */
   readonly warnings: readonly string[];
 };
 
@@ -105,7 +105,7 @@ function aboutPartitions(partitions: readonly Partition[], serving: readonly num
     ...sentence(
       unreadable,
       "that can't be read or written",
-      "; if the disk is lost, delete the topic",
+      "; mount the disk, or if it is lost, delete the topic",
     ),
     ...sentence(lacking, "with replicas behind"),
   ];
