@@ -167,6 +167,8 @@ export class ClusterWorld {
   private mayLoseDisk(node: SimNode): boolean {
     const { pinned } = this.watch;
     if (pinned === undefined || votersOf(pinned).length < 3) return false;
+    // Another node's directory must not be emptied along with its own: the node would begin to use it.
+    if (node.config.logDirectories.length > (this.config.directories ?? 1)) return false;
     const isFirst = this.wiped.size === 0;
     if (!isFirst && (this.config.directories === undefined || !this.hasRecovered())) return false;
     this.wiped.add(node);
