@@ -11,6 +11,7 @@
 import { need } from "../base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, tryDisk } from "../runtime/routine.ts";
+import { COPIED_EPOCH } from "./clean-shutdown.ts";
 import { readSmallFile, unlinkIfThere, writeAll, writeDerivedFile } from "./disk-steps.ts";
 import { bytesOf } from "./text-file.ts";
 
@@ -18,12 +19,22 @@ export const BOOT_MARK_FILE = "gofka-boot";
 const BOOT_MARK_BYTES_MAX = 256;
 
 /**
- * Broker epoch of the run that left the directory to a system that still runs. Null: the directory may lack what was
- * written last.
+ * Broker epoch of the run that left the directory. `hasAllWritten`: the system that held its writes still runs. Null: there is
+ * no mark.
  */
-export function* readBootMark(directory: string): Routine<number | null> {
+export function* readBootMark(
+  directory: string,
+): Routine<{ brokerEpoch: number; hasAllWritten: boolean } | null> {
   const mark = yield* readMark(`${directory}/${BOOT_MARK_FILE}`);
-  return mark !== null && mark.written === mark.now ? mark.epoch : null;
+  if (mark === null) return null;
+  const brokerEpoch = isCopy(mark) ? COPIED_EPOCH : mark.epoch;
+  return { brokerEpoch, hasAllWritten: mark.written === mark.now };
+}
+
+/** Whether the mark was written to another file. A reboot changes only what comes before the first colon. */
+export function isCopy({ written, now }: Mark & { readonly now: string }): boolean {
+  const fileIn = (bootId: string): string => bootId.split(":").slice(1).join();
+  return fileIn(written) !== fileIn(now);
 }
 
 type Mark = { readonly written: string; readonly epoch: number };

@@ -17,6 +17,9 @@ export const UNTOLD_EPOCH = -1;
 /** The logs are closed, and may lack what was written before an earlier run ended. No broker has this epoch. */
 export const DOUBTFUL_EPOCH = -2;
 
+/** The same for a directory that is a copy of a running node's. */
+export const COPIED_EPOCH = -3;
+
 export type CleanShutdown = {
   /** Broker epoch of the run that ended. */
   readonly brokerEpoch: number;

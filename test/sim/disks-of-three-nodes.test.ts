@@ -254,6 +254,18 @@ describe("a disk that hangs", () => {
     });
   }
 
+  it("doesn't keep the cluster from creating topics if it is the controller's", () => {
+    const stage = new Stage(12, { hasAside: true });
+    const { leader: victim, follower } = stage.controllers();
+    stage.cluster.node(victim).disk.standsStill = { below: FIRST, syncsAlone: false };
+    const client = stage.cluster.client(follower);
+    client.admin.createTopics([{ name: "first", partitions: 6, replicationFactor: 3 }], () => {});
+    stage.cluster.pass(5_000);
+    const fromMs = stage.cluster.nowMs;
+    stage.cluster.createTopic(client, "second", 1);
+    assert.ok(stage.cluster.nowMs - fromMs < 1_000);
+  });
+
   it("doesn't hold up the node's other disk when a new topic waits for it", () => {
     const stage = new Stage(12, { hasAside: true });
     const { follower: victim, leader } = stage.controllers();
@@ -378,4 +390,31 @@ describe("a partition's folder that is deleted while its node is stopped", () =>
     stage.start(3);
     assert.equal(stage.nextOffset(), 1);
   });
+});
+
+describe("a power cut of all nodes, after which the last leader is restored from a backup", () => {
+  for (const kind of ["the stopped node", "a snapshot of the running node"]) {
+    it(`loses nothing that was synced (${kind})`, () => {
+      const settings = {
+        "log.dirs": FIRST,
+        "gofka.flush.policy": "group",
+        "leader.imbalance.check.interval.seconds": "1",
+      };
+      const stage = new Stage(1, { settings });
+      const { leaderId } = stage.partitions()[0]!;
+      const node = stage.cluster.node(leaderId);
+      const isStopped = kind === "the stopped node";
+      if (isStopped) stage.stop(leaderId);
+      const backup = node.disk.copy(prng);
+      if (isStopped) stage.start(leaderId);
+      stage.untilInSync(leaderId);
+      stage.cluster.until("it leads", () => stage.partitions()[0]!.leaderId === leaderId);
+      for (let records = 0; records < 10; records++) stage.write();
+      for (const each of stage.cluster.world.nodes) each.powerCut();
+      node.disk.replaceDirectory(FIRST, backup, prng);
+      stage.cluster.pass(1_000);
+      for (const each of stage.cluster.world.nodes) each.start();
+      assert.equal(stage.nextOffset(), 11);
+    });
+  }
 });

@@ -20,7 +20,7 @@ import type { Turn } from "./partition-planner.ts";
 import { PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
 import type { Start } from "./whole-replicas.ts";
-import { wholeReplicas } from "./whole-replicas.ts";
+import { olderReplicas, wholeReplicas } from "./whole-replicas.ts";
 
 /**
  * A broker's epoch is the offset of this very record, so that a later registration has a later one. Replicas that may
@@ -36,10 +36,12 @@ export function registrationRecords(
   const { brokerId, fenced } = broker;
   const before = context.image.brokers().get(brokerId);
   const isWhole = wholeReplicas(before, start);
+  const isOlder = olderReplicas(before, start);
   const turn = { broker, mayLead: !fenced };
   const leaders = partitionChanges(context, turn, (partition) => {
     if (fenced) {
-      const wish = leaving(partition, brokerId, isWhole(partition, brokerId));
+      const left = leaving(partition, brokerId, isWhole(partition, brokerId));
+      const wish = isOlder(partition, brokerId) ? { ...left, older: brokerId } : left;
       const moved = before && onNewMachine(partition, before, broker);
       return moved === undefined ? wish : { ...wish, moved };
     }

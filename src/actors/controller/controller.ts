@@ -20,6 +20,7 @@ import type {
 } from "../../runtime/actor.ts";
 import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
+import { ask } from "../../runtime/routine.ts";
 import { latestGofkaVersionOf } from "../../metadata/features.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
 import { frontDoorRef } from "../front-door/messages.ts";
@@ -85,6 +86,7 @@ export class Controller implements OwnHandlers {
   /** Tells this run of the node from those before. */
   readonly #incarnationId: string;
   #operations = 0;
+  #isResigning = false;
   /** The term in which this node leads once it has been told what there is to take over. */
   #awaitsStock: number | undefined;
 
@@ -317,6 +319,10 @@ export class Controller implements OwnHandlers {
     const wasBehind = own.isBehind;
     if (own.look(this.#environment.monotonicMs())) this.#others.directoriesChanged();
     const { isBehind } = own;
+    if (isBehind && this.#proposer.image !== undefined && !this.#isResigning) {
+      this.#isResigning = true;
+      this.#out.run(this.#resign());
+    }
     if (isBehind === wasBehind) return;
     if (isBehind) {
       const event =
@@ -326,6 +332,12 @@ export class Controller implements OwnHandlers {
     for (let index = 0; index < this.#out.workerCount; index++) {
       this.#out.tell(frontDoorRef(index), "metadataBehind", { isBehind });
     }
+  }
+
+  /** Changes of topics are answered once this node's workers have applied them, so the whole cluster would wait for its disk. */
+  *#resign(): Routine<void> {
+    yield* ask(raftNodeRef(), "resign", {}, Infinity);
+    this.#isResigning = false;
   }
 
   onFailureTold({ outcome, context }: ArgsOf<ControllerSelf, "failureTold">): void {

@@ -6,7 +6,8 @@
 // Eligible (ELR): has left the ISR when that was already below min.insync.replicas. Nothing has been
 //   acknowledged to `acks=all` since then, so it lacks nothing that was.
 // Last known (ELR): has left these sets because it stopped uncleanly, and may lack the end of its log. When both
-//   are empty, the last one that led leads again; another one does only if that has come with another disk.
+//   are empty, the last one that led leads again; another one does only if that has come with another disk or an older
+//   copy.
 //
 // Lives on: anywhere (pure).
 
@@ -44,6 +45,8 @@ export type Wish = {
   readonly isr?: Replicas;
   /** Has stopped uncleanly, and may lack the end of its log. */
   readonly unclean?: number;
+  /** Was restored from an older copy: any other replica that was last known has more. */
+  readonly older?: number;
   readonly assignment?: Assignment;
   /** The replica lies in this data directory from now on. */
   readonly moved?: { readonly brokerId: number; readonly directoryId: string };
@@ -91,7 +94,9 @@ export function changePartition(
   const isForgotten = wish.forgetsEligible === true && old.leader !== NO_LEADER;
   const isEligible = rules.hasElr && isr.length < minInSync && !isForgotten;
   const before = { isr, elr: isEligible ? elr : [] };
-  const lastKnown = lastKnownMembers(old, wish.unclean).filter(keepsLog);
+  const known = lastKnownMembers(old, wish.unclean).filter(keepsLog);
+  const isLastHope = [...isr, ...before.elr, ...known].every((id) => id === wish.older);
+  const lastKnown = isLastHope ? known : known.filter((id) => id !== wish.older);
   const standing = elect(old, { ...before, lastKnown }, replicas, wish, rules);
   const { leader, isUnclean } = standing;
   const isKept = !rules.hasElr && standing.isr.length === 0;

@@ -7,7 +7,7 @@
 import { ZERO_UUID } from "../../base/uuid.ts";
 import { writesEpochs } from "../../metadata/features.ts";
 import type { BrokerRegistration, PartitionRegistration } from "../../metadata/image.ts";
-import { UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";
+import { DOUBTFUL_EPOCH, UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";
 import { hasDisk } from "./partition-planner.ts";
 
 export type FoundDirectory = {
@@ -48,11 +48,25 @@ export function wholeReplicas(
   };
 }
 
-function isWhole(
+/** Replicas in a directory that is known to be an older copy. It may lack much more than a power cut takes. */
+export function olderReplicas(
   before: BrokerRegistration | undefined,
-  { brokerEpoch, hasAllWritten }: FoundDirectory,
-): boolean {
-  if (!hasAllWritten || before === undefined) return false;
-  if (brokerEpoch === UNTOLD_EPOCH) return !writesEpochs(before);
-  return brokerEpoch === before.brokerEpoch;
+  { directories = [] }: Start,
+): (partition: PartitionRegistration, brokerId: number) => boolean {
+  const older = directories
+    .filter(
+      (each) =>
+        before !== undefined && each.brokerEpoch !== DOUBTFUL_EPOCH && !isOfRun(before, each),
+    )
+    .map(({ directoryId }) => directoryId);
+  return (partition, brokerId) =>
+    older.includes(partition.directories[partition.replicas.indexOf(brokerId)]!);
+}
+
+function isWhole(before: BrokerRegistration | undefined, found: FoundDirectory): boolean {
+  return found.hasAllWritten && before !== undefined && isOfRun(before, found);
+}
+
+function isOfRun(run: BrokerRegistration, { brokerEpoch }: FoundDirectory): boolean {
+  return brokerEpoch === UNTOLD_EPOCH ? !writesEpochs(run) : brokerEpoch === run.brokerEpoch;
 }

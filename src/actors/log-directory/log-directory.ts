@@ -79,7 +79,12 @@ class LogDirectory implements Handlers<Self> {
     if (outcome.ok) {
       const inUse = outcome.value.directories.filter((each) => each.failure === null);
       this.inUse = inUse.map(({ path }) => path);
-      for (const { path, brokerEpoch } of inUse) this.epochsFound.set(path, brokerEpoch);
+      for (const { path, brokerEpoch, hasAllWritten } of inUse) {
+        this.epochsFound.set(
+          path,
+          hasAllWritten ? brokerEpoch : Math.min(brokerEpoch, DOUBTFUL_EPOCH),
+        );
+      }
     }
     this.out.reply(context, outcome);
   }

@@ -203,15 +203,13 @@ export class Preparation {
     if (prepared.ok) {
       const { directoryId, stop } = prepared.value;
       const cleanStart = stop !== null;
-      const brokerEpoch = stop?.brokerEpoch ?? (yield* readBootMark(path));
+      const left = stop === null ? yield* readBootMark(path) : { ...stop, hasAllWritten: true };
       this.#out.log("info", "opened the data directory", {
         directory: path,
         clusterId,
         cleanStart,
       });
-      const left =
-        brokerEpoch === null ? doubtful : { cleanStart, hasAllWritten: true, brokerEpoch };
-      return { path, directoryId, ...left, failure: null };
+      return { path, directoryId, ...doubtful, ...left, cleanStart, failure: null };
     }
     const isNeeded = path === this.#directories[0] || path === this.#metadataDirectory;
     if (isNeeded) throw new FaultRaised(prepared);

@@ -7,7 +7,7 @@
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";
-import { readMark, writeMark } from "../../storage/boot-mark.ts";
+import { isCopy, readMark, writeMark } from "../../storage/boot-mark.ts";
 
 export const ORIGIN_FILE = "origin";
 
@@ -20,14 +20,10 @@ export type Origin = "original" | "remounted" | "copied";
 export function* readOrigin(directory: string): Routine<Origin> {
   const mark = yield* readMark(`${directory}/${ORIGIN_FILE}`);
   if (mark === null || mark.written === mark.now) return "original";
-  return fileIn(mark.written) === fileIn(mark.now) ? "remounted" : "copied";
+  return isCopy(mark) ? "copied" : "remounted";
 }
 
 /** The log is known to be current. */
 export function* writeOrigin(directory: string): Routine<void> {
   yield* attempt(writeMark(`${directory}/${ORIGIN_FILE}`, 0));
-}
-
-function fileIn(bootId: string): string {
-  return bootId.slice(bootId.indexOf(":"));
 }
