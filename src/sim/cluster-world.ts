@@ -7,7 +7,7 @@
 // Lives on: the simulator's thread.
 
 import type { Prng } from "../base/prng.ts";
-import { isVoter, majorityOf } from "../actors/raft-node/core/voters.ts";
+import { majorityOf } from "../actors/raft-node/core/voters.ts";
 import { votersOf } from "../actors/raft-node/core/state.ts";
 import { EqualImages } from "./checkers/equal-images.ts";
 import { RaftWatch } from "./checkers/raft-watch.ts";
@@ -178,12 +178,10 @@ export class ClusterWorld {
   /** Every node votes again, with all metadata on its disk, and every replica is in sync. */
   private hasRecovered(): boolean {
     const { nodes, watch, replicas } = this;
-    const voters = votersOf(watch.pinned!);
-    const isWell = nodes.every(({ state, lacksDirectory }, at) => {
-      const nodeId = at + 1;
-      const votes = isVoter(voters, nodeId, watch.directoryOf(nodeId));
-      return state === "up" && !lacksDirectory && votes && watch.hasAll(nodeId);
-    });
+    const isWell = nodes.every(
+      ({ state, lacksDirectory }, at) =>
+        state === "up" && !lacksDirectory && watch.votesAgain(at + 1),
+    );
     return isWell && replicas?.isWhole === true;
   }
 
@@ -350,11 +348,9 @@ export class ClusterWorld {
   private coreIsOfUse(): void {
     const { nodes, prng } = this;
     const voters = this.watch.pinned === undefined ? undefined : votersOf(this.watch.pinned);
-    const voting = nodes.filter((node, at) => {
-      if (!this.wiped.has(node)) return true;
-      const votes = voters !== undefined && isVoter(voters, at + 1, this.watch.directoryOf(at + 1));
-      return votes && this.watch.hasAll(at + 1);
-    });
+    const voting = nodes.filter(
+      (node, at) => !this.wiped.has(node) || this.watch.votesAgain(at + 1),
+    );
     const core = prng.shuffle([...voting]).slice(0, majorityOf(voters ?? settledVoters(nodes)));
     const bad = nodes.filter((node) => !core.includes(node));
     this.faults.heal(core);

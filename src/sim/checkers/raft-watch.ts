@@ -48,9 +48,13 @@ export class RaftWatch {
     this.diskOf = diskOf;
   }
 
-  /** The id of the disk that a node was last seen with. */
-  directoryOf(nodeId: number): string {
-    return this.disks.get(this.diskOf(nodeId))?.directoryId ?? "";
+  /** The node's disk has all committed metadata, and a vote that is committed and not about to be taken away. */
+  votesAgain(nodeId: number): boolean {
+    const directoryId = this.disks.get(this.diskOf(nodeId))?.directoryId ?? "";
+    const sets = this.pinned?.voterHistory.since(this.committedEnd) ?? [];
+    const hasVote =
+      sets.length > 0 && sets.every(({ voters }) => isVoter(voters, nodeId, directoryId));
+    return hasVote && this.hasAll(nodeId);
   }
 
   /** Watches until it is told not to. */
@@ -166,7 +170,7 @@ export class RaftWatch {
   }
 
   /** Everything that is committed is surely on the node's disk. */
-  hasAll(nodeId: number): boolean {
+  private hasAll(nodeId: number): boolean {
     const found = durableMetadata(this.diskOf(nodeId), METADATA_DIRECTORY);
     const end = this.committedEnd;
     return (found.snapshot?.endOffset ?? 0) >= end || found.batchAt(end) !== undefined;
