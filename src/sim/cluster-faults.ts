@@ -9,6 +9,7 @@
 import type { Prng } from "../base/prng.ts";
 import type { ClusterFault, ClusterPlan, Moment } from "./cluster-plan.ts";
 import { isDiskFault } from "./cluster-plan.ts";
+import type { DiskVictims } from "./disk-faults.ts";
 import { DiskFaults } from "./disk-faults.ts";
 import type { SimDisk, SimDiskOptions } from "./disk.ts";
 import type { SimNetwork } from "./network.ts";
@@ -22,17 +23,10 @@ const MOMENT_WITHIN_MS = 300;
 const STOP_WITHIN_MS = 5_000;
 const LINGER_MS = 1_500;
 
-export type ClusterVictims = {
+export type ClusterVictims = Omit<DiskVictims, "later"> & {
   readonly scheduler: Scheduler;
   readonly network: SimNetwork;
   readonly peers: SimPeerNetwork;
-  readonly nodes: readonly SimNode[];
-  /** Number of data directories of each node. */
-  readonly directories: number;
-  /** Whether the cluster can do without what this node has on disk. */
-  mayLoseDisk(node: SimNode): boolean;
-  /** Records that the node has acknowledged may be missing on its disk. */
-  suspect(node: SimNode): void;
   newDisk(node: SimNode): SimDisk;
 };
 
@@ -51,16 +45,7 @@ export class ClusterFaults {
     this.calmDisk = calmDisk;
     this.prng = victims.scheduler.stream("faults");
     const later = (afterMs: number, run: () => void): void => this.later(afterMs, run);
-    this.disks = new DiskFaults(
-      {
-        nodes: victims.nodes,
-        directories: victims.directories,
-        mayLoseDisk: (node) => victims.mayLoseDisk(node),
-        suspect: (node) => victims.suspect(node),
-        later,
-      },
-      victims.scheduler.stream("faults of disks"),
-    );
+    this.disks = new DiskFaults({ ...victims, later }, victims.scheduler.stream("faults of disks"));
   }
 
   begin({ faults }: Pick<ClusterPlan, "faults">): void {

@@ -71,6 +71,8 @@ export class ClusterWorld {
   private readonly lacking = new Set<SimNode>();
   /** The same, for good. */
   private readonly hadFaults = new Set<SimNode>();
+  /** The node whose disk was lost or failed last. */
+  private harmed: SimNode | undefined;
   private isCalm = false;
 
   constructor(plan: ClusterPlan, bug?: PlantedBug) {
@@ -107,6 +109,7 @@ export class ClusterWorld {
         directories: config.directories ?? 1,
         suspect: (node) => void this.hadFaults.add(node),
         mayLoseDisk: (node) => this.mayLoseDisk(node),
+        mayFailDisk: (node) => this.mayFailDisk(node),
         newDisk: (node) => this.newDisk(`${node.name} ${scheduler.eventsHandled}`),
       },
       this.diskOptions,
@@ -169,19 +172,28 @@ export class ClusterWorld {
     if (pinned === undefined || votersOf(pinned).length < 3) return false;
     // Another node's directory must not be emptied along with its own: the node would begin to use it.
     if (node.config.logDirectories.length > (this.config.directories ?? 1)) return false;
-    const isFirst = this.wiped.size === 0;
-    if (!isFirst && (this.config.directories === undefined || !this.hasRecovered())) return false;
+    if (this.wiped.size > 0 && this.config.directories === undefined) return false;
+    const isFirst = this.wiped.size === 0 && (this.harmed ?? node) === node;
+    if (!isFirst && !this.hasRecovered()) return false;
     this.wiped.add(node);
+    this.harmed = node;
+    return true;
+  }
+
+  /** A failed disk counts as lost until it is back, and records survive fewer than min.insync.replicas lost disks. */
+  private mayFailDisk(node: SimNode): boolean {
+    if ((this.harmed ?? node) !== node && !this.hasRecovered()) return false;
+    this.harmed = node;
     return true;
   }
 
   /** Every node votes again, with all metadata on its disk, and every replica is in sync. */
   private hasRecovered(): boolean {
     const { nodes, watch, replicas } = this;
-    const isWell = nodes.every(
-      ({ state, lacksDirectory }, at) =>
-        state === "up" && !lacksDirectory && watch.votesAgain(at + 1),
-    );
+    const isWell = nodes.every(({ state, lacksDirectory, disk }, at) => {
+      const hasDisks = !lacksDirectory && disk.failsBelow === null && disk.readOnlyBelow === null;
+      return state === "up" && hasDisks && watch.votesAgain(at + 1);
+    });
     return isWell && replicas?.isWhole === true;
   }
 

@@ -19,6 +19,8 @@ export type DiskVictims = {
   readonly directories: number;
   /** Whether the cluster can do without what this node has on disk. */
   mayLoseDisk(node: SimNode): boolean;
+  /** The same for a disk that fails and is repaired later. */
+  mayFailDisk(node: SimNode): boolean;
   /** Records that the node has acknowledged may be missing on its disk. */
   suspect(node: SimNode): void;
   later(afterMs: number, run: () => void): void;
@@ -62,10 +64,9 @@ export class DiskFaults {
           disk.standsStill = { below: this.#oneDirectory(), syncsAlone: this.#prng.chance(0.3) };
         });
       case "failDirectory":
-        node.disk.failsBelow = this.#oneDirectory();
-        return this.#untilRestart(fault, node);
       case "readOnlyDirectory":
-        node.disk.readOnlyBelow = this.#oneDirectory();
+        if (!this.#victims.mayFailDisk(node)) return;
+        node.failDirectory(this.#oneDirectory(), kind === "readOnlyDirectory");
         return this.#untilRestart(fault, node);
     }
   }

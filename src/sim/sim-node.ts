@@ -86,7 +86,7 @@ export class SimNode {
   readonly writesLostMs: number[] = [];
   /** When its process last stood still; one that is killed or begins anew has not. */
   stoodStill: { readonly fromMs: number; readonly toMs: number } | undefined;
-  /** A data directory was deleted under this process. The metadata may still count on it. */
+  /** A data directory was deleted or has failed under this process. The metadata may still count on it. */
   lacksDirectory = false;
   private pausedMs = 0;
   /** Whatever it has had, the latest last. */
@@ -205,6 +205,14 @@ export class SimNode {
     this.lacksDirectory = true;
     this.disks.splice(-1, 0, before);
     this.disk.replaceDirectory(directory, null, prng);
+  }
+
+  /** Writes that weren't synced may be lost with it. */
+  failDirectory(directory: string, isReadOnly: boolean): void {
+    this.writesLostMs.push(this.scheduler.nowMs());
+    this.lacksDirectory = true;
+    if (isReadOnly) this.disk.readOnlyBelow = directory;
+    else this.disk.failsBelow = directory;
   }
 
   /** As by SIGSTOP. */

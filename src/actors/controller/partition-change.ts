@@ -95,7 +95,9 @@ export function changePartition(
   const isEligible = rules.hasElr && isr.length < minInSync && !isForgotten;
   const before = { isr, elr: isEligible ? elr : [] };
   const known = lastKnownMembers(old, wish.unclean).filter(keepsLog);
-  const isLastHope = [...isr, ...before.elr, ...known].every((id) => id === wish.older);
+  const isLastHope = [...isr, ...before.elr, ...known].every(
+    (id) => id === wish.older || !rules.hasDisk(id),
+  );
   const lastKnown = isLastHope ? known : known.filter((id) => id !== wish.older);
   const standing = elect(old, { ...before, lastKnown }, replicas, wish, rules);
   const { leader, isUnclean } = standing;

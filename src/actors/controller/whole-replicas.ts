@@ -7,7 +7,7 @@
 import { ZERO_UUID } from "../../base/uuid.ts";
 import { writesEpochs } from "../../metadata/features.ts";
 import type { BrokerRegistration, PartitionRegistration } from "../../metadata/image.ts";
-import { DOUBTFUL_EPOCH, UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";
+import { COPIED_EPOCH, DOUBTFUL_EPOCH, UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";
 import { hasDisk } from "./partition-planner.ts";
 
 export type FoundDirectory = {
@@ -54,10 +54,13 @@ export function olderReplicas(
   { directories = [] }: Start,
 ): (partition: PartitionRegistration, brokerId: number) => boolean {
   const older = directories
-    .filter(
-      (each) =>
-        before !== undefined && each.brokerEpoch !== DOUBTFUL_EPOCH && !isOfRun(before, each),
-    )
+    .filter((found) => {
+      if (before === undefined || found.brokerEpoch === DOUBTFUL_EPOCH) return false;
+      // The latest run left no mark in a directory that it couldn't use.
+      const isMarked =
+        found.brokerEpoch === COPIED_EPOCH || before.logDirs.includes(found.directoryId);
+      return isMarked && !isOfRun(before, found);
+    })
     .map(({ directoryId }) => directoryId);
   return (partition, brokerId) =>
     older.includes(partition.directories[partition.replicas.indexOf(brokerId)]!);
