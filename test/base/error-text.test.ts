@@ -24,7 +24,7 @@ it("each address of a host is told of", async () => {
   });
   const [error] = (await once(socket, "error")) as [Error];
   assert.equal(error.message, "");
-  assert.match(errorText(error), /^connect ECONNREFUSED 127\.0\.0\.1:\d+, connect \w+ ::1:\d+/);
+  assert.match(errorText(error), /^connect ECONNREFUSED 127\.0\.0\.1:\d+, connect \w+ \[::1\]:\d+/);
   assert.equal(errorText(new Error("as it is")), "as it is");
   assert.equal(errorText("no error at all"), "no error at all");
 });

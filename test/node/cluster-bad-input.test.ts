@@ -190,22 +190,26 @@ describe("three nodes that are told nonsense", () => {
     await client.createTopic("after", 1);
   });
 
-  it("know a voter without its disk, and one that was removed, for what they are", async () => {
+  it("give a new disk the vote, and none to a voter that was removed", async () => {
     await using cluster = await Gofka.startCluster({ config: quick });
     const victim = cluster.nodes.find(({ nodeId }) => nodeId === 3)!;
     const disk = dataOf(cluster.directory, 3);
-    const lost = decodeMetaProperties(readFileSync(join(disk, "meta.properties")));
-    assert.ok(lost.ok);
-    await logged(cluster, 1, `3:${lost.value.directoryId}`);
+    const directoryId = (): string => {
+      const properties = decodeMetaProperties(readFileSync(join(disk, "meta.properties")));
+      assert.ok(properties.ok);
+      return properties.value.directoryId;
+    };
+    await logged(cluster, 1, `3:${directoryId()}`);
     await victim.kill();
     rmSync(disk, { recursive: true });
     await victim.start();
-    await logged(cluster, 3, "this node.id is a voter with another directory id");
+    await logged(cluster, 3, "this node has a new disk");
+    await logged(cluster, 1, `3:${directoryId()}`);
 
     const removal = {
       clusterId: null,
       voterId: 3,
-      voterDirectoryId: lost.value.directoryId,
+      voterDirectoryId: directoryId(),
     };
     const leader = await cluster.controller();
     using client = new TestClient(leader.bootstrapServers);

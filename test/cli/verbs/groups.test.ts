@@ -114,7 +114,10 @@ for (const protocol of ["classic", "consumer"] as const) {
       const both = await run("groups reset billing --from-file - --topic orders --yes");
       assert.match(both.err, /--from-file says for which topics: leave out --topic/);
       const refused = await run("groups reset billing --from-file - --yes", { stdin: broken });
-      assert.match(refused.err, /^gofka: -, line 2 is not topic,partition,offset: "orders,zero,1"/);
+      assert.match(
+        refused.err,
+        /^gofka: -, line 2 is not topic,partition,offset: "zero" isn't a whole number/,
+      );
       const gone = await run("groups reset billing --from-file - --yes", { stdin: "Total,0,1\n" });
       assert.match(gone.err, /no broker leads Total-0, or it doesn't exist/);
     });
