@@ -8,6 +8,10 @@ import { Producer } from "../../src/client/producer.ts";
 import { ErrorCode } from "../../src/protocol/error-codes.ts";
 import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
 import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from "../../src/protocol/messages/19-create-topics.ts";
+import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
 } from "../../src/protocol/messages/55-describe-quorum.ts";
@@ -17,6 +21,7 @@ import { DiskByHand } from "../support/disk-by-hand.ts";
 import { SimCluster } from "../support/sim-cluster.ts";
 
 const metadata = { request: MetadataRequest, response: MetadataResponse };
+const createTopics = { request: CreateTopicsRequest, response: CreateTopicsResponse };
 const quorum = { request: DescribeQuorumRequest, response: DescribeQuorumResponse };
 const TOPIC = "replicated";
 const FIRST = "/data";
@@ -389,6 +394,21 @@ describe("a partition's folder that is deleted while its node is stopped", () =>
     stage.cluster.pass(10_000);
     stage.start(3);
     assert.equal(stage.nextOffset(), 1);
+  });
+
+  it("doesn't keep its node from starting while another one is the controller", () => {
+    const stage = new Stage(1, { settings: { "log.dirs": FIRST } });
+    const { leader, follower: victim } = stage.controllers();
+    const assignments = [{ partitionIndex: 0, brokerIds: [leader, victim] }];
+    const configs = [{ name: "min.insync.replicas", value: "2" }];
+    const topics = [
+      { name: "pair", numPartitions: -1, replicationFactor: -1, assignments, configs },
+    ];
+    stage.cluster.ask(stage.cluster.client(victim), createTopics, { topics });
+    stage.stop(victim);
+    const disk = new DiskByHand(stage.cluster.node(victim).disk.port((_, run) => run()));
+    disk.do("rename", { from: `${FIRST}/pair-0`, to: "/deleted" });
+    stage.start(victim);
   });
 });
 

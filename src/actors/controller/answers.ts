@@ -112,6 +112,10 @@ export class Answers {
     return Math.max(asked, this.#context.timeoutMs);
   }
 
+  #waitersFor({ answeredWhen }: Request["operation"]): Waiters {
+    return answeredWhen === "committed" ? this.#forCommit : this.#forWorkers;
+  }
+
   #refuse({ operation, args, to }: Request, why: Refusal): void {
     this.#out.reply(to, operation.refuse(args, why));
   }
@@ -135,7 +139,7 @@ export class Answers {
     const ending: Ending = {
       answer: () => this.#out.reply(to, answer),
       refuse: (why) => this.#refuse(request, why),
-      waiters: operation.answeredWhen === "committed" ? this.#forCommit : this.#forWorkers,
+      waiters: this.#waitersFor(operation),
       timeoutMs: this.#timeoutOf(args),
     };
     // What changes nothing could be told by a leader that is none any more (Raft 6.4).
@@ -207,7 +211,7 @@ export class Answers {
         this.#answerAt(offset, {
           answer: () => this.#out.reply(to, value),
           refuse: (why) => this.#refuse(request, why),
-          waiters: this.#forWorkers,
+          waiters: this.#waitersFor(request.operation),
           timeoutMs,
         }),
       failed: (why) => this.#refuse(request, failures[why]),
