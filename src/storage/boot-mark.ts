@@ -3,14 +3,14 @@
 // running: nothing of what it had written is lost. After a power cut another one runs.
 //
 // The mark carries the broker's epoch, as the mark of a clean stop does. It also names the file it stands in, because
-// a restored copy is another file. It needs no sync: one that a power cut spoils, or brings back from earlier, names no
-// system that runs.
+// a restored copy is another file. It is synced, or a power cut could bring back an earlier run's epoch, and the directory would
+// pass for an older copy.
 //
 // Lives on: anywhere (over the Disk port).
 
 import { need } from "../base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
-import { attempt, tryDisk } from "../runtime/routine.ts";
+import { attempt, disk, tryDisk } from "../runtime/routine.ts";
 import { COPIED_EPOCH } from "./clean-shutdown.ts";
 import { readSmallFile, unlinkIfThere, writeAll, writeDerivedFile } from "./disk-steps.ts";
 import { bytesOf } from "./text-file.ts";
@@ -64,6 +64,7 @@ export function* writeMark(path: string, brokerEpoch: number): Routine<void> {
   const bootId = yield* tryDisk("bootId", { path });
   if (!bootId.ok || bootId.value === null) return yield* unlinkIfThere(path);
   need(yield* writeAll(path, 0, [bytesOf(`${bootId.value}\n${brokerEpoch}\n`)]));
+  yield* disk("datasync", { path });
 }
 
 export function* removeBootMark(directory: string): Routine<void> {

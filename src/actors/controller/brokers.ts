@@ -41,7 +41,7 @@ export function registrationRecords(
   const leaders = partitionChanges(context, turn, (partition) => {
     if (fenced) {
       const left = leaving(partition, brokerId, isWhole(partition, brokerId));
-      const wish = isOlder(partition, brokerId) ? { ...left, older: brokerId } : left;
+      const wish = left && isOlder(partition, brokerId) ? { ...left, older: brokerId } : left;
       const moved = before && onNewMachine(partition, before, broker);
       return moved === undefined ? wish : { ...wish, moved };
     }

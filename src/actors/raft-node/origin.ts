@@ -1,7 +1,7 @@
 // `origin`, a file beside the metadata log, holds its own inode, time of birth, device and the machine's boot id. A node that
 // finds other values there than the file has now knows that the log may be an older copy (core/doubt.ts).
 //
-// The file needs no sync: without it the log is trusted, as logs of earlier releases are.
+// Without the file the log is trusted, as logs of earlier releases are.
 //
 // Lives on: the metadata worker (part of the raft node).
 

@@ -35,7 +35,7 @@ import { setTimer } from "./timers.ts";
 import { voterStates } from "./voter-states.ts";
 
 /** Election timeouts for which a node waits for the other voters after a reboot, in case its volume was restored. */
-const REMOUNTED_TIMEOUTS = 10;
+const REMOUNTED_TIMEOUTS = 5;
 /** Committed entries wait for a healthy disk as well, for the time of a sync. */
 const STUCK_AFTER_MS = 100;
 
