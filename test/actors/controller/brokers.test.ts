@@ -8,6 +8,7 @@ import { fencing, registrationRecords, unfencing } from "../../../src/actors/con
 import { planCreateTopics } from "../../../src/actors/controller/operations/create-topics.ts";
 import { planElectLeaders } from "../../../src/actors/controller/operations/elect-leaders.ts";
 import { planFailReplica } from "../../../src/actors/controller/operations/fail-replica.ts";
+import { registerBroker } from "../../../src/actors/controller/operations/register-broker.ts";
 import { planStopBroker } from "../../../src/actors/controller/operations/stop-broker.ts";
 import { planUnregisterBroker } from "../../../src/actors/controller/operations/unregister-broker.ts";
 import { planUpdateFeatures } from "../../../src/actors/controller/operations/update-features.ts";
@@ -23,6 +24,7 @@ import {
   lostPower,
   settingsOf,
   wellStopped,
+  withEpoch,
 } from "./plan-context.ts";
 
 /** Three brokers, and a topic with a partition on each. */
@@ -129,6 +131,20 @@ describe("a broker", () => {
     const next = { ...brokerOf({ ...settingsOf(), nodeId: 1 }, idOf(802)), fenced: true };
     apply(context, registrationRecords(context, next, lostPower));
     assert.equal(leaders(context), "-1/1 2/0 3/0");
+  });
+
+  test("that registers twice, because the answer was lost, keeps its epoch and stays eligible", () => {
+    const context = stage();
+    const broker = { ...brokerOf({ ...settingsOf(), nodeId: 2 }, idOf(803)), fenced: true };
+    const brokers = { isTooOld: () => false, isTaken: () => false, isThere: () => {} };
+    const register = () => {
+      const plan = registerBroker.plan(context, { broker, ...withEpoch(killed, 1) }, brokers);
+      assert.equal(carryOut(context.image, plan).errorCode, ErrorCode.NONE);
+      return brokerIn(context, 2).brokerEpoch;
+    };
+    const epochs = [register(), register()];
+    assert.deepEqual(context.image.topicByName("a")!.partitions[1]!.eligibleLeaderReplicas, [2]);
+    assert.equal(epochs[1], epochs[0]);
   });
 });
 

@@ -1,4 +1,4 @@
-// A broker of this or another node is there; its epoch is given by where it is registered.
+// Registers a broker that has started. Its epoch is the offset of the registration.
 //
 // Lives on: anywhere (pure).
 
@@ -68,10 +68,9 @@ function planRegisterBroker(
       : undefined;
   if (refused !== undefined) return { records: [], results: { errorCode: refused } };
   brokers.isThere(broker.brokerId);
-  const records = registrationRecords(context, broker, {
-    cleanStart,
-    hasAllWritten,
-    directories,
-  });
+  // A broker asks again if the answer was lost. Its directories still name the run before, and would pass for older copies.
+  const isRepeated = image.brokers().get(broker.brokerId)?.incarnationId === broker.incarnationId;
+  const start = { cleanStart, hasAllWritten, directories };
+  const records = isRepeated ? [] : registrationRecords(context, broker, start);
   return { records, results: { errorCode: ErrorCode.NONE }, inParts: true };
 }
