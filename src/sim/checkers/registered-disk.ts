@@ -29,12 +29,10 @@ export class RegisteredDisks {
   of(image: MetadataImage, nodeId: number): readonly SimDisk[] {
     const logDirs = image.brokers().get(nodeId)?.logDirs ?? [];
     const disks = this.#disksOf(nodeId);
-    const at = disks.slice(0, this.#seen.get(nodeId)?.disks).findLastIndex((disk) =>
-      DATA_DIRECTORIES.some((directory) => {
-        const directoryId = directoryIdOn(disk, directory);
-        return directoryId !== undefined && logDirs.includes(directoryId);
-      }),
-    );
+    const at = disks.slice(0, this.#seen.get(nodeId)?.disks).findLastIndex((disk) => {
+      const found = DATA_DIRECTORIES.map((directory) => directoryIdOn(disk, directory));
+      return logDirs.length > 0 && logDirs.every((directoryId) => found.includes(directoryId));
+    });
     return at < 0 ? [] : disks.slice(at);
   }
 }
