@@ -64,6 +64,7 @@ export class SmallDisk {
   restore(): void {
     this.empty();
     cpSync(this.copy, this.data, { recursive: true, preserveTimestamps: true });
+    execFileSync("sync", ["-f", this.path]);
   }
 
   empty(): void {
