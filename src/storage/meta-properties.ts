@@ -28,6 +28,9 @@ export function encodeMetaProperties(properties: MetaProperties): Uint8Array {
 /** A missing `directory.id` comes as the empty string. */
 export function decodeMetaProperties(bytes: Uint8Array): Outcome<MetaProperties> {
   const values = propertiesOf(bytes);
+  if (values.size === 0) {
+    return failure("corrupt", "meta.properties is empty; was it copied just before a power cut?");
+  }
   const version = values.get("version");
   if (version !== "0" && version !== "1") {
     return failure(
