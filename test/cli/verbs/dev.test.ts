@@ -1,15 +1,29 @@
 // `gofka dev`, as it is typed.
 
 import assert from "node:assert/strict";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { TestClient } from "../../support/kafka-client.ts";
-import { freePorts } from "../../support/node-cluster.ts";
 import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka } from "./stage.ts";
 
 const ready = /ready at (\S+?),? data.*Ctrl-C ends it\.\n$/s;
+
+/** The first of the ports for two nodes and their controllers. They lie below those that outgoing connections get. */
+async function freeRange(): Promise<number> {
+  const isFree = (port: number): Promise<boolean> =>
+    new Promise((resolve) => {
+      const server = createServer().once("error", () => resolve(false));
+      server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
+    });
+  for (let first = 21_000; first < 23_000; first += 20) {
+    const free = await Promise.all([0, 1, 10, 11].map((offset) => isFree(first + offset)));
+    if (free.every(Boolean)) return first;
+  }
+  assert.fail("no free ports");
+}
 
 describe("gofka dev", () => {
   it("has the topics that were asked for, and its clients need no settings", async (t) => {
@@ -44,13 +58,13 @@ describe("gofka dev", () => {
   });
 
   it("keeps several nodes' data, and starts them again with it", async (t) => {
-    const [port] = await freePorts(1);
+    const port = await freeRange();
     const words = ["dev", "--nodes", "2", "--topic", "kept", "--data-dir"];
     const folder = join(scratchDirectory(t), "data");
     for (const round of [1, 2]) {
       const nodes = runGofka(t, [...words, folder, "--port", String(port)]);
       const [, addresses = ""] = await nodes.heard(ready);
-      assert.equal(addresses, `127.0.0.1:${port},127.0.0.1:${port! + 1}`);
+      assert.equal(addresses, `127.0.0.1:${port},127.0.0.1:${port + 1}`);
       using client = new TestClient(addresses.split(",")[1]!);
       const [topic] = (await client.metadata(["kept"])).topics;
       assert.equal(topic!.partitions[0]!.replicaNodes.length, 2);
@@ -60,7 +74,7 @@ describe("gofka dev", () => {
       nodes.signal("SIGTERM");
       assert.equal((await nodes.ended()).code, 0);
     }
-    const other = await gofka(`${words.join(" ")} ${folder} --port ${port! + 1}`);
+    const other = await gofka(`${words.join(" ")} ${folder} --port ${port + 1}`);
     assert.equal(other.code, 1);
     assert.match(other.err, new RegExp(`have ports from ${port} on: leave --port out`));
   });
