@@ -20,10 +20,4 @@ describe("an edited meta.properties", () => {
       assert.ok(decoded.ok);
     });
   }
-
-  it("is called empty if nothing is left of it", () => {
-    const decoded = decodeMetaProperties(new Uint8Array(0));
-    assert.ok(!decoded.ok);
-    assert.match(decoded.detail, /is empty/);
-  });
 });

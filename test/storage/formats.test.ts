@@ -125,7 +125,8 @@ describe("text files", () => {
 
   it("says what is wrong", () => {
     for (const [text, word] of [
-      ["", "version"],
+      ["", "empty"],
+      ["node.id=1\n", "version"],
       ["version=1\ncluster.id=a\n", "node.id"],
       ["version=1\nnode.id=1\n", "cluster.id"],
       ["version=1\nnode.id=one\ncluster.id=a\n", "node.id"],
