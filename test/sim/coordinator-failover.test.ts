@@ -154,10 +154,11 @@ const faults: readonly Fault[] = [
     boundMs: 5_000,
     begin: (disk) => (disk.standsStill = { below: SECOND, syncsAlone: false }),
   },
-  // The node ends, and markers for its partitions go to the new leaders.
+  // The node ends, and markers for its partitions go to the new leaders. A client's backoff doubles, so a group
+  // that misses its new coordinator just before one second tries again at 1.8 s.
   {
     what: "holds the metadata and fails",
-    boundMs: 1_500,
+    boundMs: 2_000,
     begin: (disk) => (disk.failsBelow = FIRST),
   },
   // The node can't learn that its coordinators have been replaced.
