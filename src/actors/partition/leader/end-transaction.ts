@@ -19,7 +19,7 @@ import { keepCut } from "../maintenance.ts";
 import type { ProduceReply } from "../messages.ts";
 import { refusals } from "../refusals.ts";
 import type { ArgsOf, PartitionState, ReplyOf } from "../state.ts";
-import { isHandingOver, mustSyncNow, settleAppend, tooFewInSync } from "./produce.ts";
+import { isHandingOver, mustSyncNow, queueWrite, settleAppend, tooFewInSync } from "./produce.ts";
 
 type Marker = ArgsOf<"endTransaction">;
 
@@ -35,8 +35,7 @@ export function endTransaction(
   }
   // A marker is answered like a batch; the coordinator looks at the error code alone.
   const writer = replyTo as ReplyTo<ProduceReply>;
-  p.queuedWrites.add(writer);
-  p.queue.enter(function* () {
+  queueWrite(p, writer, function* () {
     if (!p.queuedWrites.begin(writer)) return;
     const errorCode = yield* refusalOf(p, marker);
     if (errorCode !== ErrorCode.NONE) p.out.reply(replyTo, refusals.endTransaction(errorCode));

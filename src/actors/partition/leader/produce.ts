@@ -57,17 +57,21 @@ export function produce(
   const plain = replyTo.worker === p.out.workerIndex ? appendBatch : appendMoved;
   const append = args.isTraced === true ? timed(p, plain) : plain;
   const { transaction } = args;
-  if (transaction === undefined) {
-    p.queuedWrites.add(replyTo);
-    return p.queue.enter(() => append(p, args, replyTo));
-  }
+  if (transaction === undefined) return queueWrite(p, replyTo, () => append(p, args, replyTo));
   verifyTransaction(p, args, transaction, {
-    enter: (verification) => {
-      p.queuedWrites.add(replyTo);
-      p.queue.enter(() => append(p, args, replyTo, verification));
-    },
+    enter: (verification) => queueWrite(p, replyTo, () => append(p, args, replyTo, verification)),
     refuse: (errorCode, why) => p.out.reply(replyTo, produceRefusal(errorCode, why)),
   });
+}
+
+/** Queues a write so that `diskHangs` can reject it while it waits. */
+export function queueWrite(
+  p: PartitionState,
+  writer: ReplyOf<"produce">,
+  write: () => Routine<void>,
+): void {
+  p.queuedWrites.add(writer);
+  p.queue.enter(write);
 }
 
 /**
