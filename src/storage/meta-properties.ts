@@ -8,6 +8,7 @@ import { failure, success } from "../base/outcome.ts";
 import { bytesOf, linesOf, wholeNumber } from "./text-file.ts";
 
 export const META_PROPERTIES_FILE = "meta.properties";
+export const META_PROPERTIES_BYTES_MAX = 64 * 1024;
 
 export type MetaProperties = {
   readonly clusterId: string;

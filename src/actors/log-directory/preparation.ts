@@ -25,6 +25,7 @@ import type { MetaProperties } from "../../storage/meta-properties.ts";
 import {
   decodeMetaProperties,
   encodeMetaProperties,
+  META_PROPERTIES_BYTES_MAX,
   META_PROPERTIES_FILE,
 } from "../../storage/meta-properties.ts";
 import { partitionOfDirectory, readTopicId } from "../../storage/partition-directory.ts";
@@ -39,7 +40,6 @@ import type {
 } from "./messages.ts";
 
 /** meta.properties is a few lines; anything larger is not one. */
-const META_PROPERTIES_BYTES_MAX = 64 * 1024;
 const METADATA_LOG = "gofka-metadata-0";
 
 const WHOSE =

@@ -15,7 +15,11 @@ import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
 import { readSmallFile } from "../../storage/disk-steps.ts";
 import type { MetaProperties } from "../../storage/meta-properties.ts";
-import { decodeMetaProperties, META_PROPERTIES_FILE } from "../../storage/meta-properties.ts";
+import {
+  decodeMetaProperties,
+  META_PROPERTIES_BYTES_MAX,
+  META_PROPERTIES_FILE,
+} from "../../storage/meta-properties.ts";
 import { addEntries } from "./applier.ts";
 import type { VoterSet } from "./core/voters.ts";
 import { isVacant, isVoter, LOST_DIRECTORY, majorityOf, voterOf } from "./core/voters.ts";
@@ -28,7 +32,6 @@ import { Snapshots } from "./snapshots.ts";
 
 const TERMS_SKIPPED = 10_000;
 const OFFSETS_SKIPPED = 100_000_000;
-const META_PROPERTIES_BYTES_MAX = 64 * 1024;
 /** Nothing is appended, so any size will do. */
 const SEGMENT_BYTES = 1024 * 1024 * 1024;
 
