@@ -1,5 +1,5 @@
-// Programs in JavaScript are told of an option that is misspelt: a store that silently got another name than was meant
-// would be missed after the next change.
+// Rejects misspelt and mistyped options, which JavaScript callers get no type errors for. A store that silently got a
+// generated name would lose its state when the topology changes.
 //
 // Lives on: anywhere (pure).
 
@@ -33,7 +33,7 @@ export const aWholeNumber = (min: number, max: number): Rule => ({
   fits: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
 });
 
-/** `anything`: whoever uses it looks at it more closely. */
+/** `anything`: the operator that takes the option validates it. */
 const rules = {
   name: aText,
   store: aText,

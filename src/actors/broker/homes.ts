@@ -87,7 +87,7 @@ function emptiest(loads: Map<LogDirectory, number>): LogDirectory | undefined {
 }
 
 /**
- * Reports replicas that lie in another directory than the metadata says, until it agrees. The controller goes by the
+ * Reports replicas whose directory differs from the metadata, until it agrees. The controller goes by the
  * metadata when it decides which replicas a failed, full or replaced disk has taken along.
  */
 export class MovedReplicas {

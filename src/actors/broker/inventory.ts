@@ -22,7 +22,7 @@ export function* standingOf(b: BrokerState): Routine<BrokerStanding> {
   for (const own of partitions.values()) {
     const registration = registrations.of(own);
     const { isr = [], addingReplicas = [] } = registration ?? {};
-    // A new partition has no directory for a moment, and one that was moved by hand lies in another.
+    // A new partition has no directory for a moment, and one that was moved by hand is in another.
     const isListed = registration && self && isInOfflineDirectory(registration, self);
     offline += Number(isListed === true && offlineReason(own) !== null);
     // One that a partition is still getting is not needed yet.

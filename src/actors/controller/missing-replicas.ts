@@ -50,7 +50,7 @@ export function wantNoMoreReplicas(
   return wantedFactor(image, topicId) === undefined ? [] : [wish(topicId, null)];
 }
 
-/** Adds the replicas that are missing and that there is a node for. */
+/** Adds missing replicas as far as there are nodes for them. */
 export function missingReplicas(context: PlanContext): readonly MetadataRecord[] {
   const { image, config } = context;
   if (requireLevel(image, "replicas") !== undefined) return [];

@@ -48,7 +48,7 @@ export type Wish = {
   /** Was restored from an older copy: any other replica that was last known has more. */
   readonly older?: number;
   readonly assignment?: Assignment;
-  /** The replica lies in this data directory from now on. */
+  /** The replica is in this data directory from now on. */
   readonly moved?: { readonly brokerId: number; readonly directoryId: string };
   /** The first replica is to lead if it can, whoever does. */
   readonly prefersFirst?: true;

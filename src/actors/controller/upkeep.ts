@@ -1,6 +1,6 @@
-// What a controller that leads does without being asked: leadership goes back to the preferred replicas,
-// partitions that nobody leads get a leader as soon as their topic allows it, and topics
-// get the replicas that they lack (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
+// Background work of the active controller. It returns leadership to preferred replicas, elects leaders for leaderless
+// partitions once their topic allows it, and adds missing replicas
+// (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
 //
 // Lives on: the metadata worker (part of the controller).
 

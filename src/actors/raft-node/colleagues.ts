@@ -171,7 +171,7 @@ export class Colleagues {
     this.#out.peer({ do: "dial", lane: "control", nodeId, address: { host, port } });
   }
 
-  /** What a node says, as a step takes it; undefined when it makes no sense or is to be ignored. */
+  /** Decodes a peer's message into a Raft event. Undefined if it is malformed or must be ignored. */
   understand(
     { nodeId: from, directoryId, message: said }: Args<"peerMessage">,
     raft: RaftState,

@@ -60,7 +60,7 @@ export async function showStatus(
   return allRun && areReplicated && isWell ? 0 : NOT_ALL_WELL;
 }
 
-/** What `gofka cluster health` finds: votes, disks and missing replicas aren't in the tables. */
+/** Prints the findings of `gofka cluster health`, because the tables omit votes, disks and missing replicas. */
 async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
   const look = await askNodes(running, async (client) => {
     try {

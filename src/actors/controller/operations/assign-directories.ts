@@ -1,4 +1,4 @@
-// A broker reports the data directories that its replicas really lie in (AssignReplicasToDirs, KIP-858): an administrator
+// A broker reports the data directories that really hold its replicas (AssignReplicasToDirs, KIP-858): an administrator
 // has moved them, or they are being copied again to a new disk.
 //
 // A partition without a leader is left alone. It may be waiting for the very disk that the metadata names.
