@@ -1,6 +1,4 @@
 // Apache's own producer benchmark, org.apache.kafka.tools.ProducerPerformance, as another load.
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { usageOf } from "./broker.ts";

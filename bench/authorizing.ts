@@ -1,7 +1,5 @@
 // What an authorisation costs: nanoseconds for a resource, with few ACLs and with 100,000 of several kinds.
 //   node bench/authorizing.ts
-//
-// Lives on: the developer's machine.
 
 import type { Acl } from "../src/security/acl.ts";
 import type { Asker } from "../src/security/authorizer.ts";

@@ -1,8 +1,6 @@
 // A broker as a child process, whoever's: started, asked whether it answers, measured from /proc,
 // stopped, killed. bench/peer/kafka.ts and bench/gofka.ts make them; benchmarks and the foreign
 // clients' runners use them without knowing which it is.
-//
-// Lives on: the developer's machine and CI.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";

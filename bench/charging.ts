@@ -1,8 +1,6 @@
 // What quotas cost a request: nanoseconds where there are none, and where its client has one, on a node of one worker
 // and of four. And what 100,000 clients with quotas take of memory.
 //   node --expose-gc bench/charging.ts
-//
-// Lives on: the developer's machine.
 
 import { Quotas } from "../src/actors/front-door/quotas/quotas.ts";
 import type { RequestContext } from "../src/actors/front-door/request-context.ts";

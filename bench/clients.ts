@@ -4,13 +4,11 @@
 //
 //   npm run bench:clients -- [--rounds 5] [--seconds 5] [--only consume-100] [--clients gofka,kafkajs]
 //                            [--against kafka] [--profile DIRECTORY]
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { Kafka } from "../src/client.ts";
+import { Kafka } from "../clients/node/src/index.ts";
 import type { ClientName, Role } from "./clients/clients.ts";
 import { clientNames } from "./clients/clients.ts";
 import type { Work, Worked } from "./clients/work.ts";

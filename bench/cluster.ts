@@ -3,8 +3,6 @@
 // topics are made, what the three take of memory. And what only Gofka has a figure for: the replay of a
 // metadata log, and an envelope from node to node and back.
 //   npm run bench:cluster -- [--pairs 3] [--only gofka] [--workers N] [--topics 1000]
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -3,17 +3,15 @@
 // the benchmark: it waits for the brokers' own cleaners.
 //
 //   node bench/compaction.ts [--against gofka|kafka] [--records N] [--keys N]
-//
-// Lives on: the developer's machine.
 
 import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Client } from "../src/client/promises.ts";
+import { Client } from "../clients/node/src/promises.ts";
 import { tcpSockets } from "../src/net/sockets.ts";
-import { realClock } from "../src/runtime/threads/clock.ts";
+import { realClock } from "../protocol/src/adapters/clock.ts";
 import type { Broker } from "./broker.ts";
 import { startGofka } from "./gofka.ts";
 import type { LoadResult } from "./load.ts";

@@ -1,7 +1,5 @@
 // A run beside the recorded one: which ratios to Kafka have fallen since, by more than the noise of a
 // short run explains.
-//
-// Lives on: the developer's machine.
 
 import type { RecordedRow } from "./record.ts";
 

@@ -1,12 +1,10 @@
 // What counting costs: nanoseconds for a produce request of one batch, beside nothing else.
 //   node bench/counting.ts
-//
-// Lives on: the developer's machine.
 
 import { Counters } from "../src/actors/front-door/counters/counters.ts";
-import { ErrorCode } from "../src/protocol/error-codes.ts";
-import { ProduceResponse } from "../src/protocol/messages/00-produce.ts";
-import { errorCounter } from "../src/protocol/schema/error-counter.ts";
+import { ErrorCode } from "../protocol/src/kafka/error-codes.ts";
+import { ProduceResponse } from "../protocol/src/kafka/messages/00-produce.ts";
+import { errorCounter } from "../protocol/src/kafka/schema/error-counter.ts";
 import { ANONYMOUS } from "../src/security/principal.ts";
 
 const BATCHES = 2_000;

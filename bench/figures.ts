@@ -1,7 +1,5 @@
 // What is worked out of measurements: medians with their spread, CPU time per GiB, and what kept a run
 // from going faster.
-//
-// Lives on: the developer's machine.
 
 import type { Measurement } from "./row.ts";
 

@@ -3,8 +3,6 @@
 //
 // Where the client or the disk is the limit, more throughput cannot be had whatever the broker does: what
 // such a row is about is the broker's CPU time, and its throughput need only not fall behind.
-//
-// Lives on: the developer's machine.
 
 import type { Limit, Pair } from "./figures.ts";
 import { figureOf, ratios, spread } from "./figures.ts";

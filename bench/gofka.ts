@@ -1,7 +1,5 @@
 // A Gofka node as a child process: from the sources for the foreign clients' runners, compiled for
 // benchmarks, since that is what users get.
-//
-// Lives on: the developer's machine and CI.
 
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";

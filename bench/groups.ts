@@ -2,8 +2,6 @@
 // a group is stable, how many commits go, how late heartbeats are. And what only Gofka has a goal for:
 // memory per idle group, and the replay of a million commits.
 //   node bench/groups.ts [--rows stable-100,commits] [--pairs 5] [--seconds 5]
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,13 +1,11 @@
 // Bytes from one process to another by either way between nodes: gRPC, which has the control lane, and the bulk
 // lane's plain TCP. Messages are packed and unpacked as a node does it. Prints a table in Markdown.
 //   node bench/lanes.ts [--megabytes 2000] [--pairs 1,2]
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
-import { BufferPool } from "../src/base/buffer-pool.ts";
+import { BufferPool } from "../protocol/src/base/buffer-pool.ts";
 import { LentBuffers } from "../src/base/lent-buffers.ts";
 import { grpcPeers } from "../src/net/peers.ts";
 import { tcpSockets } from "../src/net/sockets.ts";
@@ -20,7 +18,7 @@ import {
 } from "../src/runtime/peer-envelope.ts";
 import type { Connection, ConnectionEvents } from "../src/runtime/ports.ts";
 import type { PeerDialEvents, PeerStream, PeerStreamEvents } from "../src/runtime/ports.ts";
-import { realClock } from "../src/runtime/threads/clock.ts";
+import { realClock } from "../protocol/src/adapters/clock.ts";
 import { memoryDisk } from "../src/storage/memory-disk.ts";
 
 const MEGABYTE = 1e6;

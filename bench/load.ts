@@ -1,6 +1,4 @@
 // Runs the load generator (bench/load, Go) and reads its one line of JSON.
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";

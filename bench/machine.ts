@@ -1,7 +1,5 @@
 // The machine that the benchmark runs on: what it is, for the record, and who has used it, so that a
 // row can say what was its limit. Linux, from /proc.
-//
-// Lives on: the developer's machine.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { cpus, release, totalmem } from "node:os";

@@ -2,8 +2,6 @@
 // ratios and their spread; single figures of one machine are not comparable with others.
 //   node bench/main.ts [--rows produce-100,start] [--pairs 5] [--seconds 3] [--minutes 25] [--json FILE]
 //   node bench/main.ts --smoke        a few rows in two minutes, beside bench/recorded.json
-//
-// Lives on: the developer's machine.
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";

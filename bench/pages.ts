@@ -1,6 +1,4 @@
 // What pages show of measurements: the table of a recorded run, and sections that a tool replaces.
-//
-// Lives on: the developer's machine.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,5 @@
 // Makes the pictures and the table of docs/PERFORMANCE.md from the record of a run.
 //   node bench/pictures.ts [bench/recorded.json]
-//
-// Lives on: the developer's machine.
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

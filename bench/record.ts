@@ -1,7 +1,5 @@
 // The record of a run: all pairs, their spreads, the verdicts and the machine, as the JSON that the smoke
 // run is compared with and the pictures are made from.
-//
-// Lives on: the developer's machine.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Limit, Pair, Spread } from "./figures.ts";

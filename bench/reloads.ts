@@ -3,8 +3,6 @@
 // that was good, or the one before while the node has not looked yet.
 //
 //   node bench/reloads.ts [--times 100]
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

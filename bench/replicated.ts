@@ -5,8 +5,6 @@
 //
 // Throughput rows send an amount, after half as much for warming up, and not for a time: where others use the machine
 // a run by time has few bytes, and its CPU time per GiB is mostly that of compilers.
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,7 +1,5 @@
 // Turns pairs of measurements into what the benchmark prints: ratios with their spread, both sides'
 // figures, CPU seconds per GiB, what was the limit, and which goals are met.
-//
-// Lives on: the developer's machine.
 
 import type { Limit, Pair, Spread } from "./figures.ts";
 import { CPU, cpuPerGiB, limitOf, ratios, spread } from "./figures.ts";

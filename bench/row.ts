@@ -1,7 +1,5 @@
 // What a row of the benchmark is: something done to a broker, the figures that come of it, and the
 // goals that stand beside them. The rows themselves are in rows/, one room for each kind of load.
-//
-// Lives on: the developer's machine.
 
 import type { Broker } from "./broker.ts";
 import type { Goal } from "./goals.ts";

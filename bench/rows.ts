@@ -1,6 +1,4 @@
 // All rows of the benchmark by name, in the order in which they run: see row.ts for what one is.
-//
-// Lives on: the developer's machine.
 
 import type { Rows } from "./row.ts";
 import { connectionRows } from "./rows/connections.ts";

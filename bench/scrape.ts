@@ -1,13 +1,11 @@
 // What a scrape of many partitions costs: how long it takes, how long a client waits meanwhile, and what each thread of
 // the node works for it. Where nobody scrapes tells how busy the machine is with other things.
 //   node bench/scrape.ts [PARTITIONS] [SCRAPES]
-//
-// Lives on: the developer's machine.
 
 import { fork } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Producer } from "../src/client/producer.ts";
-import { Gofka } from "../src/index.ts";
+import { Producer } from "../clients/node/src/producer.ts";
+import { Gofka } from "../src/library/index.ts";
 import { TestClient } from "../test/support/kafka-client.ts";
 import { Figures } from "./scrape/figures.ts";
 import type { Scraped } from "./scrape/outsiders.ts";

@@ -1,6 +1,4 @@
 // The brokers that can be compared, each with what its topics need to be as durable as the other's.
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,7 +1,5 @@
 // The load against a sink that speaks the protocol and keeps nothing: what the client can do at most, and
 // how long what it sends is under way when no broker holds it up.
-//
-// Lives on: the developer's machine.
 
 import { launch } from "./broker.ts";
 import type { LoadOptions, LoadResult } from "./load.ts";

@@ -4,8 +4,6 @@
 // First the most that goes is measured, then a steady share of it is sent, in turns of half a minute with
 // a fresh client each; every tenth turn reads all that retention has left. Prints a line for each turn and
 // draws docs/pictures/soak.svg.
-//
-// Lives on: the developer's machine.
 
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -4,8 +4,6 @@
 //   node bench/stages.ts [--loads produce-1k,consume-1k] [--seconds 5] [--workers 1] [--publish]
 //     [--json FILE]      what it came to, for a later run's
 //     [--before FILE]    which shows it beside its own
-//
-// Lives on: the developer's machine.
 
 import { spawn, spawnSync } from "node:child_process";
 import {

@@ -2,17 +2,15 @@
 // and memory of the application, how long a start takes until there is a result, and how long a restore.
 //
 //   node bench/streams.ts [--rows map,word-count,windowed-count,restore] [--pairs 3] [--records 1000000] [--broker kafka]
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { Client } from "../src/client/promises.ts";
+import { Client } from "../clients/node/src/promises.ts";
 import { tcpSockets } from "../src/net/sockets.ts";
-import { realClock } from "../src/runtime/threads/clock.ts";
+import { realClock } from "../protocol/src/adapters/clock.ts";
 import type { Broker } from "./broker.ts";
 import { startGofka } from "./gofka.ts";
 import { startKafka } from "./peer/kafka.ts";

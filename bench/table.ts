@@ -1,7 +1,5 @@
 // Runs rows of the benchmark in alternating pairs, within a time if one is given. Brokers of steady rows
 // are up all the while and warm; rows about processes start their own.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";

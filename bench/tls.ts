@@ -2,8 +2,6 @@
 // Both show the same certificate, and have a listener without TLS as well: `--plain` measures by that one.
 //
 //   node bench/tls.ts [--rows produce,consume] [--pairs 5] [--seconds 5] [--plain] [--left gofka] [--right kafka]
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";

@@ -3,23 +3,21 @@
 // and a start with many transactional ids.
 //
 //   node bench/transactions.ts [--rows commit-1,ids] [--pairs 5] [--seconds 5] [--page-cache]
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { ErrorCode } from "../src/protocol/error-codes.ts";
+import { ErrorCode } from "../protocol/src/kafka/error-codes.ts";
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from "../src/protocol/messages/44-incremental-alter-configs.ts";
+} from "../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../src/protocol/messages/22-init-producer-id.ts";
+} from "../protocol/src/kafka/messages/22-init-producer-id.ts";
 import type { Broker } from "./broker.ts";
 import { orLess, timesOrLess } from "./goals.ts";
 import type { Goal } from "./goals.ts";

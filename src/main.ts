@@ -1,12 +1,10 @@
 #!/usr/bin/env node
 // The command `gofka`. What it runs is loaded only once it is clear that this Node can.
-//
-// Lives on: main thread.
 
 import module from "node:module";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { whyTooOld } from "./node-version.ts";
+import { whyTooOld } from "./base/node-version.ts";
 
 const problem = whyTooOld(process.versions.node);
 if (problem !== undefined) {

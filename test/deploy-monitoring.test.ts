@@ -4,15 +4,15 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../src/index.ts";
+import { Gofka } from "../src/library/index.ts";
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from "../src/protocol/messages/08-offset-commit.ts";
+} from "../protocol/src/kafka/messages/08-offset-commit.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../src/protocol/messages/10-find-coordinator.ts";
+} from "../protocol/src/kafka/messages/10-find-coordinator.ts";
 import { alerts } from "../tools/monitoring/alerts.ts";
 import { dashboards } from "../tools/monitoring/dashboards.ts";
 import { panelQuery } from "../tools/monitoring/files.ts";

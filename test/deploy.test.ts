@@ -14,7 +14,7 @@ import { parseArguments } from "../src/cli/arguments.ts";
 import type { BrokerSettings } from "../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../src/config/broker-config.ts";
 import type { ListenerSettings } from "../src/config/listeners.ts";
-import { parseProperties } from "../src/config/server-properties.ts";
+import { parseProperties } from "../protocol/src/properties/server-properties.ts";
 import { isOwnName } from "../src/http/host-names.ts";
 import { Routes } from "../src/http/route.ts";
 import { healthRoutes } from "../src/http/routes/health.ts";

@@ -58,7 +58,11 @@ describe("documentation", () => {
     });
 
     test(`paths named in ${page} exist`, () => {
-      const named = [...textOf(page).matchAll(/`((?:src|test|tools|bench|docs)\/[\w./-]+)`/g)];
+      const named = [
+        ...textOf(page).matchAll(
+          /`((?:src|test|tools|bench|docs|protocol|simulator|clients)\/[\w./-]+)`/g,
+        ),
+      ];
       const absent = named
         .map((match) => match[1]!)
         .filter(

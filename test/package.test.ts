@@ -8,8 +8,9 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import type { BuildOptions } from "esbuild";
 import { build } from "esbuild";
-import * as library from "../src/index.ts";
-import { whyTooOld } from "../src/node-version.ts";
+import * as library from "../src/library/index.ts";
+import { whyTooOld } from "../src/base/node-version.ts";
+import { products } from "../tools/products.ts";
 import { Project } from "./support/installed-package.ts";
 import { runProgram } from "./support/node-process.ts";
 import { scratchDirectory } from "./support/scratch.ts";
@@ -315,7 +316,8 @@ describe("a clone that another project installs", () => {
   it("is compiled as it is installed, and not for itself", (t) => {
     const clone = mkdtempSync(join(tmpdir(), "gofka-clone-"));
     t.after(() => rmSync(clone, { recursive: true }));
-    for (const name of ["src", "tools", "package.json", "tsconfig.json", "tsconfig.build.json"]) {
+    const buildFiles = ["tools", "package.json", "tsconfig.json", "tsconfig.build.json"];
+    for (const name of [...products.map(({ source }) => source), ...buildFiles]) {
       cpSync(join(root, name), join(clone, name), { recursive: true });
     }
     for (const name of ["README.md", "LICENSE", "CHANGELOG.md"])

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { posix } from "node:path";
 import { describe, test } from "node:test";
 import { findCycle } from "./tidy/graph.ts";
 import { rules } from "./tidy/rules.ts";
@@ -11,12 +12,16 @@ import { readSource } from "./tidy/source.ts";
 import { readTree } from "./tidy/tree.ts";
 
 const root = new URL("..", import.meta.url).pathname;
-const header = "// A planted file.\n//\n// Lives on: anywhere.\n";
+const header = "// A planted file.\n//\n// Its second paragraph.\n";
 
 /** Each plant is a small tree of files; its rule must find something, at the line if given. */
 type Plant = { readonly files: Readonly<Record<string, string>>; readonly line?: number };
 
-function importing(path: string, specifier: string, types = ""): Plant {
+/** `target` is a package, a built-in, or a file's path from the root. */
+function importing(path: string, target: string, types = ""): Plant {
+  const specifier = target.endsWith(".ts")
+    ? `./${posix.relative(posix.dirname(path), target)}`
+    : target;
   return { files: { [path]: `${header}import ${types}{ x } from "${specifier}";\n` }, line: 4 };
 }
 
@@ -28,46 +33,55 @@ const lines = (count: number, text: string): string => `${text}\n`.repeat(count)
 
 const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "imports follow the layer table": [
-    importing("src/base/a.ts", "../runtime/actor.ts"),
+    importing("src/base/a.ts", "src/runtime/actor.ts"),
     importing("src/base/a.ts", "node:fs"),
-    importing("src/base/a.ts", "../../tools/check.ts"),
-    importing("src/codec/a.ts", "node:fs"),
-    importing("src/codec/a.ts", "../protocol/wire.ts"),
-    importing("src/codec/a.ts", "msgpackr"),
-    importing("src/protocol/a.ts", "../runtime/ports.ts", "type "),
-    importing("src/protocol/a.ts", "snappy"),
-    importing("src/config/a.ts", "../protocol/wire.ts"),
-    importing("src/metadata/a.ts", "../actors/broker/messages.ts", "type "),
-    importing("src/runtime/a.ts", "../protocol/wire.ts"),
+    importing("src/base/a.ts", "tools/check.ts"),
+    importing("protocol/src/base/a.ts", "src/base/slots.ts"),
+    importing("protocol/src/codec/a.ts", "node:fs"),
+    importing("protocol/src/codec/a.ts", "protocol/src/kafka/wire.ts"),
+    importing("protocol/src/codec/a.ts", "msgpackr"),
+    importing("protocol/src/kafka/a.ts", "src/runtime/ports.ts", "type "),
+    importing("protocol/src/kafka/a.ts", "snappy"),
+    importing("protocol/src/adapters/a.ts", "src/net/sockets.ts"),
+    importing("src/config/a.ts", "protocol/src/kafka/wire.ts"),
+    importing("src/metadata/a.ts", "src/actors/broker/messages.ts", "type "),
+    importing("src/runtime/a.ts", "protocol/src/kafka/wire.ts"),
+    importing("src/runtime/a.ts", "protocol/src/adapters/clock.ts"),
     importing("src/runtime/a.ts", "msgpackr"),
-    importing("src/runtime/a.ts", "./threads/pool.ts"),
+    importing("src/runtime/a.ts", "src/runtime/threads/pool.ts"),
     importing("src/runtime/a.ts", "piscina"),
     importing("src/storage/a.ts", "node:fs/promises"),
-    importing("src/storage/a.ts", "./real-disk/disk.ts"),
-    importing("src/storage/a.ts", "../protocol/messages/00-produce.ts", "type "),
-    importing("src/storage/a.ts", "../runtime/actor.ts"),
+    importing("src/storage/a.ts", "src/storage/real-disk/disk.ts"),
+    importing("src/storage/a.ts", "protocol/src/kafka/messages/00-produce.ts", "type "),
+    importing("src/storage/a.ts", "src/runtime/actor.ts"),
     importing("src/storage/real-disk/disk.ts", "node:net"),
-    importing("src/net/a.ts", "../protocol/wire.ts"),
-    importing("src/net/a.ts", "../storage/log.ts"),
+    importing("src/net/a.ts", "protocol/src/kafka/wire.ts"),
+    importing("src/net/a.ts", "src/storage/log.ts"),
     importing("src/runtime/threads/a.ts", "@grpc/grpc-js"),
-    importing("src/actors/partition/a.ts", "../group/classic.ts"),
-    importing("src/actors/partition/a.ts", "../group/classic.ts", "type "),
-    importing("src/actors/partition/a.ts", "../../runtime/worker.ts"),
-    importing("src/actors/partition/a.ts", "../../runtime/ports.ts"),
-    importing("src/actors/partition/a.ts", "../../storage/real-disk/disk.ts"),
-    importing("src/actors/partition/a.ts", "../../codec/zstd.ts"),
+    importing("src/actors/partition/a.ts", "src/actors/group/classic.ts"),
+    importing("src/actors/partition/a.ts", "src/actors/group/classic.ts", "type "),
+    importing("src/actors/partition/a.ts", "src/runtime/worker.ts"),
+    importing("src/actors/partition/a.ts", "src/runtime/ports.ts"),
+    importing("src/actors/partition/a.ts", "src/storage/real-disk/disk.ts"),
+    importing("src/actors/partition/a.ts", "protocol/src/codec/zstd.ts"),
     importing("src/actors/partition/a.ts", "node:buffer"),
-    importing("src/actors/coordinator/a.ts", "../group/messages.ts", "type "),
-    importing("src/actors/coordinator/a.ts", "../../storage/log.ts"),
-    importing("src/client/a.ts", "../runtime/ports.ts"),
-    importing("src/client/a.ts", "node:net"),
-    importing("src/node.ts", "./net/sockets.ts"),
-    importing("src/node.ts", "./sim/world.ts"),
-    importing("src/node.ts", "./main.ts"),
-    importing("src/sim/a.ts", "../storage/real-disk/disk.ts"),
-    importing("src/sim/a.ts", "../main.ts"),
-    importing("src/sim/a.ts", "node:fs"),
-    importing("src/elsewhere/a.ts", "../base/assert.ts"),
+    importing("src/actors/coordinator/a.ts", "src/actors/group/messages.ts", "type "),
+    importing("src/actors/coordinator/a.ts", "src/storage/log.ts"),
+    importing("clients/node/src/a.ts", "src/runtime/ports.ts", "type "),
+    importing("clients/node/src/a.ts", "protocol/src/ports.ts"),
+    importing("clients/node/src/a.ts", "clients/streams/src/serdes.ts"),
+    importing("clients/node/src/a.ts", "node:net"),
+    importing("clients/node/src/index.ts", "src/net/sockets.ts"),
+    importing("clients/streams/src/a.ts", "src/storage/log.ts"),
+    importing("clients/streams/src/index.ts", "src/runtime/threads/log.ts"),
+    importing("src/node/node.ts", "src/net/sockets.ts"),
+    importing("src/node/node.ts", "simulator/src/world.ts"),
+    importing("src/node/node.ts", "src/main.ts"),
+    importing("src/cli/a.ts", "simulator/src/world.ts"),
+    importing("simulator/src/a.ts", "src/storage/real-disk/disk.ts"),
+    importing("simulator/src/a.ts", "src/main.ts"),
+    importing("simulator/src/a.ts", "node:fs"),
+    importing("src/elsewhere/a.ts", "src/base/slots.ts"),
     { files: { "src/base/a.ts": `${header}export * from "node:fs";\n` }, line: 4 },
     { files: { "src/base/a.ts": `${header}import "node:fs";\n` }, line: 4 },
     { files: { "src/base/a.ts": `${header}const x = import("node:fs");\n` }, line: 4 },
@@ -76,8 +90,8 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "folders import one another in one direction": [
     {
       files: {
-        "src/base/a.ts": `${header}import type { b } from "../codec/b.ts";\n`,
-        "src/codec/b.ts": `${header}import { c } from "../base/c.ts";\n`,
+        "src/base/a.ts": `${header}import type { b } from "../config/b.ts";\n`,
+        "src/config/b.ts": `${header}import { c } from "../base/c.ts";\n`,
       },
     },
   ],
@@ -93,10 +107,12 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "only adapters and entries reach the outside world": [
     containing("src/base/a.ts", "const now = Date.now();"),
     containing("src/base/a.ts", "const now = new Date();"),
-    containing("src/sim/a.ts", "const now = performance.now();"),
+    containing("clients/node/src/a.ts", "const now = Date.now();"),
+    containing("clients/streams/src/a.ts", "const now = Date.now();"),
+    containing("simulator/src/a.ts", "const now = performance.now();"),
     containing("src/actors/partition/a.ts", "const chance = Math.random();"),
     containing("src/actors/partition/a.ts", "setTimeout(() => x(), 1);"),
-    containing("src/node.ts", "setInterval(x, 1);"),
+    containing("src/node/node.ts", "setInterval(x, 1);"),
     containing("src/storage/a.ts", "globalThis.setImmediate(x);"),
     containing("src/storage/a.ts", "process.nextTick(x);"),
     containing("src/storage/a.ts", "const at = process.hrtime.bigint();"),
@@ -104,11 +120,12 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
     containing("src/runtime/a.ts", "const id = crypto.randomUUID();"),
     containing("src/runtime/a.ts", "const held = new WeakRef(x);"),
     containing("src/runtime/a.ts", "const held = new FinalizationRegistry(x);"),
-    containing("src/protocol/a.ts", "console.log(x);"),
-    containing("src/protocol/a.ts", "const text = `${Date.now()}`;"),
+    containing("protocol/src/kafka/a.ts", "console.log(x);"),
+    containing("protocol/src/kafka/a.ts", "const text = `${Date.now()}`;"),
   ],
   "actors, storage and protocol never await": [
     containing("src/actors/partition/a.ts", "async function f(): X {}"),
+    containing("protocol/src/kafka/a.ts", "const x = await y;"),
     containing("src/storage/a.ts", "const x = await y;"),
     containing("src/runtime/worker.ts", "let x: Promise<void>;"),
   ],
@@ -121,7 +138,7 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
   "secrets are compared in constant time": [
     containing("src/security/a.ts", "const isRight = password === given;"),
     containing("src/actors/front-door/a.ts", "if (token.hmac !== code) refuse();"),
-    containing("src/client/a.ts", "if (given === own.signature) accept();"),
+    containing("clients/node/src/a.ts", "if (given === own.signature) accept();"),
     containing("src/security/a.ts", "return proof.equals(given);"),
   ],
   "comments start with the thing they describe": [
@@ -165,9 +182,9 @@ const plants: Readonly<Record<keyof typeof rules, readonly Plant[]>> = {
     { files: { "src/base/a_file.ts": header } },
     { files: { "src/Base/a.ts": header } },
   ],
-  "files open by saying what they are and where they live": [
+  "files open with a comment that says what they are": [
     { files: { "src/base/a.ts": "export const a = 1;\n" }, line: 1 },
-    { files: { "tools/a.ts": "// What it is.\nexport const a = 1; // Lives on: main\n" }, line: 1 },
+    { files: { "tools/a.ts": "export const a = 1; // Not at the top.\n" }, line: 1 },
   ],
 };
 
@@ -201,7 +218,10 @@ describe("what looks like a violation and is none", () => {
     ["src/actors/partition/a.ts", "clock.wallMs();\nthis.fetch(x);\n"],
     ["src/runtime/envelope.ts", 'import { Packr } from "msgpackr";\n'],
     ["src/runtime/threads/a.ts", 'import Piscina from "piscina";\nsetTimeout(x, 1);\n'],
-    ["src/sim/a.ts", 'import { x } from "../node.ts";\nimport { y } from "./world.ts";\n'],
+    [
+      "simulator/src/a.ts",
+      'import { x } from "../../src/node/node.ts";\nimport { y } from "./world.ts";\n',
+    ],
     ["src/main.ts", 'import { x } from "./net/sockets.ts";\nimport fs from "node:fs";\n'],
     ["src/base/a.ts", `function f(): void {\n${lines(68, "  x();")}}\n`],
     ["src/base/a.ts", `class C {\n${lines(9, "  m(): void {\n    x();\n  }\n").repeat(9)}}\n`],
@@ -258,7 +278,7 @@ test("nothing lies at the top of the repository that does not belong there", () 
     [".ci", ".gitignore", ".npmrc", ".oxfmtrc.json", ".oxlintrc.json"].concat(
       ["CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "README.md"],
       ["package.json", "package-lock.json", "tsconfig.json", "tsconfig.build.json"],
-      ["bench", "clients", "deploy", "docs", "src", "test", "tools"],
+      ["bench", "clients", "deploy", "docs", "protocol", "simulator", "src", "test", "tools"],
     ),
   );
   const listed = execFileSync("git", ["ls-tree", "-z", "--name-only", "HEAD"], { cwd: root });

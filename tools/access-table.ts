@@ -1,14 +1,12 @@
 // What clients need to be allowed, API by API, as the handlers declare it: the table of docs/AUTHORIZATION.md.
 // Declarations are functions of requests, so they are asked about sample requests of every version.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Rules } from "../src/actors/front-door/access.ts";
 import type { Fields } from "../src/actors/front-door/access-rules.ts";
 import type { Handler } from "../src/actors/front-door/handlers/handler.ts";
 import type { RequestContext } from "../src/actors/front-door/request-context.ts";
 import { TokenBook } from "../src/metadata/token-book.ts";
-import { apiOf } from "../src/protocol/api-keys.ts";
+import { apiOf } from "../protocol/src/kafka/api-keys.ts";
 import type { ResourceType } from "../src/security/authorizer.ts";
 import type { Need } from "../src/security/need.ts";
 import { SampleRequests } from "../test/support/sample-requests.ts";

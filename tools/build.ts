@@ -1,8 +1,6 @@
 // Makes dist/ for the published package: declarations by the compiler, and JavaScript as one file for
 // each place where a process or a thread begins, with what they share in chunks beside them. Loading
 // hundreds of small modules was most of a node's start. In the repository the sources run as they are.
-//
-// Lives on: the developer's machine, before `npm pack` and `npm publish`.
 
 import { spawnSync } from "node:child_process";
 import {
@@ -27,7 +25,7 @@ type Manifest = { readonly name: string; readonly version: string; readonly depe
 
 /**
  * What every start runs first, and what threads run: a script each, whose compiled code is kept
- * (src/kept-code.ts), and for each of its modules a file that exports what is asked for.
+ * (src/library/kept-code.ts), and for each of its modules a file that exports what is asked for.
  * They have little in common, so each has all that it needs: classes that a thread compares by identity
  * are one within a script. All in one folder, where a module finds those that threads begin with.
  */
@@ -54,15 +52,18 @@ const scripts: readonly Script[] = [
   {
     name: "worker",
     modules: {
-      "worker-main": "src/worker-main.ts",
+      "worker-main": "src/start/worker-main.ts",
       "worker-entry": "src/runtime/threads/worker-entry.ts",
     },
   },
   {
     name: "job",
-    modules: { "job-main": "src/job-main.ts", "job-entry": "src/runtime/threads/job-entry.ts" },
+    modules: {
+      "job-main": "src/start/job-main.ts",
+      "job-entry": "src/runtime/threads/job-entry.ts",
+    },
   },
-  { name: "http", modules: { "http-main": "src/http-main.ts" } },
+  { name: "http", modules: { "http-main": "src/start/http-main.ts" } },
 ];
 
 type Script = {
@@ -104,13 +105,13 @@ const common = {
 } as const;
 
 /** Whoever asks for such a module is given the file that exports it. */
-const asFiles = (filter: RegExp): Plugin => ({
+const asFiles = (filter: RegExp, name?: string): Plugin => ({
   name: "scripts as files",
   setup(build) {
     let found = 0;
     build.onResolve({ filter }, ({ path }) => {
       found += 1;
-      return { path: `./${basename(path, ".ts")}.cjs`, external: true };
+      return { path: `./${name ?? basename(path, ".ts")}.cjs`, external: true };
     });
     // A module that has another name by now would be bundled a second time, without a word.
     build.onEnd(() => (found > 0 ? {} : { errors: [{ text: `no import is like ${filter}` }] }));
@@ -175,11 +176,11 @@ function keepToAscii(file: string): void {
   writeFileSync(file, text.replace(/[^\0-\x7f]/g, escaped));
 }
 
-/** `src/index.ts` as one file. CommonJS, because there are test runners that read nothing else. */
+/** `src/library/index.ts` as one file. CommonJS, because there are test runners that read nothing else. */
 async function bundleLibrary(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { library: "src/index.ts" },
+    entryPoints: { library: "src/library/index.ts" },
     outExtension: { ".js": ".cjs" },
     external,
     plugins: [grpcAsFile, asFiles(/^\.\/worker-main\.ts$/)],
@@ -204,11 +205,13 @@ async function bundleGrpc(): Promise<readonly string[]> {
   return Object.keys(metafile.inputs);
 }
 
+const clients = { client: "clients/node/src/index.ts", streams: "clients/streams/src/index.ts" };
+
 /** One file for Node's `import` and `require`, so that a program that uses both has each class once. */
 async function bundleShared(name: "client" | "streams"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { [name]: `src/${name}.ts` },
+    entryPoints: { [name]: clients[name] },
     outExtension: { ".js": ".cjs" },
     external,
     define: { "import.meta.url": "importMetaUrl" },
@@ -228,7 +231,7 @@ const moduleBanner =
 async function bundleForBundlers(name: "client" | "streams"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { [name]: `src/${name}.ts` },
+    entryPoints: { [name]: clients[name] },
     outExtension: { ".js": ".mjs" },
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: moduleBanner },
@@ -241,10 +244,10 @@ async function bundleForBundlers(name: "client" | "streams"): Promise<readonly s
 async function bundleStreamsThread(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { "streams-thread-main": "src/streams-thread-main.ts" },
+    entryPoints: { "streams-thread-main": "clients/streams/src/streams-thread-main.ts" },
     outExtension: { ".js": ".cjs" },
     external,
-    plugins: [asFiles(/^\.\/streams\.ts$/)],
+    plugins: [asFiles(/^\.\/index\.ts$/, "streams")],
     format: "cjs",
   });
   return Object.keys(metafile.inputs);
@@ -254,7 +257,7 @@ async function bundleStreamsThread(): Promise<readonly string[]> {
 async function bundleEntries(format: "esm" | "cjs"): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { index: "src/library-entry.ts", testing: "src/library-entry.ts" },
+    entryPoints: { index: "src/library/library-entry.ts", testing: "src/library/library-entry.ts" },
     target: "node14",
     format,
     ...(format === "cjs" && {
@@ -270,7 +273,7 @@ async function bundleEntries(format: "esm" | "cjs"): Promise<readonly string[]> 
 async function bundleLoader(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { "kept-code": "src/kept-code.ts" },
+    entryPoints: { "kept-code": "src/library/kept-code.ts" },
     outExtension: { ".js": ".cjs" },
     format: "cjs",
   });
@@ -304,16 +307,16 @@ function writeTypes(): void {
     if (status !== 0) process.exit(status ?? 1);
     // Programs that compile for an older target have no `AsyncDisposable` of their own.
     const needed = '/// <reference lib="esnext.disposable" />\n';
-    const gathered = gatherDeclarations(join(compiled, "index.d.ts"));
+    const gathered = gatherDeclarations(join(compiled, "src/library/index.d.ts"));
     writeFileSync(`${dist}/index.d.cts`, needed + gathered);
     writeFileSync(`${dist}/index.d.ts`, 'export * from "./index.cjs";\n');
     // Keys and values are Node's buffers there.
-    for (const name of ["client", "streams"]) {
-      const shared = gatherDeclarations(join(compiled, `${name}.d.ts`));
+    for (const [name, entry] of Object.entries(clients)) {
+      const shared = gatherDeclarations(join(compiled, entry.replace(/\.ts$/, ".d.ts")));
       writeFileSync(`${dist}/${name}.d.cts`, `/// <reference types="node" />\n${needed}${shared}`);
       writeFileSync(`${dist}/${name}.d.ts`, `export * from "./${name}.cjs";\n`);
     }
-    const testing = readFileSync(join(compiled, "testing.d.ts"), "utf8");
+    const testing = readFileSync(join(compiled, "src/library/testing.d.ts"), "utf8");
     const fromIndex = testing.replaceAll('"./index.ts"', '"./index.cjs"');
     for (const file of ["testing.d.ts", "testing.d.cts"])
       writeFileSync(`${dist}/${file}`, fromIndex);

@@ -1,8 +1,6 @@
 // All that `npm test` runs, in order of cost: what a glance could find comes first, the unit tests
 // last, so that their summary closes the output. Steps of one stage share the cores; the first
 // failure prints what its step said and ends the run.
-//
-// Lives on: the developer's machine and CI.
 
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -17,18 +15,16 @@ type Step = {
   readonly timeoutMinutes: number;
 };
 
-const sources = ["src", "test", "tools", "bench"].filter((folder) => existsSync(folder));
-
 const stages: readonly (readonly Step[])[] = [
   [
     {
       name: "format",
-      command: ["oxfmt", "--check", ...sources],
+      command: ["oxfmt", "--check"],
       timeoutMinutes: 5,
     },
     {
       name: "lint",
-      command: ["oxlint", "--type-aware", "--deny-warnings", ...sources],
+      command: ["oxlint", "--type-aware", "--deny-warnings"],
       timeoutMinutes: 5,
     },
     { name: "types", command: ["tsc", "--noEmit"], timeoutMinutes: 5 },
@@ -48,15 +44,15 @@ const stages: readonly (readonly Step[])[] = [
   [
     {
       name: "simulator, 50 seeds",
-      command: ["node", "src/sim/main.ts", "--seeds", "50"],
-      needs: "src/sim/main.ts",
+      command: ["node", "simulator/src/main.ts", "--seeds", "50"],
+      needs: "simulator/src/main.ts",
       timeoutMinutes: 10,
     },
     {
       // Always the same inputs; `npm run fuzz` draws others.
       name: "fuzz, 60 s",
-      command: ["node", "test/protocol/fuzz/main.ts", "--minutes", "1", "--seed", "1"],
-      needs: "test/protocol/fuzz/main.ts",
+      command: ["node", "protocol/test/kafka/fuzz/main.ts", "--minutes", "1", "--seed", "1"],
+      needs: "protocol/test/kafka/fuzz/main.ts",
       timeoutMinutes: 5,
     },
     {
@@ -97,7 +93,7 @@ const unitTests = [
   "--test-reporter=spec",
   "--test-concurrency=2",
   "--test-timeout=300000",
-  "test/**/*.test.ts",
+  "**/test/**/*.test.ts",
 ];
 
 type Finished = { readonly step: Step; readonly failed: boolean; readonly output: string };

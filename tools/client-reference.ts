@@ -1,13 +1,11 @@
 // The reference of `gofka/client`, made from its sources: each export with its doc comment, its options or methods, and
 // theirs. What has no comment has none here either.
-//
-// Lives on: the developer's machine and tests.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 const root = join(import.meta.dirname, "..");
-const entry = "src/client.ts";
+const entry = "clients/node/src/index.ts";
 
 type Member = { readonly signature: string; readonly comment: string };
 type Export = {

@@ -1,6 +1,4 @@
 // The generated parts of docs/COMMAND-LINE.md: every command with what it takes and gives, as it declares it.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Load } from "../src/cli/nouns.ts";
 import { nouns, singles } from "../src/cli/nouns.ts";

@@ -1,8 +1,6 @@
 // Completes package-lock.json with the optional packages of other platforms. npm leaves out those
 // whose tarball it could not see when the lock was written, and a later `npm ci` then refuses the
 // lock as out of date. Run it after a change of dependencies; it prints what it added.
-//
-// Lives on: the developer's machine.
 
 import { readFileSync, writeFileSync } from "node:fs";
 

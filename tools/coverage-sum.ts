@@ -1,7 +1,5 @@
 // For Node's test runner, as if it were a test: hands it what other runs have written down, so that it adds
 // that up as its own. `tools/coverage.ts` says where it is.
-//
-// Lives on: the developer's machine.
 
 import { cpSync } from "node:fs";
 

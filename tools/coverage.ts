@@ -4,8 +4,6 @@
 // The tests run folder by folder, so that one can see how far it is. Every process and worker thread writes
 // down at its end what it ran, unless it is killed, and Node's test runner adds that up (coverage-sum.ts).
 // Files that no test loads count as not run.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -45,11 +43,11 @@ function unloaded(loaded: readonly FileLines[]): FileLines[] {
 }
 
 /** They run the same code again for many seeds, and take minutes for it. */
-const manySeeds = ["cluster-world", "world", "zoo"].map((name) => `test/sim/${name}.test.ts`);
+const manySeeds = ["cluster-world", "world", "zoo"].map((name) => `simulator/test/${name}.test.ts`);
 /** A few seeds in their place. */
 const fewSeeds = [
-  ["src/sim/main.ts", "--seeds", "5"],
-  ["src/sim/main.ts", "--cluster", "--seeds", "1"],
+  ["simulator/src/main.ts", "--seeds", "5"],
+  ["simulator/src/main.ts", "--cluster", "--seeds", "1"],
 ];
 /** They read the repository, and run next to nothing of it. */
 const readers = ["test/{bench,texts}/**", "test/{deploy,docs,package,tidy}.test.ts"];

@@ -1,8 +1,6 @@
 // Gathers what the package's types are made of into one file: the declarations that its exports need, out of
 // hundreds that the compiler writes. So a program that compiles against Gofka reads little, and needs the types
 // of no other package.
-//
-// Lives on: the developer's machine, as part of the build.
 
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,16 +1,14 @@
 // Writes the parts of docs/ that follow from the code: the table of served APIs, the layer table, the
 // import graph; and the dashboards and alerts of deploy/. test/docs.test.ts fails when they are stale. `node tools/docs.ts` brings them up to date.
-//
-// Lives on: the developer's machine and tests.
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { handlers } from "../src/actors/front-door/handlers/index.ts";
 import { attributes } from "../src/actors/front-door/tracing/conventions.ts";
-import { eventFields, happenings } from "../src/protocol/history-event.ts";
-import { plantedBugs } from "../src/sim/planted-bugs.ts";
-import { clusterBugs } from "../src/sim/planted-cluster-bugs.ts";
-import { apis } from "../src/protocol/api-keys.ts";
+import { eventFields, happenings } from "../protocol/src/kafka/history-event.ts";
+import { plantedBugs } from "../simulator/src/planted-bugs.ts";
+import { clusterBugs } from "../simulator/src/planted-cluster-bugs.ts";
+import { apis } from "../protocol/src/kafka/api-keys.ts";
 import { mermaid } from "../test/tidy/graph.ts";
 import { layers } from "../test/tidy/layers.ts";
 import { readTree } from "../test/tidy/tree.ts";
@@ -71,10 +69,7 @@ function layerTable(): string {
     outside(builtins),
     outside(packages),
   ]);
-  return table(
-    ["under `src/`", "may import, beside itself", "Node built-ins", "npm packages"],
-    rows,
-  );
+  return table(["folder", "may import, besides itself", "Node built-ins", "npm packages"], rows);
 }
 
 const clusterBugTable = (): string =>

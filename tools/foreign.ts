@@ -1,7 +1,5 @@
 // Runs every foreign client's runner, one after another, and says at the end which of them passed.
 //   node tools/foreign.ts [--against kafka] [--only kcat,franz-go]
-//
-// Lives on: the developer's machine (Go, Java, kcat and a C++ compiler are needed).
 
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";

@@ -2,8 +2,6 @@
 //
 //   npm run package               the npm package, into packed/
 //   npm run package -- --python   also the Python client's wheel and sdist
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

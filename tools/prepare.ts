@@ -1,11 +1,10 @@
 // npm runs this after `npm ci` here, which needs nothing more: the sources run as they are. It also does when
 // another project installs this folder or a clone of it (`npm install ../gofka`, or a git address), and what
 // that project gets has to be compiled.
-//
-// Lives on: the developer's machine, and that of whoever installs from a clone.
 
-import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, globSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { products } from "./products.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -25,8 +24,11 @@ if (!isOwn && !isCompiled()) {
 function isCompiled(): boolean {
   const made = join(root, "dist/index.cjs");
   if (!existsSync(made)) return false;
-  const sources = readdirSync(join(root, "src"), { recursive: true, encoding: "utf8" });
-  const all = [...sources.map((path) => `src/${path}`), "package.json", "tools/build.ts"];
+  const sources = globSync(
+    products.map(({ source }) => `${source}/**`),
+    { cwd: root },
+  );
+  const all = [...sources, "package.json", "tools/build.ts"];
   const changedMs = Math.max(...all.map((path) => statSync(join(root, path)).mtimeMs));
   return changedMs < statSync(made).mtimeMs;
 }

@@ -1,9 +1,7 @@
 // Writes the Python client's protocol module, clients/python/src/gofka/_protocol, from the declarations
-// of src/protocol: one Python module per API that a client asks, and one class per error of Kafka.
+// of protocol/src/kafka: one Python module per API that a client asks, and one class per error of Kafka.
 // test/python-protocol.test.ts fails when it is stale; `node tools/python-protocol.ts` brings it up to
 // date.
-//
-// Lives on: the developer's machine and tests.
 
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

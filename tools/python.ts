@@ -5,8 +5,6 @@
 //
 // What clients/python/tests/requirements.txt names is installed at the first run, into a virtual environment in
 // the user's cache folder, one for each Python and each state of that file.
-//
-// Lives on: the developer's machine and CI.
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";

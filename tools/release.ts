@@ -6,8 +6,6 @@
 //                                 with --dry-run it only checks that they would take it
 //
 // When anything fails, the files are as they were.
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

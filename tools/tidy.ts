@@ -1,6 +1,4 @@
 // Prints what the tidiness rules find (exit code 1 if anything), or with `--graph` the folders' import graph as Mermaid.
-//
-// Lives on: the developer's machine.
 
 import { mermaid } from "../test/tidy/graph.ts";
 import { rules } from "../test/tidy/rules.ts";

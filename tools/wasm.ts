@@ -1,19 +1,15 @@
-// Writes src/codec/lz4-bytes.ts: the WebAssembly of tools/wasm/lz4.wat as the package carries it.
+// Writes protocol/src/codec/lz4-bytes.ts: the WebAssembly of tools/wasm/lz4.wat as the package carries it.
 //
 //   node tools/wasm.ts
-//
-// Lives on: the developer's machine.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assemble } from "./wasm/assemble.ts";
 
 const source = join(import.meta.dirname, "wasm/lz4.wat");
-export const target = join(import.meta.dirname, "../src/codec/lz4-bytes.ts");
+export const target = join(import.meta.dirname, "../protocol/src/codec/lz4-bytes.ts");
 
 const head = `// What tools/wasm/lz4.wat comes to; \`node tools/wasm.ts\` writes this file, and a test compares them.
-//
-// Lives on: anywhere.
 
 `;
 

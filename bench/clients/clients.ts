@@ -4,11 +4,11 @@
 //
 // kafkajs and @platformatic/kafka batch what is in one call of `send`, and nothing beyond it; so all are given as much in
 // a call. Where a client can hand over whole batches it does: @platformatic/kafka has a stream of messages.
-//
-// Lives on: the developer's machine.
 
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import type * as KafkaJs from "kafkajs";
+import type * as GofkaClient from "../../clients/node/src/index.ts";
 
 export type ClientLoad = {
   readonly brokers: string;
@@ -27,7 +27,7 @@ export type Role = "produce" | "consume";
 
 const load = createRequire(join(import.meta.dirname, "../codec/peers/index.js"));
 /** As users get it. */
-const gofka = (): typeof import("../../src/client.ts") => load("../../../dist/client.cjs");
+const gofka = (): typeof GofkaClient => load("../../../dist/client.cjs");
 
 const fetching = { minBytes: 1, maxBytes: 10 * 1024 * 1024, maxBytesPerPartition: 1024 * 1024 };
 
@@ -62,7 +62,7 @@ function reading(counted: Count): (message: { readonly value: Value }) => void {
 }
 
 async function kafkajs({ brokers }: ClientLoad) {
-  const { Kafka: Other, logLevel } = load("kafkajs") as typeof import("kafkajs");
+  const { Kafka: Other, logLevel } = load("kafkajs") as typeof KafkaJs;
   return new Other({ brokers: [brokers], logLevel: logLevel.ERROR });
 }
 

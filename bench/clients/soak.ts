@@ -2,14 +2,12 @@
 // Prints what each has twice a minute, after the collector has run, and in the end by how much that grows in an hour.
 //
 //   node bench/clients/soak.ts [--minutes 60] [--rate 20000]
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { fork } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Kafka } from "../../src/client.ts";
+import { Kafka } from "../../clients/node/src/index.ts";
 import { startGofka } from "../gofka.ts";
 
 const { values: given } = parseArgs({

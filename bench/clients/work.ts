@@ -2,8 +2,6 @@
 // done, and says what that took. The first fifth is not counted.
 //
 //   node bench/clients/work.ts '{"client":"gofka","role":"produce","brokers":"127.0.0.1:9092",...}'
-//
-// Lives on: the developer's machine.
 
 import { performance } from "node:perf_hooks";
 import type { ClientLoad, ClientName, Role } from "./clients.ts";

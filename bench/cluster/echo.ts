@@ -1,7 +1,5 @@
 // The other end of a stream between nodes, in a process of its own: what comes is unpacked as a node
 // unpacks it, packed again and sent back.
-//
-// Lives on: the developer's machine.
 
 import { grpcPeers } from "../../src/net/peers.ts";
 import { decodePeerMessage, encodePeerMessage } from "../../src/runtime/peer-envelope.ts";

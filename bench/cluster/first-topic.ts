@@ -1,12 +1,10 @@
 // How soon a cluster takes a change: topics are asked for again and again, each in a connection of its
 // own, so that one request that waits for a dead controller holds up no other.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 
 const EVERY_MS = 20;
 const WITHIN_MS = 120_000;

@@ -1,7 +1,5 @@
 // Three nodes on this machine, Gofka's or Kafka's, with the same settings of the quorum: started at once,
 // killed, frozen and started again one by one.
-//
-// Lives on: the developer's machine.
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -1,10 +1,8 @@
 // A metadata log of 100,000 records, and how much longer a node takes to be ready with it than without.
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import type { Admin } from "../../src/client/admin.ts";
+import type { Admin } from "../../clients/node/src/admin.ts";
 import { startGofka } from "../gofka.ts";
 import { clientOf } from "./first-topic.ts";
 

@@ -1,7 +1,5 @@
 // Envelopes to another process and back over the real Peers port, as Raft's messages go: packed, sent by
 // gRPC, unpacked, and the same again.
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";

@@ -1,12 +1,10 @@
 // Gofka's side of the codec benchmark: the compiled declarations.
-//
-// Lives on: the developer's machine.
 
-import { FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
-import { MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
-import { ProduceRequest } from "../../src/protocol/messages/00-produce.ts";
-import type { Message, Shape } from "../../src/protocol/schema.ts";
-import { Reader, Writer } from "../../src/protocol/wire.ts";
+import { FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import { MetadataResponse } from "../../protocol/src/kafka/messages/03-metadata.ts";
+import { ProduceRequest } from "../../protocol/src/kafka/messages/00-produce.ts";
+import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
+import { Reader, Writer } from "../../protocol/src/kafka/wire.ts";
 import type { Side } from "./messages.ts";
 
 function codecOf<S extends Shape>(message: Message<S>, version: number): Side["produce"] {

@@ -1,8 +1,6 @@
 // kafkajs' side of the codec benchmark: its encoder and decoder. It speaks other versions of these
 // messages, and only a client's half of each, so that the fields are listed here in its manner; it
 // copies record batches when it encodes.
-//
-// Lives on: the developer's machine.
 
 import { createRequire } from "node:module";
 import type { Side } from "./messages.ts";

@@ -3,8 +3,6 @@
 // The sides take turns, each turn in a process of its own; what counts is CPU time of the one thread.
 //
 //   npm run bench:codec -- [--rounds 5] [--ms 300] [--sides gofka,kafkajs,platformatic,java]
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

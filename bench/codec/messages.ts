@@ -1,12 +1,10 @@
 // What the codec benchmark decodes and encodes: the messages of the hot path, as bytes. Every side
 // decodes them, and encodes what it has decoded; the bytes that come of that must be the same again.
-//
-// Lives on: the developer's machine.
 
-import { FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
-import { MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
-import { ProduceRequest } from "../../src/protocol/messages/00-produce.ts";
-import { Writer } from "../../src/protocol/wire.ts";
+import { FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import { MetadataResponse } from "../../protocol/src/kafka/messages/03-metadata.ts";
+import { ProduceRequest } from "../../protocol/src/kafka/messages/00-produce.ts";
+import { Writer } from "../../protocol/src/kafka/wire.ts";
 
 export type MessageName = "produce" | "fetch" | "metadata";
 /** One codec. `value` is what its own `decode` gave. */

@@ -1,6 +1,4 @@
 // Other people's clients, installed on first use in a folder of their own (peers/), so that the root's `npm ci` stays short.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";

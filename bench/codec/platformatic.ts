@@ -1,7 +1,5 @@
 // @platformatic/kafka's side of the codec benchmark: its reader and writer. It has only a client's half
 // of these messages, so that the fields are listed here in its manner.
-//
-// Lives on: the developer's machine.
 
 import type { Side } from "./messages.ts";
 import { platformaticLibrary } from "./platformatic-library.ts";

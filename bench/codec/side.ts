@@ -2,11 +2,9 @@
 // its compiled code: checks that it gives the bytes back, warms up, measures, and prints each row as JSON.
 //
 //   node bench/codec/side.ts gofka 300
-//
-// Lives on: the developer's machine.
 
 import assert from "node:assert/strict";
-import { measure } from "../../test/protocol/fuzz/meter.ts";
+import { measure } from "../../protocol/test/kafka/fuzz/meter.ts";
 import { cpuMs } from "./cpu.ts";
 import type { MessageName, RowName, Side } from "./messages.ts";
 import { messages } from "./messages.ts";

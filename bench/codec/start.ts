@@ -2,12 +2,10 @@
 // codecs, which is done on first use. Prints CPU milliseconds as JSON.
 //
 //   node bench/codec/start.ts
-//
-// Lives on: the developer's machine.
 
 import { loadedMs } from "./start-mark.ts";
-import { apis } from "../../src/protocol/api-keys.ts";
-import { messagesByName } from "../../src/protocol/registry.ts";
+import { apis } from "../../protocol/src/kafka/api-keys.ts";
+import { messagesByName } from "../../protocol/src/kafka/registry.ts";
 import { cpuMs } from "./cpu.ts";
 
 export type Started = {

@@ -1,21 +1,19 @@
 // Offset commits as load: without members, so that nothing but the commits is measured.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from "../../src/protocol/messages/08-offset-commit.ts";
+} from "../../protocol/src/kafka/messages/08-offset-commit.ts";
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from "../../src/protocol/messages/09-offset-fetch.ts";
+} from "../../protocol/src/kafka/messages/09-offset-fetch.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../src/protocol/messages/10-find-coordinator.ts";
+} from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import { LoadConnection } from "./connection.ts";
 
 const commitApi = { request: OffsetCommitRequest, response: OffsetCommitResponse, version: 8 };

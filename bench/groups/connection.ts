@@ -1,18 +1,16 @@
 // One connection of the load for groups: requests out, answers matched in order. The same client for both
 // brokers, and as little of it as possible.
-//
-// Lives on: the developer's machine.
 
 import type { Socket } from "node:net";
 import { createConnection } from "node:net";
-import type { DraftShape, InferShape, Message, Shape } from "../../src/protocol/schema.ts";
+import type { DraftShape, InferShape, Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import {
   beginFrame,
   endFrame,
   readResponseHeader,
   writeRequestHeader,
-} from "../../src/protocol/frame.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+} from "../../protocol/src/kafka/frame.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 
 type Api<Q extends Shape, A extends Shape> = {
   readonly request: Message<Q>;

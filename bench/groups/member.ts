@@ -1,19 +1,26 @@
 // A member of a classic group, as clients are, without what they read: it joins, hands out shares when it
 // leads, sends heartbeats, and joins again when it is told to.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
-import { JoinGroupRequest, JoinGroupResponse } from "../../src/protocol/messages/11-join-group.ts";
-import { HeartbeatRequest, HeartbeatResponse } from "../../src/protocol/messages/12-heartbeat.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import {
+  JoinGroupRequest,
+  JoinGroupResponse,
+} from "../../protocol/src/kafka/messages/11-join-group.ts";
+import {
+  HeartbeatRequest,
+  HeartbeatResponse,
+} from "../../protocol/src/kafka/messages/12-heartbeat.ts";
 import {
   LeaveGroupRequest,
   LeaveGroupResponse,
-} from "../../src/protocol/messages/13-leave-group.ts";
-import { SyncGroupRequest, SyncGroupResponse } from "../../src/protocol/messages/14-sync-group.ts";
-import { ConsumerProtocolSubscription } from "../../src/protocol/records/consumer-protocol/consumer-protocol-subscription.ts";
-import { Writer } from "../../src/protocol/wire.ts";
+} from "../../protocol/src/kafka/messages/13-leave-group.ts";
+import {
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from "../../protocol/src/kafka/messages/14-sync-group.ts";
+import { ConsumerProtocolSubscription } from "../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
+import { Writer } from "../../protocol/src/kafka/wire.ts";
 import { LoadConnection } from "./connection.ts";
 
 const joinApi = { request: JoinGroupRequest, response: JoinGroupResponse, version: 9 };

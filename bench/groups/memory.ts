@@ -2,10 +2,8 @@
 // so many groups that have one committed offset each and without.
 //
 //   node --expose-gc bench/groups/memory.ts GROUPS
-//
-// Lives on: the developer's machine.
 
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { load } from "../load.ts";
 import { commit, committed } from "./commits.ts";
 import { LoadConnection } from "./connection.ts";

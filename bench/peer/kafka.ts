@@ -1,8 +1,6 @@
 // A real Kafka 4.3.1 node, from Maven's artifacts: one process, broker and controller, set up as the
 // benchmark's peer and as the oracle of the foreign clients' runners. As a script:
 //   node bench/peer/kafka.ts [--port 9192] [--dir DIR] [--set key=value]...
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";

@@ -1,7 +1,5 @@
 // A flame graph of a profile: each frame as wide as the time spent in it and below it, callers beneath
 // callees, coloured by stage. What was idle, and the measuring itself, is left out.
-//
-// Lives on: the developer's machine.
 
 import type { Spent } from "../stages/profiles.ts";
 import type { Place } from "../stages/rules.ts";

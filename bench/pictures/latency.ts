@@ -1,6 +1,4 @@
 // The picture of latency: percentiles of both brokers on one logarithmic axis.
-//
-// Lives on: the developer's machine.
 
 import type { Recorded, RecordedRow } from "../record.ts";
 import { element, line, logarithmic, sheet, text } from "./svg.ts";

@@ -1,6 +1,4 @@
 // The picture of a long run: memory, descriptors and latency over time, one strip each.
-//
-// Lives on: the developer's machine.
 
 import { element, line, linear, sheet, text } from "./svg.ts";
 

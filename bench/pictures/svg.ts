@@ -1,7 +1,5 @@
 // The little that the pictures need of SVG: elements as text, a sheet with a title, scales and ticks. Light
 // and dark follow the reader's own setting.
-//
-// Lives on: the developer's machine.
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",

@@ -1,7 +1,5 @@
 // The picture of throughput: how many times Kafka's records per second, row by row, with the spread of the
 // pairs and the goal. The axis doubles from tick to tick, so that twice and half are as far from one.
-//
-// Lives on: the developer's machine.
 
 import type { Recorded, RecordedRow } from "../record.ts";
 import { element, line, logarithmic, sheet, text } from "./svg.ts";

@@ -1,6 +1,4 @@
 // Many connections: what an idle one weighs, and what busy ones do to somebody else's latency.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Broker } from "../broker.ts";

@@ -1,7 +1,5 @@
 // Consume: from the start of a log as fast as it goes, and at its tail with one, ten and a hundred
 // readers, who have to be told of every batch as it comes.
-//
-// Lives on: the developer's machine.
 
 import { CPU } from "../figures.ts";
 import { throughputTimes, timesOrLess } from "../goals.ts";

@@ -4,8 +4,6 @@
 // partition's place follows from its topic's id. But partitions 0 and 1 of a topic live on two different
 // ones of two workers, so over one connection every batch of one of them crosses and none of the other's
 // does. Which is which shows in the CPU time of the worker threads.
-//
-// Lives on: the developer's machine.
 
 import { orLess } from "../goals.ts";
 import { load } from "../load.ts";

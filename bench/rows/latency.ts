@@ -1,6 +1,4 @@
 // Latency: at a steady rate, and of one record at a time.
-//
-// Lives on: the developer's machine.
 
 import { timesOrLess } from "../goals.ts";
 import type { LoadOptions } from "../load.ts";

@@ -1,7 +1,5 @@
 // Many partitions: a thousand that get their first records, are killed and come back, and ten thousand
 // that are only there.
-//
-// Lives on: the developer's machine.
 
 import { readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,7 +1,5 @@
 // Produce as fast as it goes: batched, synced, compressed, by franz-go and by Apache's own tool, and the
 // ceiling of the client itself, against a sink that keeps nothing.
-//
-// Lives on: the developer's machine.
 
 import { producerPerformance } from "../apache.ts";
 import { CPU } from "../figures.ts";

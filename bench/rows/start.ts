@@ -1,6 +1,4 @@
 // The start of a node, and the memory of one: at rest, and under the full produce load.
-//
-// Lives on: the developer's machine.
 
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,4 @@
 // What a node's threads and its clients have of something that is done to it, in columns.
-//
-// Lives on: the developer's machine, the process of the node.
 
 import type { ChildProcess } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";

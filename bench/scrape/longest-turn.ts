@@ -1,8 +1,6 @@
 // Loaded into every thread of a node (`--import`): whoever asks on the channel hears for how long the actors of its worker
 // have kept their thread at most since the last question. For so long a client had to wait. Time in which others had the
 // processor does not count, so a busy machine can be measured on too.
-//
-// Lives on: every thread of a node that bench/scrape.ts started.
 
 import { openSync, readSync } from "node:fs";
 import { BroadcastChannel } from "node:worker_threads";

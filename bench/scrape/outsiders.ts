@@ -1,7 +1,5 @@
 // Processes beside a node that is scraped: one scrapes it whenever it is told to, as Prometheus does, the other is a client
 // that asks all the time and notes how long it has to wait.
-//
-// Lives on: the developer's machine, processes of bench/scrape.ts.
 
 import type { ChildProcess } from "node:child_process";
 import { fork } from "node:child_process";

@@ -1,6 +1,4 @@
 // How many batches a topic has on disk, and how many bytes they are: counted from their headers.
-//
-// Lives on: the developer's machine.
 
 import { closeSync, openSync, readdirSync, readSync } from "node:fs";
 import { join } from "node:path";

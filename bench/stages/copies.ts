@@ -1,7 +1,5 @@
 // Counts the bytes that JavaScript copies from one buffer to another, and where. Every way of copying
 // that this code base uses is wrapped; copies of fewer bytes than a batch header are left alone.
-//
-// Lives on: every thread of a node that bench/stages.ts started.
 
 export type Copies = { [stack: string]: { calls: number; bytes: number } };
 

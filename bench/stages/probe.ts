@@ -1,8 +1,6 @@
 // Loaded into every thread of a node that is profiled (`--import`), before its own code. A signal to the
 // process starts the measurement in all threads, the next one ends it and has each thread write what it
 // saw. What is measured is named by GOFKA_PROBE, where it goes by GOFKA_PROBE_DIR.
-//
-// Lives on: every thread of a node that bench/stages.ts started.
 
 import { renameSync, writeFileSync } from "node:fs";
 import { Session } from "node:inspector";

@@ -1,6 +1,4 @@
 // What the probes wrote, added up by stage: samples of CPU time, sampled allocations, counted copies.
-//
-// Lives on: the developer's machine.
 
 import type { Copies } from "./copies.ts";
 import type { Frame, Place } from "./rules.ts";

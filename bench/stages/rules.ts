@@ -1,7 +1,5 @@
 // The stages that a batch goes through, and which code belongs to which. What no rule names belongs to
 // whoever called it, so Node's own streams count where the socket that drives them does.
-//
-// Lives on: the developer's machine.
 
 export const stages = [
   "socket read",

@@ -1,6 +1,4 @@
 // The per-stage table: what each stage costs a batch and a byte.
-//
-// Lives on: the developer's machine.
 
 import type { Batches } from "./batches.ts";
 import type { ByPlace } from "./profiles.ts";

@@ -1,6 +1,4 @@
 // System calls by stage, from what `strace -f -y` wrote: with the file or socket behind each descriptor.
-//
-// Lives on: the developer's machine.
 
 import type { ByPlace } from "./profiles.ts";
 import type { Place } from "./rules.ts";

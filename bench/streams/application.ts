@@ -2,10 +2,8 @@
 // is so, and `closed` when all of it is committed; then it waits to be killed.
 //
 //   node application.ts WORKLOAD BOOTSTRAP APPLICATION STATE-DIRECTORY RECORDS
-//
-// Lives on: the developer's machine.
 
-import { Streams } from "../../src/streams.ts";
+import { Streams } from "../../clients/streams/src/index.ts";
 import { topologyOf } from "./workloads.ts";
 import type { Workload } from "./workloads.ts";
 

@@ -2,16 +2,17 @@
 // are counted. For profiles: node --cpu-prof bench/streams/hot-path.ts --workload word-count
 //
 //   node bench/streams/hot-path.ts [--workload map] [--records 2000000] [--directory DIR] [--no-cache]
-//
-// Lives on: the developer's machine.
 
 import { parseArgs } from "node:util";
-import { cacheRoom } from "../../src/streams/cache-room.ts";
-import { openStateDirectory } from "../../src/streams/state/disk/state-directory.ts";
-import { MemoryStateDirectory } from "../../src/streams/state/memory-back-end.ts";
-import { TaskState } from "../../src/streams/state/task-state.ts";
-import type { OutgoingStreamRecord, SourceRecord } from "../../src/streams/task/surroundings.ts";
-import { Task } from "../../src/streams/task/task.ts";
+import { cacheRoom } from "../../clients/streams/src/cache-room.ts";
+import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
+import { MemoryStateDirectory } from "../../clients/streams/src/state/memory-back-end.ts";
+import { TaskState } from "../../clients/streams/src/state/task-state.ts";
+import type {
+  OutgoingStreamRecord,
+  SourceRecord,
+} from "../../clients/streams/src/task/surroundings.ts";
+import { Task } from "../../clients/streams/src/task/task.ts";
 import { inputsOf } from "./inputs.ts";
 import type { Workload } from "./workloads.ts";
 import { topologyOf } from "./workloads.ts";

@@ -1,6 +1,4 @@
 // Records that the benchmark of gofka/streams reads: the same every time.
-//
-// Lives on: the developer's machine.
 
 import type { Workload } from "./workloads.ts";
 

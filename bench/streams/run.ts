@@ -1,6 +1,4 @@
 // One run of an application in a process of its own, and what it took.
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";

@@ -1,9 +1,7 @@
 // What the benchmark of gofka/streams runs, as topologies: the same as in KafkaStreamsApplication.java.
-//
-// Lives on: the developer's machine.
 
-import { StreamsBuilder, bytes, int64, text, tumbling } from "../../src/streams.ts";
-import type { Topology } from "../../src/streams.ts";
+import { StreamsBuilder, bytes, int64, text, tumbling } from "../../clients/streams/src/index.ts";
+import type { Topology } from "../../clients/streams/src/index.ts";
 
 export type Workload = "map" | "word-count" | "windowed-count" | "table";
 

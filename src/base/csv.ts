@@ -1,6 +1,4 @@
 // Reads CSV (RFC 4180) line by line, with any separator. Spaces around cells are left out, unless a cell is in quotes.
-//
-// Lives on: anywhere (pure).
 
 /** In this order where a line has as many of one as of another. */
 const separators = [",", ";", "\t", "|"];

@@ -1,10 +1,8 @@
 // Names in certificates, as Java writes them (RFC 2253, `X500Principal.getName`), since ACLs and mapping rules of
 // Kafka are made for that: the last part first, and unusual attributes by their numbers.
-//
-// Lives on: anywhere (pure).
 
-import type { Der } from "./der.ts";
-import { objectIdOf, partOf, partsOf, readDer, Tag } from "./der.ts";
+import type { Der } from "../../protocol/src/base/der.ts";
+import { objectIdOf, partOf, partsOf, readDer, Tag } from "../../protocol/src/base/der.ts";
 
 const keywords: ReadonlyMap<string, string> = new Map([
   ["2.5.4.3", "CN"],

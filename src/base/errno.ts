@@ -1,9 +1,7 @@
 // What the system's error numbers come to, by the names Node.js gives them.
-//
-// Lives on: anywhere (pure; for the real adapters).
 
-import type { Fault, FaultCode } from "./outcome.ts";
-import { failure } from "./outcome.ts";
+import type { Fault, FaultCode } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 
 const CODES: ReadonlyMap<string, FaultCode> = new Map([
   ["EIO", "EIO"],

@@ -5,7 +5,7 @@
 // A histogram is `HISTOGRAM_CELLS` numbers somewhere in a Float64Array: the sum first, then the buckets.
 // Those of several workers are added number by number.
 //
-// Lives on: anywhere (pure). Hot.
+// Hot.
 
 /** The first bucket takes all below. */
 const SMALLEST_POWER = 5;

@@ -1,10 +1,8 @@
 // Buffers that were lent, and by how many they are held: who was handed one, and everyone it was passed on
 // to. Each gives it back once, in any order; after the last it is lent again. Who loses one instead keeps it
 // from being used again, and harms nobody; the garbage collector has it then.
-//
-// Lives on: anywhere.
 
-import type { BufferPool } from "./buffer-pool.ts";
+import type { BufferPool } from "../../protocol/src/base/buffer-pool.ts";
 
 export class LentBuffers {
   /** Smaller ones are not worth the trouble: they are not lent, and of them nothing is noted. */

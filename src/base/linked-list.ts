@@ -1,8 +1,6 @@
 // A doubly linked list of things that carry their own links, each in one list at most: added at the end and
 // taken out from anywhere in constant time, with nothing allocated. Who leaves lets go of its neighbours:
 // one that has grown old would keep all that came after it from being collected young.
-//
-// Lives on: any thread.
 
 export interface Linked<T> {
   before: T | undefined;

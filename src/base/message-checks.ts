@@ -1,6 +1,4 @@
 // What the fields of a message from another node must look like, before anybody uses them.
-//
-// Lives on: anywhere (pure).
 
 export type Check = (value: unknown) => boolean;
 

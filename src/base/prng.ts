@@ -2,8 +2,6 @@
 // PractRand suite), split into named streams. A stream depends on its seed and its name alone, never
 // on how much was drawn from another one: taking a fault out of a run leaves the rest as it was.
 // Not for secrets.
-//
-// Lives on: anywhere.
 
 /** Murmur3's finaliser: every bit of the input moves about half the bits of the output. */
 function mix32(value: number): number {

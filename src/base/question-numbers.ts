@@ -1,8 +1,6 @@
 // Numbers of questions to other nodes, by which their answers are known. One that was asked by a process which has ended
 // since may be answered to the next one of that node, and must not be taken there for the answer to another question: so
 // each process begins to count somewhere else.
-//
-// Lives on: anywhere.
 
 /** So many questions lie between two beginnings at the least. */
 const APART = 2 ** 16;

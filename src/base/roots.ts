@@ -1,6 +1,4 @@
 // Which of several directories a path lies in: each may be a disk of its own, with a queue of its own.
-//
-// Lives on: anywhere.
 
 /** The innermost first, where one lies in another. */
 export function innermostFirst(roots: readonly string[]): readonly string[] {

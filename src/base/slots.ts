@@ -3,10 +3,8 @@
 // A Map or Set would do, but V8 gives one that becomes empty a new table, and the table before points to
 // the new one. Once such a table has grown old, all that follow grow old with it, and so does what was in
 // them: the garbage of every call would wait for a collection of the whole heap.
-//
-// Lives on: any thread.
 
-import { assert } from "./assert.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
 
 export class Slots<T> {
   readonly #items: (T | undefined)[] = [];

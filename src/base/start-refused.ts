@@ -1,7 +1,5 @@
 // Why a node could not be started, for people and for programs: one sentence, and a code that stays the
 // same when the sentence changes.
-//
-// Lives on: main thread (pure).
 
 export type StartRefusedCode =
   /** An option of `Gofka.start` or `Gofka.startCluster` that does not exist, or has a wrong value. */

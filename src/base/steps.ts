@@ -1,8 +1,6 @@
 // Sequential code over callbacks without promises: a generator yields *steps*, functions that take a
 // callback, and is resumed with what the callback was given. The order of things is then decided by
 // whoever calls back, the simulator included, and never by the microtask queue.
-//
-// Lives on: anywhere.
 
 export type Step<T> = (done: (value: T) => void) => void;
 export type Steps<T> = Generator<Step<unknown>, T, unknown>;

@@ -1,6 +1,4 @@
 // What was typed after `gofka`, made into plain data or one clear complaint.
-//
-// Lives on: main thread (pure).
 
 import type { OptionKinds, ReadWord, ShownLogLevel } from "./options.ts";
 import { logLevels, readWords, settingOf, wholeNumber } from "./options.ts";

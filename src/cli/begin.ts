@@ -1,7 +1,5 @@
 // What `gofka` does before all else: it reads what was typed and begins the threads that a node will need.
 // Little is loaded for it, because every start waits for it.
-//
-// Lives on: main thread.
 
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
 import type { Arguments } from "./arguments.ts";

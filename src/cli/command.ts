@@ -1,15 +1,13 @@
 // Runs what was typed after `gofka` and answers with the exit code. stdout carries the one line that
 // says that the node is ready; hints, complaints and the log go to stderr.
-//
-// Lives on: main thread.
 
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import type { BrokerSettings } from "../config/broker-config.ts";
-import type { RunningNode } from "../start-node.ts";
+import type { RunningNode } from "../start/start-node.ts";
 import { StartRefused } from "../base/start-refused.ts";
-import { bootstrapAddress } from "../base/bootstrap-address.ts";
-import { startNode } from "../start-node.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import { startNode } from "../start/start-node.ts";
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
 import { giveMemoryBackAfterStart } from "../runtime/threads/memory-after-start.ts";
 import type { Arguments, StartArguments } from "./arguments.ts";

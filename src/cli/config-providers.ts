@@ -1,13 +1,11 @@
 // `config.providers`: values that a setting takes from elsewhere, as `${env:DATA_DIR}`, `${file:PATH:KEY}`
 // or `${directory:PATH:FILE}` (KIP-297, KIP-421, KIP-887). Kafka leaves a variable that it cannot resolve
 // as it stands; here it refuses the start, because the text of a variable is nobody's directory or password.
-//
-// Lives on: main thread.
 
 import { existsSync, readFileSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
-import { decodeText } from "../base/decode-text.ts";
-import { parseProperties } from "../config/server-properties.ts";
+import { decodeText } from "../../protocol/src/base/decode-text.ts";
+import { parseProperties } from "../../protocol/src/properties/server-properties.ts";
 
 type Properties = ReadonlyMap<string, string>;
 type Environment = Readonly<Record<string, string | undefined>>;

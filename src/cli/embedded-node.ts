@@ -1,12 +1,10 @@
 // A node inside another program, or in that of a developer's command: from options in JavaScript to one that runs.
-//
-// Lives on: main thread.
 
 import type { LogLevel } from "../runtime/ports.ts";
 import { createLog } from "../runtime/threads/log.ts";
-import type { RunningNode } from "../start-node.ts";
+import type { RunningNode } from "../start/start-node.ts";
 import { StartRefused } from "../base/start-refused.ts";
-import { startNode } from "../start-node.ts";
+import { startNode } from "../start/start-node.ts";
 import { gather, resolveSettings } from "./given-settings.ts";
 import { settingsOf } from "./program-options.ts";
 

@@ -1,10 +1,8 @@
 // How `gofka start` is told to end: by a signal, by the end of whoever holds its stdin, or by a failure of the
 // node. Before the node is ready there is nothing to drain, and the start is called off.
-//
-// Lives on: main thread.
 
 import { constants } from "node:os";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 
 export const endingSignals = ["SIGTERM", "SIGINT"] as const;
 

@@ -1,12 +1,10 @@
 // Settings in the environment, as images of Kafka take them: `KAFKA_NUM_PARTITIONS=5` is
 // `num.partitions=5`, `__` stands for `_` and `___` for `-` (`KafkaDockerWrapper`); `KAFKA_CFG_...` is the
 // same to those who come from Bitnami's. Names that are no settings, KAFKA_HOME or KAFKA_OPTS, are left alone.
-//
-// Lives on: main thread (pure).
 
 import { brokerKeys } from "../config/keys.ts";
 import { brokerDefinitionOf, judgeBrokerKey, nearestKey } from "../config/known-keys.ts";
-import { unescape } from "../config/server-properties.ts";
+import { unescape } from "../../protocol/src/properties/server-properties.ts";
 import type { GivenSetting } from "./given-settings.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;

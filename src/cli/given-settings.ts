@@ -1,8 +1,6 @@
 // All that is said about the settings of a node, put together: a file, the environment, `--set`, or what a
 // program passes to `Gofka.start`. What is said later holds. Each value remembers where it comes from, so
 // that a complaint can name the line.
-//
-// Lives on: main thread.
 
 import type { BrokerSettings } from "../config/broker-config.ts";
 import { resolveBrokerSettings } from "../config/broker-config.ts";

@@ -1,7 +1,5 @@
 // The table of all commands behind `gofka` that talk with a cluster or its files. Each is a file of its own, loaded when
 // it is typed; what it takes and gives stands there.
-//
-// Lives on: main thread (data).
 
 import type { Verb } from "./frame/verb.ts";
 

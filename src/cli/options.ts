@@ -1,9 +1,7 @@
 // The words behind a command, taken apart: options with their values, and what is none. Every command of
 // `gofka` reads its words here, so that a slip gets the same answer everywhere.
-//
-// Lives on: main thread (pure).
 
-import { nearestName } from "../base/nearest-name.ts";
+import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 
 /** `flag`: it takes no value; `either`: only one behind an equals sign. */
 export type OptionKinds = Readonly<Record<string, "value" | "flag" | "either">>;

@@ -1,6 +1,4 @@
 // What is said beside a configuration (a port, a directory) put into the configuration's own terms.
-//
-// Lives on: main thread (pure).
 
 export type Overrides = { readonly port: number | null; readonly dataDirectory: string | null };
 

@@ -1,9 +1,7 @@
 // What a program passes to `Gofka.start` and `Gofka.startCluster`, checked before anything is done with it:
 // JavaScript tells nobody of an option that is misspelt or of another type.
-//
-// Lives on: main thread (pure).
 
-import { nearestName } from "../base/nearest-name.ts";
+import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 import { StartRefused } from "../base/start-refused.ts";
 import { judgeBrokerKey } from "../config/known-keys.ts";
 import { directorySlip } from "../config/value-slips.ts";

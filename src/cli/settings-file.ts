@@ -1,14 +1,12 @@
 // A file of settings as somebody has saved it: read, decoded, and each line checked for what would silently
 // be taken for something else.
-//
-// Lives on: main thread.
 
 import { readFileSync, statSync } from "node:fs";
-import { decodeText } from "../base/decode-text.ts";
+import { decodeText } from "../../protocol/src/base/decode-text.ts";
 import { whyRemoved } from "../config/definitions/removed.ts";
 import { brokerDefinitionOf } from "../config/known-keys.ts";
-import type { PropertyEntry } from "../config/server-properties.ts";
-import { parseProperties } from "../config/server-properties.ts";
+import type { PropertyEntry } from "../../protocol/src/properties/server-properties.ts";
+import { parseProperties } from "../../protocol/src/properties/server-properties.ts";
 import type { GivenSetting } from "./given-settings.ts";
 
 export type SettingsFile =

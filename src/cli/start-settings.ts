@@ -1,6 +1,4 @@
 // The settings of `gofka start`: its file, the environment, and what was typed, in this order.
-//
-// Lives on: main thread.
 
 import { directorySlip } from "../config/value-slips.ts";
 import type { StartArguments } from "./arguments.ts";

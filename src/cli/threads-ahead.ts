@@ -1,7 +1,5 @@
 // Begins the threads of `gofka start` before the settings are read, and before what reads them and
 // builds a node is even loaded: it takes less long than the threads do to be there.
-//
-// Lives on: main thread.
 
 import { availableParallelism } from "node:os";
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";

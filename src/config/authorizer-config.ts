@@ -1,7 +1,5 @@
 // Who decides what clients may do: nobody, or Kafka's `StandardAuthorizer`, which has keys of its own beside
 // `authorizer.class.name`. Its rules are built in; no other class can be.
-//
-// Lives on: anywhere (pure).
 
 import type { Properties } from "./sources.ts";
 

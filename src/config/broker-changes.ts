@@ -1,6 +1,4 @@
 // Which configs of a broker may change while it runs, and to what (KIP-226).
-//
-// Lives on: anywhere (pure).
 
 import type { BrokerSettings } from "./broker-config.ts";
 import { contradictions } from "./contradictions.ts";

@@ -1,7 +1,5 @@
 // The settings of one broker, typed and complete: what `server.properties`, `--set` and the dynamic
 // configs of the metadata image come to. Plain data, so it crosses to every host.
-//
-// Lives on: anywhere (pure).
 
 import type { AuthorizerSettings } from "./authorizer-config.ts";
 import { authorizerNotes, authorizerSettings } from "./authorizer-config.ts";

@@ -1,6 +1,4 @@
 // Cipher suites by the names that Java has for them, which Kafka's settings use, and by OpenSSL's.
-//
-// Lives on: anywhere (pure).
 
 /** `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` -> `ECDHE-RSA-AES256-GCM-SHA384`. Others are taken for OpenSSL's already. */
 export function opensslCipher(name: string): string {

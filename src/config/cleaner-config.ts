@@ -1,6 +1,4 @@
 // What log compaction is configured to, typed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

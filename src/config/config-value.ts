@@ -1,9 +1,7 @@
 // Values of configuration keys: text to typed value, with Kafka's rules and words (`ConfigDef.parseType`
 // and its validators), and the typed accessors that the resolvers of settings read with.
-//
-// Lives on: anywhere (pure).
 
-import { assert, unreachable } from "../base/assert.ts";
+import { assert, unreachable } from "../../protocol/src/base/assert.ts";
 import type { Bounds, ConfigDefinition } from "./definition.ts";
 
 /** null: the key is unset and has no default. 64-bit numbers are clamped to the safe integers. */

@@ -1,8 +1,6 @@
 // Values that are right each by itself and wrong together, or wrong for what they stand for: the rules
 // of Kafka's `KafkaConfig`, `GroupCoordinatorConfig` and `LogConfig`, in their words. They hold for what a
 // node is started with and for what is changed while it runs.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 import { parseConfigValue } from "./config-value.ts";

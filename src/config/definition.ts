@@ -2,8 +2,6 @@
 // change while the node runs. The tables under definitions/ are written with the constructors here.
 //
 // Types, bounds and the words of a refusal are Kafka's (`ConfigDef`), because clients print them.
-//
-// Lives on: anywhere (pure).
 
 export type ConfigType =
   | "boolean"

@@ -1,7 +1,5 @@
 // What DescribeConfigs tells of a topic or a broker: every key with its value, where that comes from,
 // what it would otherwise be, its type and its meaning (`ConfigHelper`).
-//
-// Lives on: anywhere (pure).
 
 import { parseConfigValue } from "./config-value.ts";
 import type { ConfigDefinition, ConfigType } from "./definition.ts";

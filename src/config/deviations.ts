@@ -1,6 +1,4 @@
 // The one list of defaults that differ from Kafka's. The tables under definitions/ hold Kafka's own.
-//
-// Lives on: anywhere (data).
 
 export type Deviation = { readonly key: string; readonly value: string; readonly why: string };
 

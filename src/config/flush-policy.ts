@@ -1,9 +1,7 @@
 // `gofka.flush.policy`: what an acknowledgement promises. Kafka's `flush.messages` and `flush.ms` map
 // onto it, so that a topic set up for Kafka keeps its meaning.
-//
-// Lives on: anywhere (pure).
 
-import { assert } from "../base/assert.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
 
 /**
  * `intervalMs`: acknowledged from the page cache, synced that often. `auto`: `os` while two or more replicas are

@@ -1,6 +1,4 @@
 // What group coordinators, groups and the offsets topic are configured to, typed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

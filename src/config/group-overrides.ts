@@ -1,6 +1,4 @@
 // The configs of single groups: what they may be, and what a group's settings come to with them.
-//
-// Lives on: anywhere (pure).
 
 import { ConfigReader, parseConfigValue } from "./config-value.ts";
 import type { ConsumerGroupSettings, GroupSettings } from "./group-config.ts";

@@ -1,8 +1,6 @@
 // How the settings of groups bound one another: what all groups have lies within what a single one may be
 // configured to, and a session is longer than the pause between two heartbeats
 // (`GroupCoordinatorConfig`, `ShareGroupConfig`).
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

@@ -1,8 +1,6 @@
 // Where a node answers HTTP, if anywhere: `gofka.http.*`.
-//
-// Lives on: anywhere (pure).
 
-import { withoutBrackets } from "../base/bootstrap-address.ts";
+import { withoutBrackets } from "../../protocol/src/base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { ListenerSettings } from "./listeners.ts";
 

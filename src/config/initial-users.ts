@@ -2,8 +2,6 @@
 // others. They hold keys, not passwords: `gofka secure` writes them.
 //
 //   SCRAM-SHA-512=[name=admin,iterations=8192,salt=...,stored=...,server=...]; ...
-//
-// Lives on: anywhere (pure).
 
 import type { ScramMechanism } from "./login-config.ts";
 import { scramMechanisms } from "./login-config.ts";

@@ -1,7 +1,5 @@
 // Every configuration key by name, and how keys stand for one another: a topic key falls back to its
 // broker key, a broker key in milliseconds to the one in minutes or hours.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigDefinition } from "./definition.ts";
 import { groupDefinitions } from "./definitions/group.ts";

@@ -1,9 +1,7 @@
 // Which broker keys exist, and what happens to an unknown one. Kafka ignores them all. Here a misspelt key is
 // refused, and keys of other distributions and of plugins are ignored with a warning.
-//
-// Lives on: anywhere (pure).
 
-import { editDistance } from "../base/nearest-name.ts";
+import { editDistance } from "../../protocol/src/base/nearest-name.ts";
 import { isOfAuthorizer } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";
 import { password } from "./definition.ts";

@@ -1,10 +1,12 @@
 // What guards a listener: TLS, logins, or both, as `listener.security.protocol.map` says. Each of its settings may be
 // the listener's own, by the prefix `listener.name.<name>.`, or one mechanism's, by `listener.name.<name>.<mechanism>.`
 // (KIP-103).
-//
-// Lives on: anywhere (pure).
 
-import type { ClientAuth, TlsDialOptions, TlsSettings } from "../base/tls-settings.ts";
+import type {
+  ClientAuth,
+  TlsDialOptions,
+  TlsSettings,
+} from "../../protocol/src/base/tls-settings.ts";
 import { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";
 import type { LoginSettings, Own } from "./login-config.ts";

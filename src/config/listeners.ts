@@ -1,8 +1,6 @@
 // `listeners` and `advertised.listeners`: where a node listens and what it tells clients.
-//
-// Lives on: anywhere (pure).
 
-import { bracketsAdvice } from "../base/bootstrap-address.ts";
+import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { GuardedProtocol, ListenerSecurity } from "./listener-security.ts";
 import { guardedProtocols, listenerSecurity } from "./listener-security.ts";

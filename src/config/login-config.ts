@@ -1,10 +1,8 @@
 // How clients of a listener log in, by Kafka's `sasl.*` keys: mechanisms, users with passwords in the settings, and
 // whose tokens are believed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
-import { parseJaas } from "./jaas.ts";
+import { parseJaas } from "../../protocol/src/properties/jaas.ts";
 
 export const scramMechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 export type ScramMechanism = (typeof scramMechanisms)[number];

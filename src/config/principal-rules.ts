@@ -1,7 +1,5 @@
 // `ssl.principal.mapping.rules`: from the name in a client's certificate to a user (`SslPrincipalMapper`). The first
 // rule whose pattern fits the whole name counts; DEFAULT takes the name as it is.
-//
-// Lives on: anywhere (pure).
 
 type Rule = (name: string) => string | undefined;
 

@@ -1,9 +1,7 @@
 // TLS of the controller's listener, where nodes come in: where its key, its certificates and the trusted ones come
 // from. Nodes agree on protocol and ciphers by themselves.
-//
-// Lives on: anywhere (pure).
 
-import type { TlsSettings } from "../base/tls-settings.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { ConfigReader } from "./config-value.ts";
 import { certificateSources } from "./tls-config.ts";
 

@@ -2,12 +2,10 @@
 // this node alone in it, a node is a quorum of its own; unless it comes to one that it finds by
 // `controller.quorum.bootstrap.servers` (KIP-853), as a broker or to vote as well. Others may come to one
 // that is alone where it has a controllers' listener.
-//
-// Lives on: anywhere (pure).
 
-import { bracketsAdvice } from "../base/bootstrap-address.ts";
-import { fnv1a32 } from "../base/hash.ts";
-import { uuidText } from "../base/uuid.ts";
+import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
+import { fnv1a32 } from "../../protocol/src/base/hash.ts";
+import { uuidText } from "../../protocol/src/base/uuid.ts";
 import type { QuorumTls } from "./quorum-tls.ts";
 import type { ResolvedListeners } from "./listeners.ts";
 import type { ConfigReader } from "./config-value.ts";

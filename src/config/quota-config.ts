@@ -1,6 +1,4 @@
 // Over how long quotas are averaged, typed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

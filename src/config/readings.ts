@@ -1,7 +1,5 @@
 // What several broker keys, or the parts of one, come to: the node's id, its directories, the limits of
 // single addresses.
-//
-// Lives on: anywhere (pure).
 
 import { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";

@@ -1,6 +1,4 @@
 // What followers and their leaders are configured to, typed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

@@ -1,8 +1,6 @@
 // What may not be changed from one value to the next while a node runs, though either is right by itself
 // (`DynamicBrokerConfig` and the parts of a broker that it asks): numbers of threads move by half or
 // double at a time, and what is kept locally is no more than what is kept at all.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";

@@ -1,8 +1,6 @@
 // Where the value of a key comes from. A broker key is looked for in the dynamic configs of this
 // broker, then in those of all brokers, then in what the node was started with, then it has its
 // default; a topic key is first looked for in the topic's own overrides (KIP-226).
-//
-// Lives on: anywhere (pure).
 
 import { brokerKeyOf, brokerKeyOfGroupKey, brokerKeys, synonymsOf, topicKeys } from "./keys.ts";
 

@@ -1,8 +1,6 @@
 // Dynamic configs of brokers as the metadata log holds them. They were checked when they were set, but by
 // the rules of that release and beside other settings: whatever is there now, a node has to start and to
 // go on. What cannot be used is passed over, and the next thing said about the key holds instead.
-//
-// Lives on: anywhere (pure).
 
 import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";

@@ -1,9 +1,7 @@
 // TLS of a listener for clients, by Kafka's `ssl.*` keys: where its key, its certificates and the trusted ones come
 // from, and what it agrees to.
-//
-// Lives on: anywhere (pure).
 
-import type { ClientAuth, StoreSource, TlsSettings } from "../base/tls-settings.ts";
+import type { ClientAuth, StoreSource, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import { opensslCipher } from "./cipher-names.ts";
 import type { ConfigReader } from "./config-value.ts";
 

@@ -3,8 +3,6 @@
 //
 // Numbers that Kafka keeps in 64 bits are clamped to `Number.MAX_SAFE_INTEGER`, which everywhere
 // stands for "no limit". -1 keeps Kafka's meaning of "no limit" where Kafka gives it one.
-//
-// Lives on: anywhere (pure).
 
 import { ConfigReader, parseConfigValue } from "./config-value.ts";
 import type { FlushKeys, FlushPolicy } from "./flush-policy.ts";

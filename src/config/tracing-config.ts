@@ -1,6 +1,4 @@
 // Where spans of requests are sent, if anywhere: `gofka.tracing.*`.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

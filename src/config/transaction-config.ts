@@ -1,6 +1,4 @@
 // What transaction coordinators and their topic are configured to, typed.
-//
-// Lives on: anywhere (pure).
 
 import type { ConfigReader } from "./config-value.ts";
 

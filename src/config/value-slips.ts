@@ -1,8 +1,6 @@
 // Values that mean something else than whoever typed them thought: quotes, shell variables and comments are
 // part of a value in a .properties file. Most settings refuse them as no number; a directory would simply be
 // made under that name.
-//
-// Lives on: anywhere (pure).
 
 import { brokerDefinitionOf } from "./known-keys.ts";
 

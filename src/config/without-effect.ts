@@ -1,8 +1,6 @@
 // Settings that this node takes from Kafka's files and cannot act on. Who sets one that guards something
 // must not believe that it does: that refuses the start, and a change while the node runs. Of others a
 // warning tells; those that only steer Kafka's own threads are passed over in silence.
-//
-// Lives on: anywhere (pure).
 
 import { STANDARD_AUTHORIZER } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";

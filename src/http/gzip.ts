@@ -1,7 +1,5 @@
 // Gzip of a text in parts. Each part is compressed by itself, so that one that is sent again need not be compressed again.
 // The parts make up a single gzip file: several in a row, though allowed, are not read by browsers.
-//
-// Lives on: HTTP thread.
 
 import { constants, crc32, deflateRawSync } from "node:zlib";
 

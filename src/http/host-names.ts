@@ -1,7 +1,5 @@
 // Whether a request is meant for this node, by its header `Host`. A page of a foreign site may have its name
 // resolved to this machine's address, and then ask as if the answers were its own; the name gives it away.
-//
-// Lives on: HTTP thread.
 
 import { isIP } from "node:net";
 import { hostname } from "node:os";

@@ -1,12 +1,10 @@
 // How the HTTP thread asks the node it belongs to: by messages to the main thread, which passes them on to the
 // workers. What may be asked is in questions.ts.
-//
-// Lives on: HTTP thread.
 
 import type { MessagePort } from "node:worker_threads";
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { NodeQuestions, QuestionName } from "./questions.ts";
 
 export type AskNode = <K extends QuestionName>(

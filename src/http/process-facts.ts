@@ -1,9 +1,7 @@
 // What the system tells of this process.
-//
-// Lives on: HTTP thread.
 
 import { readdirSync, readFileSync } from "node:fs";
-import { wallMs } from "../base/timers.ts";
+import { wallMs } from "../../protocol/src/base/timers.ts";
 import type { ProcessFacts } from "../metrics/facts.ts";
 
 /** Looked up once: whoever counts restarts takes every other time for one. */

@@ -1,11 +1,9 @@
 // What the HTTP thread may ask the node. start-node.ts answers, on the main thread: plain data both ways.
-//
-// Lives on: anywhere (types only).
 
-import type { Outcome } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { CertificateFacts } from "../metrics/facts.ts";
-import type { NodePhase, NodeReport, NodeStanding } from "../node-report.ts";
-import type { HistoryFound, HistoryQuery } from "../protocol/history-query.ts";
+import type { NodePhase, NodeReport, NodeStanding } from "../node/node-report.ts";
+import type { HistoryFound, HistoryQuery } from "../../protocol/src/kafka/history-query.ts";
 import type { Call } from "../runtime/actor.ts";
 
 export type NodeQuestions = {

@@ -1,7 +1,5 @@
 // What may be asked over HTTP: each thing is a route. Features bring theirs along (routes/), and http-main.ts
 // puts them together.
-//
-// Lives on: HTTP thread.
 
 import type { IncomingHttpHeaders } from "node:http";
 import type { AskNode } from "./node-link.ts";

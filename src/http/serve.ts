@@ -1,10 +1,8 @@
 // Listens, and tells the main thread where, or why not.
-//
-// Lives on: HTTP thread.
 
 import type { AddressInfo } from "node:net";
 import type { MessagePort } from "node:worker_threads";
-import { errorText } from "../base/error-text.ts";
+import { errorText } from "../../protocol/src/base/error-text.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import { linkToNode } from "./node-link.ts";
 import type { Route } from "./route.ts";

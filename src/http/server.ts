@@ -1,11 +1,9 @@
 // The HTTP server: what it takes is bounded in number, size and time, and what is not meant for this node is
 // refused before anything else is looked at.
-//
-// Lives on: HTTP thread.
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer } from "node:http";
-import { lengthOf } from "../base/bytes.ts";
+import { lengthOf } from "../../protocol/src/base/bytes.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import { isOwnName } from "./host-names.ts";
 import type { AskNode } from "./node-link.ts";

@@ -1,12 +1,10 @@
 // The HTTP thread as the node's main thread has it: begun before the node starts, so that health can be asked
 // for meanwhile, and begun anew when it dies. Clients are served by other threads and notice none of it.
-//
-// Lives on: main thread.
 
 import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, Worker } from "node:worker_threads";
 import { StartRefused } from "../base/start-refused.ts";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import type { Logger, SocketAddress } from "../runtime/ports.ts";
 import type { Question, Reply } from "./node-link.ts";

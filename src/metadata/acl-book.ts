@@ -1,8 +1,6 @@
 // The ACLs of an image, by the ids that they are removed by.
-//
-// Lives on: anywhere (part of the image).
 
-import type { AccessControlEntryRecord } from "../protocol/records/metadata/18-access-control-entry-record.ts";
+import type { AccessControlEntryRecord } from "../../protocol/src/kafka/records/metadata/18-access-control-entry-record.ts";
 import type { Acl } from "../security/acl.ts";
 import { textOf } from "../security/acl.ts";
 

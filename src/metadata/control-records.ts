@@ -1,16 +1,14 @@
 // Control records of the metadata log: who leads a term, who votes, where a snapshot begins and ends.
 // Batches of their own, in Kafka's form (KIP-595, KIP-630, KIP-853).
-//
-// Lives on: anywhere (pure).
 
-import { writeUuid, ZERO_UUID } from "../base/uuid.ts";
-import { buildBatch, isControl, readInt16 } from "../protocol/record-batch.ts";
-import { recordsOf } from "../protocol/record-batch.ts";
-import { LeaderChangeMessage } from "../protocol/records/control/leader-change-message.ts";
-import { SnapshotFooterRecord } from "../protocol/records/control/snapshot-footer-record.ts";
-import { SnapshotHeaderRecord } from "../protocol/records/control/snapshot-header-record.ts";
-import { VotersRecord } from "../protocol/records/control/voters-record.ts";
-import { Reader, Writer } from "../protocol/wire.ts";
+import { writeUuid, ZERO_UUID } from "../../protocol/src/base/uuid.ts";
+import { buildBatch, isControl, readInt16 } from "../../protocol/src/kafka/record-batch.ts";
+import { recordsOf } from "../../protocol/src/kafka/record-batch.ts";
+import { LeaderChangeMessage } from "../../protocol/src/kafka/records/control/leader-change-message.ts";
+import { SnapshotFooterRecord } from "../../protocol/src/kafka/records/control/snapshot-footer-record.ts";
+import { SnapshotHeaderRecord } from "../../protocol/src/kafka/records/control/snapshot-header-record.ts";
+import { VotersRecord } from "../../protocol/src/kafka/records/control/voters-record.ts";
+import { Reader, Writer } from "../../protocol/src/kafka/wire.ts";
 
 /** `ControlRecordType`. */
 export const ControlType = {

@@ -1,8 +1,6 @@
 // Features of a cluster, and the levels that this software knows of each (KIP-584).
-//
-// Lives on: anywhere (pure).
 
-import { GOFKA_VERSION } from "../protocol/records/metadata/12-feature-level-record.ts";
+import { GOFKA_VERSION } from "../../protocol/src/kafka/records/metadata/12-feature-level-record.ts";
 import type { BrokerRegistration, MetadataImage } from "./image.ts";
 
 export { GOFKA_VERSION };

@@ -1,7 +1,5 @@
 // What committed records change, told as history: the image is moved forward record by record, and what was there before
 // is compared with what is there then. Partitions of a topic that go the same way in one batch are told as one.
-//
-// Lives on: anywhere (pure).
 
 import { brokerDefinitionOf } from "../config/known-keys.ts";
 import type {
@@ -9,9 +7,9 @@ import type {
   HistoryEvent,
   PartitionsChanged,
   SettingChanged,
-} from "../protocol/history-event.ts";
-import { rangesOf } from "../protocol/history-event.ts";
-import type { MetadataRecord } from "../protocol/records/metadata-record.ts";
+} from "../../protocol/src/kafka/history-event.ts";
+import { rangesOf } from "../../protocol/src/kafka/history-event.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import type { MetadataDelta, MetadataImage, PartitionRegistration } from "./image.ts";
 import { ResourceType } from "./image.ts";
 

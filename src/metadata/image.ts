@@ -5,11 +5,9 @@
 // The image is changed in place and never shared between actors. What it hands out (topics,
 // partitions, brokers) is read-only, and an object once handed out does not change: a change of a
 // partition puts a new object in its place.
-//
-// Lives on: anywhere.
 
-import { assert } from "../base/assert.ts";
-import type { MetadataRecord } from "../protocol/records/metadata-record.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import { AclBook } from "./acl-book.ts";
 import { QuotaBook } from "./quota-book.ts";
 import { ScramBook } from "./scram-book.ts";

@@ -1,7 +1,5 @@
 // How many replicas of a partition have to be in sync before it takes a write with `acks=all`. Leaders and
 // the controller both go by it: who may lead after a failure follows from what leaders have waited for.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionRegistration } from "./image.ts";
 

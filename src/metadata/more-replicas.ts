@@ -1,8 +1,6 @@
 // Which brokers get another copy of partitions that are to have more replicas: those with the fewest, in racks
 // that have none yet. Who is to lead is spread over all of them, so that nodes that have come later also get
 // their share. For the controller's own topics, and for whoever asks for replicas by hand.
-//
-// Lives on: anywhere (pure).
 
 export type ReplicaPlace = { readonly brokerId: number; readonly rack: string | null };
 

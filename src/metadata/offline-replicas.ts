@@ -1,9 +1,7 @@
 // Which replicas lie in a data directory that their broker can't use: it failed, or wasn't mounted at the start
 // (`KRaftMetadataCache.isReplicaInOfflineDir` of Kafka, KIP-858).
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../base/uuid.ts";
+import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import type { BrokerRegistration, PartitionRegistration } from "./image.ts";
 
 export function isInOfflineDirectory(

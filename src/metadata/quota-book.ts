@@ -1,9 +1,7 @@
 // The client quotas of an image, and which of them holds for whom. A quota is a number for an entity: a user, a
 // client id, both, or an address. Where an entity has no name it is the default for all that have none of their own.
-//
-// Lives on: anywhere (part of the image).
 
-import type { ClientQuotaRecord } from "../protocol/records/metadata/14-client-quota-record.ts";
+import type { ClientQuotaRecord } from "../../protocol/src/kafka/records/metadata/14-client-quota-record.ts";
 
 export const entityTypes = ["user", "client-id", "ip"] as const;
 export type EntityType = (typeof entityTypes)[number];

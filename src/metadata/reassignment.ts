@@ -1,7 +1,5 @@
 // A partition gets other replicas in two steps: the new ones are added and copy what there is; when all
 // of them are in sync, those that are to go are dropped (`PartitionReassignmentReplicas`, KIP-455).
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionRegistration } from "./image.ts";
 

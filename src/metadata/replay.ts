@@ -1,14 +1,18 @@
 // Replays a metadata log that somebody else has written, record by record, to an image. Nothing in it
 // is trusted: what makes no sense is told and not applied. Records of a metadata transaction count
 // when it has ended, all at once (KIP-868).
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
-import type { MetadataRecord, UnknownMetadataRecord } from "../protocol/records/metadata-record.ts";
-import { decodeMetadataRecord, metadataRecordKindOf } from "../protocol/records/metadata-record.ts";
-import { WireError } from "../protocol/wire.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type {
+  MetadataRecord,
+  UnknownMetadataRecord,
+} from "../../protocol/src/kafka/records/metadata-record.ts";
+import {
+  decodeMetadataRecord,
+  metadataRecordKindOf,
+} from "../../protocol/src/kafka/records/metadata-record.ts";
+import { WireError } from "../../protocol/src/kafka/wire.ts";
 import { MetadataImage } from "./image.ts";
 
 export class Replay {

@@ -1,8 +1,6 @@
 // The SCRAM credentials of an image: of each user one for each mechanism.
-//
-// Lives on: anywhere (part of the image).
 
-import type { UserScramCredentialRecord } from "../protocol/records/metadata/11-user-scram-credential-record.ts";
+import type { UserScramCredentialRecord } from "../../protocol/src/kafka/records/metadata/11-user-scram-credential-record.ts";
 
 /** `ScramMechanism` of Kafka's requests and records. */
 export const ScramCode = { "SCRAM-SHA-256": 1, "SCRAM-SHA-512": 2 } as const;

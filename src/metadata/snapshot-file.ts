@@ -1,12 +1,10 @@
 // Snapshots of the metadata image, Kafka's `<end offset>-<epoch>.checkpoint`: a header, batches of
 // metadata records, a footer (KIP-630). A file without its footer, or with a wrong checksum anywhere,
 // is no snapshot.
-//
-// Lives on: anywhere (pure).
 
-import { joined } from "../base/bytes.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import { joined } from "../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import {
   baseOffsetOf,
   batchSizeAt,
@@ -16,7 +14,7 @@ import {
   leaderEpochOf,
   nextOffsetOf,
   recordsOf,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { VoterSet } from "./control-records.ts";
 import {
   ControlType,

@@ -1,9 +1,7 @@
 // The delegation tokens of an image (KIP-48). What a client shows is not here: it is made of the id and a secret that each
 // node has in its settings.
-//
-// Lives on: anywhere (part of the image).
 
-import type { DelegationTokenRecord } from "../protocol/records/metadata/10-delegation-token-record.ts";
+import type { DelegationTokenRecord } from "../../protocol/src/kafka/records/metadata/10-delegation-token-record.ts";
 
 export type Token = DelegationTokenRecord;
 

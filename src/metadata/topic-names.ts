@@ -1,6 +1,4 @@
 // What makes a topic name legal, and which names belong to the broker itself.
-//
-// Lives on: anywhere (pure).
 
 const legalCharacters = /^[a-zA-Z0-9._-]+$/;
 export const topicNameLengthMax = 249;

@@ -1,6 +1,4 @@
 // How many replicas a topic should have by the cluster's settings, for health checks and metrics.
-//
-// Lives on: anywhere (pure).
 
 export type ReplicaSettings = {
   readonly defaultFactor: number;

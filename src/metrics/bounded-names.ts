@@ -1,7 +1,5 @@
 // Names that have series of their own. There is a bound: what comes when it is reached is summed under one name, until
 // one of those that have series is gone. Whoever has series keeps them, so that they do not come and go.
-//
-// Lives on: anywhere (pure).
 
 /** No topic is called so; a client might be, and is summed with them. */
 export const OTHERS = "(others)";

@@ -1,6 +1,4 @@
 // All that metrics are made of at one moment: what the node has told, put in the form that most of them want.
-//
-// Lives on: anywhere (pure).
 
 import type { ApiCounts, NodeCounts, TopicCounts } from "../actors/front-door/counters/reading.ts";
 import { addUp, overListeners } from "../actors/front-door/counters/reading.ts";
@@ -8,7 +6,7 @@ import type { ControllerReading } from "../actors/controller/messages.ts";
 import type { RaftReading } from "../actors/raft-node/messages.ts";
 import type { GroupRow } from "../actors/meter/rows.ts";
 import { groupRows } from "../actors/meter/rows.ts";
-import type { NodeReport, RuntimeReport, WorkerReport } from "../node-report.ts";
+import type { NodeReport, RuntimeReport, WorkerReport } from "../node/node-report.ts";
 import { BoundedNames, OTHERS } from "./bounded-names.ts";
 import { GrowingCounts } from "./growing-counts.ts";
 import { labels } from "./metric.ts";

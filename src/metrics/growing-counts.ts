@@ -1,7 +1,5 @@
 // What was counted by names of which only some have series of their own. The others are told as one counter that only grows,
 // whoever of them gets series or is gone: one that falls would be taken for one that begins anew, and its rate be wrong.
-//
-// Lives on: HTTP thread.
 
 type Row = Readonly<Record<string, number>>;
 

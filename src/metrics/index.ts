@@ -1,6 +1,4 @@
 // All metrics, in the order in which they are told.
-//
-// Lives on: anywhere (pure).
 
 import type { Metric } from "./metric.ts";
 import { brokerMetrics } from "./names/broker.ts";

@@ -1,6 +1,4 @@
 // How one metric is declared: name, type, what it means, and where its samples come from.
-//
-// Lives on: anywhere (pure).
 
 import type { Facts } from "./facts.ts";
 import type { OfPartition } from "./partitions.ts";

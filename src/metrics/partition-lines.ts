@@ -1,7 +1,5 @@
 // Samples of partitions as text, which is most of all text. Most numbers are what they were at the last scrape, so the text
 // of a metric is kept, and written anew only when one of its numbers has changed.
-//
-// Lives on: HTTP thread.
 
 import type { Partitions } from "./partitions.ts";
 

@@ -1,6 +1,4 @@
 // All replicas of a node. Those of so many topics have series of their own, the others are summed.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionsReading } from "../actors/meter/messages.ts";
 import type { PartitionRow } from "../actors/meter/rows.ts";

@@ -1,7 +1,5 @@
 // What counters have added lately, for the rates, averages and percentiles that Kafka tells by itself. Workers count
 // from their beginning; here it is kept what they had told a minute or two ago.
-//
-// Lives on: HTTP thread.
 
 import type { Histogram } from "../base/histogram.ts";
 

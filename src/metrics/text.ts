@@ -1,7 +1,5 @@
 // Metrics as text: Prometheus' own format, or OpenMetrics, whichever is asked for. They differ in how counters are
 // named in the lines above their samples, and in the last line.
-//
-// Lives on: anywhere (pure).
 
 import type { Facts } from "./facts.ts";
 import type { Metric } from "./metric.ts";

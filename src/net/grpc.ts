@@ -1,12 +1,10 @@
 // What the Peers port needs to know of gRPC: how to load it, its options, how a hello is written into
 // metadata, and what its status codes mean to us.
-//
-// Lives on: worker thread.
 
 import type * as grpcJs from "@grpc/grpc-js";
-import { bootstrapAddress } from "../base/bootstrap-address.ts";
-import type { Fault, FaultCode } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import type { Fault, FaultCode } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { PeerHello, PeersOptions, SocketAddress } from "../runtime/ports.ts";
 
 export type Grpc = typeof grpcJs;

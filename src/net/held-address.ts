@@ -7,17 +7,15 @@
 // not, while addresses may overlap: so who takes one reads those there are, and for as long nobody else does.
 //
 // Elsewhere nothing is held, and one thread listens: what it has the system refuses to others.
-//
-// Lives on: main thread.
 
 import { readFileSync } from "node:fs";
 import type { Server } from "node:net";
 import { createServer } from "node:net";
-import { monotonicMs, pause } from "../base/timers.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import { monotonicMs, pause } from "../../protocol/src/base/timers.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { HeldAddress, ListenOptions } from "../runtime/ports.ts";
-import { socketFault } from "./fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 import { listenAddresses, overlaps } from "./listen-addresses.ts";
 
 /** All names that are taken, in this network namespace. */

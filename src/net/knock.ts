@@ -1,17 +1,20 @@
 // Finds out whether another node can be reached, before a stream to it is opened. A first packet that is lost the
 // system sends again after 1, 3, 7 seconds and so on: a node that was cut off for a minute would be found half a
 // minute late. So a new connection is tried beside those that have had no answer yet.
-//
-// Lives on: worker thread.
 
 import { connect } from "node:net";
 import type { Socket } from "node:net";
-import { bootstrapAddress } from "../base/bootstrap-address.ts";
-import { clearInterval, clearTimeout, setInterval, setTimeout } from "../base/timers.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+} from "../../protocol/src/base/timers.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { SocketAddress } from "../runtime/ports.ts";
-import { socketFault } from "./fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 
 const NEXT_TRY_MS = 500;
 /** Above the way to any node and back; who has not answered by then has not heard. */

@@ -1,16 +1,13 @@
 // At which addresses of this machine a host is listened to: that of an IP address is itself, `localhost` has
 // two, and any other name has what the system says.
-//
-// Lives on: worker thread, main thread.
 
 import { lookup } from "node:dns/promises";
 import { isIP, SocketAddress } from "node:net";
+import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 
 export const EVERY_IPV4 = "0.0.0.0";
 /** Takes IPv4 as well: the socket is opened for both. */
 export const EVERY_ADDRESS = "::";
-
-const MAPPED_IPV4 = /^::ffff:(?=\d+\.\d+\.\d+\.\d+$)/i;
 
 /** Rejects when the name is not known. */
 export async function listenAddresses(host: string): Promise<readonly string[]> {
@@ -19,11 +16,6 @@ export async function listenAddresses(host: string): Promise<readonly string[]> 
   if (host.toLowerCase() === "localhost") return ["127.0.0.1", "::1"];
   const found = await lookup(host, { all: true });
   return [...new Set(found.map(({ address }) => address))];
-}
-
-/** An IPv4 client of a socket that is open for both is told by its IPv4 address. */
-export function plainAddress(address: string): string {
-  return address.replace(MAPPED_IPV4, "");
 }
 
 /** Whether who listens at one of them would be in the way of the other. */

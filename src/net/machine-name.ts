@@ -1,12 +1,10 @@
 // What other machines call this one, as Kafka finds it out (`InetAddress.getCanonicalHostName`): its own name,
 // completed by what the system's table or DNS has for its address.
-//
-// Lives on: main thread.
 
 import { lookup, lookupService } from "node:dns/promises";
 import { hostname, networkInterfaces } from "node:os";
 import { isIP } from "node:net";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { MachineName } from "../runtime/ports.ts";
 
 /** A name server that does not answer may take the system half a minute. */

@@ -1,15 +1,13 @@
 // Other nodes come in where clients do, by a TLS of their own: with certificates of the authority for nodes, which no
 // client has. Eight bytes before the handshake tell that one is meant.
 //
-// Lives on: worker thread. Loaded by the first listener that nodes come to in this way.
+// Loaded by the first listener that nodes come to in this way.
 
 import { createServer } from "node:net";
 import type { Server, ServerOpts, Socket } from "node:net";
+import { NODE_TLS_BEGINS } from "../../protocol/src/base/node-certificate.ts";
 import type { Accepted } from "./tcp-listener.ts";
 import type { TlsGuard } from "./tls-server.ts";
-
-/** Neither a frame of Kafka nor a TLS handshake begins like this. */
-export const NODE_TLS_BEGINS: Uint8Array = Buffer.from("GofkaTl1", "latin1");
 
 export class NodeDoor {
   readonly #guard: TlsGuard;

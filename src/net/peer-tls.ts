@@ -1,12 +1,10 @@
 // What a node shows and believes when it dials another one by gRPC.
-//
-// Lives on: worker thread.
 
 import { isIP } from "node:net";
 import type { PeerCertificate } from "node:tls";
 import type * as grpcJs from "@grpc/grpc-js";
-import { nodeIdIn } from "../base/node-certificate.ts";
-import type { NodeTls } from "../base/tls-settings.ts";
+import { nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
+import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
 import type { Grpc } from "./grpc.ts";
 
 /** TLS has no name for a host that is an address; what the certificate says is looked at all the same. */
@@ -21,7 +19,7 @@ export async function dialCredentials(
 ): Promise<{ credentials: grpcJs.ChannelCredentials; options: grpcJs.ChannelOptions }> {
   if (tls === null) return { credentials: grpc.credentials.createInsecure(), options: {} };
   const [{ dialContext }, { checkServerIdentity }] = await Promise.all([
-    import("./tls-dial.ts"),
+    import("../../protocol/src/adapters/tls-dial.ts"),
     import("node:tls"),
   ]);
   const credentials = grpc.credentials.createFromSecureContext(dialContext(tls.dials), {

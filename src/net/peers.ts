@@ -3,18 +3,16 @@
 // it is in the stream's metadata, and checks the other's cluster before a single message passes.
 //
 // @grpc/grpc-js is loaded when the first listener or connection asks for it: a single node never does.
-//
-// Lives on: worker thread.
 
 import type { ConnectionInjector, Server, ServerDuplexStream } from "@grpc/grpc-js";
-import { assert } from "../base/assert.ts";
-import { bootstrapAddress } from "../base/bootstrap-address.ts";
-import { inOne } from "../base/bytes.ts";
-import { certificateDoubt, nodeIdIn } from "../base/node-certificate.ts";
-import { clearTimeout, setImmediate, setTimeout } from "../base/timers.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
-import type { NodeTls } from "../base/tls-settings.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import { inOne } from "../../protocol/src/base/bytes.ts";
+import { certificateDoubt, nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
+import { clearTimeout, setImmediate, setTimeout } from "../../protocol/src/base/timers.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
 import type {
   PeerDialEvents,
   PeerHello,
@@ -36,7 +34,7 @@ import {
 } from "./grpc.ts";
 import type { Grpc } from "./grpc.ts";
 import { knock } from "./knock.ts";
-import { plainAddress } from "./listen-addresses.ts";
+import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 import { dialCredentials } from "./peer-tls.ts";
 import { TcpListener } from "./tcp-listener.ts";
 

@@ -1,9 +1,7 @@
 // Until when the certificates hold that listeners show. Files are read anew each time; one that a listener does not take for
 // its own, as tls-server.ts decides, says nothing of the one that is still in use.
-//
-// Lives on: main thread.
 
-import type { TlsSettings } from "../base/tls-settings.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { TlsMaterial } from "./tls-material.ts";
 import { readTls, renewalRefused } from "./tls-material.ts";
 

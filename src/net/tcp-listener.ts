@@ -1,28 +1,20 @@
 // Listens for TCP connections, with or without TLS: at all addresses that a host has on this machine, or at none.
-//
-// Lives on: worker thread.
 
 import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
-import type { Outcome } from "../base/outcome.ts";
-import { success } from "../base/outcome.ts";
-import { setImmediate, wallMs } from "../base/timers.ts";
-import type { TlsSettings } from "../base/tls-settings.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
+import { setImmediate, wallMs } from "../../protocol/src/base/timers.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { Listener, ListenerEvents, ListenOptions, SocketAddress } from "../runtime/ports.ts";
-import { socketFault } from "./fault-codes.ts";
+import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 import { EVERY_ADDRESS, EVERY_IPV4, listenAddresses } from "./listen-addresses.ts";
 import type { NodeDoor } from "./node-door.ts";
+import { socketOptions } from "../../protocol/src/adapters/tcp.ts";
 import type { TlsGuard } from "./tls-server.ts";
 
 /** Connections that may wait in the kernel to be accepted. */
 const BACKLOG = 511;
-const KEEP_ALIVE_MS = 60_000;
-
-export const socketOptions = {
-  noDelay: true,
-  keepAlive: true,
-  keepAliveInitialDelay: KEEP_ALIVE_MS,
-};
 
 /** The machine has no such address, or none of its kind: IPv6 may be switched off. */
 const NOT_HERE: ReadonlySet<string | undefined> = new Set([

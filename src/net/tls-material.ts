@@ -1,14 +1,12 @@
 // A listener's TLS, read from wherever its settings say and found to fit together.
-//
-// Lives on: main thread (checks it before anything begins), worker thread.
 
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import type { SecureContextOptions } from "node:tls";
 import { subjectOf } from "../base/distinguished-name.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
-import type { TlsSettings } from "../base/tls-settings.ts";
-import { readStore, UnusableStore } from "./key-store.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
+import { readStore, UnusableStore } from "../../protocol/src/adapters/key-store.ts";
 
 export type TlsMaterial = {
   readonly context: SecureContextOptions;

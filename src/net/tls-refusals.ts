@@ -1,6 +1,4 @@
 // Why a TLS handshake came to nothing, for whoever looks after the node: OpenSSL's reasons name functions of its own.
-//
-// Lives on: worker thread.
 
 import type { X509Certificate } from "node:crypto";
 import { subjectOf } from "../base/distinguished-name.ts";

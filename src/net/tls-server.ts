@@ -2,17 +2,17 @@
 // replaced, new connections use it, and those that are there go on; one that cannot be used is told of, and the old
 // one stays.
 //
-// Lives on: worker thread. Loaded by the first listener that uses TLS.
+// Loaded by the first listener that uses TLS.
 
 import type { X509Certificate } from "node:crypto";
 import { statSync, unwatchFile, watchFile } from "node:fs";
 import type { Server, ServerOpts, Socket } from "node:net";
 import type { Server as TlsServer, TlsOptions, TLSSocket } from "node:tls";
-import { failure, success } from "../base/outcome.ts";
-import { clearTimeout, monotonicMs, setTimeout, wallMs } from "../base/timers.ts";
-import type { TlsSettings } from "../base/tls-settings.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import { clearTimeout, monotonicMs, setTimeout, wallMs } from "../../protocol/src/base/timers.ts";
+import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { ListenerEvents } from "../runtime/ports.ts";
-import { plainAddress } from "./listen-addresses.ts";
+import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 import type { Accepted } from "./tcp-listener.ts";
 import type { TlsMaterial } from "./tls-material.ts";
 import { readTls, renewalRefused } from "./tls-material.ts";

@@ -1,11 +1,9 @@
 // The keys that sign tokens, as somebody publishes them: a JWKS at a URL or in a file. It is asked for again and again, and
 // the last one that could be read holds.
-//
-// Lives on: main thread.
 
 import { promises as files } from "node:fs";
-import { clearTimeout, monotonicMs, setTimeout } from "../base/timers.ts";
-import { reasonOf, textOf } from "./fetch-answer.ts";
+import { clearTimeout, monotonicMs, setTimeout } from "../../protocol/src/base/timers.ts";
+import { reasonOf, textOf } from "../../protocol/src/adapters/fetch-answer.ts";
 
 export type TokenKeySource = {
   readonly jwksUrl: string;

@@ -2,10 +2,8 @@
 // its own state, and writes what must happen next into its outbox. It never awaits, reads a clock or
 // opens a file. The worker carries the outbox out after the handler has returned, in the order written:
 // on a worker thread, on the main thread, or inside the simulator. All run the same actor code.
-//
-// Lives on: anywhere (types and two tiny helpers).
 
-import type { Outcome } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type {
   ListenOptions,
   LogLevel,

@@ -5,8 +5,6 @@
 //
 // A tick notices it: when nothing has run for much longer than a tick, the time between does not count, and
 // what falls due right afterwards waits a moment for what has arrived, also by way of other workers.
-//
-// Lives on: worker thread.
 
 import type { Clock, TimerHandle } from "./ports.ts";
 

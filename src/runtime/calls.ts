@@ -1,11 +1,9 @@
 // Calls that actors of this worker have made and that are not answered yet. Whatever happens, each is
 // settled exactly once: by its answer, its deadline, or the end of whoever was asked.
-//
-// Lives on: worker thread.
 
-import { assert } from "../base/assert.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import { Slots } from "../base/slots.ts";
 import type { Deadline, Deadlines } from "./timers.ts";
 

@@ -1,8 +1,6 @@
 // A cell is one living actor on its worker: its handlers, its outbox, and all that must end with it.
 // The outbox only takes notes; the worker carries them out when the handler has returned, so a turn
 // that throws has done nothing to anyone.
-//
-// Lives on: worker thread.
 
 import { Slots } from "../base/slots.ts";
 import type {

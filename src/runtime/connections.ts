@@ -1,11 +1,9 @@
 // The sockets of one worker on behalf of the actors that own them: commands go out, events come in as
 // messages to the owner.
-//
-// Lives on: worker thread.
 
 import type { SocketCommand } from "./actor.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import type { Cell } from "./cell.ts";
 import { Newcomer } from "./newcomer.ts";
 import type { Worker } from "./worker.ts";

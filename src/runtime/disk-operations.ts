@@ -1,6 +1,4 @@
 // What a disk can be asked for: the operations of the Disk port (ports.ts).
-//
-// Lives on: anywhere (types only).
 
 export type DirectoryEntry = {
   readonly name: string;

@@ -2,13 +2,11 @@
 // which every byte blob is only a number; the blobs travel beside it, moved where nobody else needs
 // them and copied to their exact size otherwise (a buffer once posted cannot be posted again).
 // The same bytes cross a MessagePort, a gRPC stream and the simulator's heap.
-//
-// Lives on: anywhere.
 
 // Not "msgpackr": that one brings streams and a native decoder of strings, which here are few and short.
 import { addExtension, Packr } from "msgpackr/pack";
-import { assert } from "../base/assert.ts";
-import type { FaultCode } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { FaultCode } from "../../protocol/src/base/outcome.ts";
 import type { Envelope, ReadBuffers } from "./ports.ts";
 
 export type TellMessage = readonly ["tell", kind: string, key: string, name: string, args: unknown];

@@ -1,10 +1,8 @@
 // How jobs get their names: a table of pure functions becomes the one function that a job thread, or
 // the simulator, runs. The table itself belongs to whoever composes the node.
-//
-// Lives on: anywhere.
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, FaultRaised, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised, success } from "../../protocol/src/base/outcome.ts";
 import type { Job } from "./ports.ts";
 
 /** A pure function of bytes. What it raises with `need` or `FaultRaised` becomes its outcome. */

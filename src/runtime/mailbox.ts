@@ -1,8 +1,6 @@
 // The worker's queue of turns and the per-actor mailbox bounds. All actors of a worker share one queue,
 // so messages are handled in the order in which they were sent, whoever they are for; each actor has
 // its own count of what waits for it, and its own bound.
-//
-// Lives on: worker thread.
 
 import type { Cell } from "./cell.ts";
 import type { ReplyTo } from "./actor.ts";

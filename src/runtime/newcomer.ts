@@ -3,11 +3,9 @@
 //
 // The owner may turn it away at once, as it does when there are too many clients. That is not meant for nodes:
 // else replicas would fall behind whenever clients crowd in. So a moment is waited for what it says.
-//
-// Lives on: worker thread.
 
-import { joined } from "../base/bytes.ts";
-import type { Outcome } from "../base/outcome.ts";
+import { joined } from "../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { BULK_BEGINS, beginsBulk } from "./peer-bulk-hello.ts";
 import type { Clock, Connection, ConnectionEvents, TimerHandle } from "./ports.ts";
 

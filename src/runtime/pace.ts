@@ -2,8 +2,6 @@
 // depends on the machine, and on whether their code has been compiled yet.
 //
 //   if (pace.isDue()) yield* giveWay();
-//
-// Lives on: worker thread.
 
 import type { Environment } from "./actor.ts";
 

@@ -1,7 +1,5 @@
 // The order of operations on one path: they take effect as they were submitted, though some are under way
 // in the thread pool. Reads alone pass writes: nobody reads behind what has been answered.
-//
-// Lives on: worker thread (pure).
 
 import type { DiskRequest } from "./ports.ts";
 

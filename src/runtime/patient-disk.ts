@@ -5,10 +5,8 @@
 // A full disk is told to whoever wants to put more on it. Operations that take no room meet it on some file
 // systems too (a rename needs a place in the directory), in the middle of what must not stay half done: these
 // are tried for a while.
-//
-// Lives on: worker thread (over the Disk port).
 
-import type { Fault, FaultCode, Outcome } from "../base/outcome.ts";
+import type { Fault, FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Clock, Disk, DiskOperation, DiskRequest, Logger } from "./ports.ts";
 import { mustFollow } from "./path-order.ts";
 

@@ -4,8 +4,6 @@
 //
 // Then who dials says who it is and which run of the other node it means, by ids that nodes know from the
 // metadata and no client does. So nobody else is let in, and nothing of an earlier run either.
-//
-// Lives on: anywhere (pure).
 
 import { decodePeerMessage, encodePeerMessage } from "./peer-envelope.ts";
 import type { PeerHello, PeersOptions } from "./ports.ts";

@@ -4,13 +4,11 @@
 //
 // Both sides say every second that they are there: a connection whose packets are lost is found out within
 // three, where TCP alone would wait for as long as it had waited before.
-//
-// Lives on: worker thread.
 
-import { lengthOf } from "../base/bytes.ts";
-import { certificateDoubt } from "../base/node-certificate.ts";
-import type { Fault, Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import { lengthOf } from "../../protocol/src/base/bytes.ts";
+import { certificateDoubt } from "../../protocol/src/base/node-certificate.ts";
+import type { Fault, Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { BulkSelf, BulkWish } from "./peer-bulk-hello.ts";
 import {
   ANOTHER_WORKER,

@@ -1,8 +1,6 @@
 // Which nodes this one keeps a stream to on a lane. One that breaks is opened anew, at growing intervals.
-//
-// Lives on: worker thread.
 
-import type { Outcome } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { PeerTarget } from "./actor.ts";
 import type {
   PeerDialEvents,

@@ -1,12 +1,10 @@
 // A message to another node as bytes: a msgpack head and the byte blobs it points at, one behind the other. What
 // comes in is from outside: before msgpack gets to see a head its nesting and its counts are checked, so
 // that neither depth nor a declared length can make it allocate what the bytes do not hold.
-//
-// Lives on: anywhere.
 
-import { inOne } from "../base/bytes.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import { inOne } from "../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { BLOB_EXTENSION, packWithBlobs, unpackWithBlobs } from "./envelope.ts";
 
 /** Bytes of one message between nodes (reliability E7). */

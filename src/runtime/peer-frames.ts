@@ -3,10 +3,8 @@
 // stream in good order.
 //
 // A frame that came in has a buffer of its own, which may be given away whole. Large ones are lent.
-//
-// Lives on: anywhere (pure).
 
-import { inOne, lengthOf, release, uninitialized } from "../base/bytes.ts";
+import { inOne, lengthOf, release, uninitialized } from "../../protocol/src/base/bytes.ts";
 import type { ReadBuffers } from "./ports.ts";
 
 const LENGTH_BYTES = 4;

@@ -6,12 +6,10 @@
 // snapshot, One stream for each worker of a node. Who sends is told when it is full, and when it has room
 // bulk      again; what is sent in between waits here. A stream of which too much waits is ended, so that
 //           nothing is lost of it without its sender hearing so.
-//
-// Lives on: worker thread.
 
-import { joined, lengthOf } from "../base/bytes.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import { joined, lengthOf } from "../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { PeerTarget } from "./actor.ts";
 import type { Cell } from "./cell.ts";
 import type { Worker } from "./worker.ts";

@@ -1,11 +1,9 @@
 // One worker's dealings with other nodes: what its actors want done goes to the lane it is meant for. Who
 // this node is, and where the worker hears the others, is said by the actor that owns the lanes: one has
 // those that come to the quorum's port, another the bulk lane.
-//
-// Lives on: worker thread.
 
-import { bootstrapAddress } from "../base/bootstrap-address.ts";
-import type { Outcome } from "../base/outcome.ts";
+import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { NodeRun, PeerCommand } from "./actor.ts";
 import type { Cell } from "./cell.ts";
 import type { Worker } from "./worker.ts";

@@ -1,13 +1,11 @@
 // The post office of a worker: it knows where every actor lives, puts messages into the mailboxes of
 // its own worker's actors by reference, and gathers those for other workers until the run of turns ends.
 // Messages from one actor to another arrive in the order sent; nothing is promised across pairs.
-//
-// Lives on: worker thread.
 
-import { assert } from "../base/assert.ts";
-import { lengthOf } from "../base/bytes.ts";
-import { failure, success } from "../base/outcome.ts";
-import type { Fault } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import { lengthOf } from "../../protocol/src/base/bytes.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { Fault } from "../../protocol/src/base/outcome.ts";
 import type { ActorRef, Protocol, ReplyTo } from "./actor.ts";
 import type { PendingCalls, Waiter } from "./calls.ts";
 import type { AnyKind, Cell, HeldCall } from "./cell.ts";

@@ -5,11 +5,9 @@
 //
 // Effects are plain requests. Every one is answered by an `Outcome`; faults never throw into a
 // routine by themselves. `need(outcome)` raises them, and a raised fault becomes the routine's own.
-//
-// Lives on: anywhere (types and constructors).
 
-import type { Outcome } from "../base/outcome.ts";
-import { FaultRaised, need, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { FaultRaised, need, success } from "../../protocol/src/base/outcome.ts";
 import type { ActorRef, ArgsOf, Calls, Protocol, ReplyOf } from "./actor.ts";
 import type { DiskArgs, DiskOperation, DiskRequest, DiskResult, Job } from "./ports.ts";
 

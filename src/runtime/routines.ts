@@ -1,12 +1,10 @@
 // Runs routines (routine.ts) for a worker: steps a generator, starts what it yields, and goes on when
 // the answer is there. An answer that is there at once continues the same turn, so a read from a
 // synchronous disk costs no trip through the queue.
-//
-// Lives on: worker thread.
 
-import { assert } from "../base/assert.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { FaultRaised, success } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { FaultRaised, success } from "../../protocol/src/base/outcome.ts";
 import type { Waiter } from "./calls.ts";
 import type { Cell } from "./cell.ts";
 import type { Worker } from "./worker.ts";

@@ -1,7 +1,5 @@
 // A queue of routines of one actor that must not run beside each other, one at a time, in the order they
 // entered. A job deals with its own faults; what leaves one is a bug and ends the worker.
-//
-// Lives on: anywhere.
 
 import type { Outbox } from "./actor.ts";
 import type { Routine } from "./routine.ts";

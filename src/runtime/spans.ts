@@ -1,7 +1,5 @@
 // A span, as tracing has it: one piece of work, when it was done and what there is to say about it. The port that takes them is
 // there only where somebody wants them.
-//
-// Lives on: anywhere (types only).
 
 export type SpanPlace = {
   /** 32 and 16 hexadecimal digits. */

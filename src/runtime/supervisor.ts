@@ -1,11 +1,9 @@
 // The supervisor starts a node's workers, starts one anew when an exception has ended it, and says that
 // the node must end where that would be a lie: a failed assertion would only be met again, a crash of
 // the runtime leaves nothing to trust, and a second death within a minute is no accident.
-//
-// Lives on: main thread.
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { Step } from "../base/steps.ts";
 import type { Clock, WorkerEnd, WorkerThread, Logger, Threads } from "./ports.ts";
 

@@ -2,8 +2,6 @@
 // fire (an ask is answered, a parked fetch finds data). Deadlines of one length expire in the order
 // they were started, so each length has a linked list and one clock timer serves them all: start and stop
 // are O(1). Lengths are rounded up, which a timer that may be late allows.
-//
-// Lives on: worker thread.
 
 import type { Linked } from "../base/linked-list.ts";
 import { LinkedList } from "../base/linked-list.ts";

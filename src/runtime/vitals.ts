@@ -1,6 +1,4 @@
 // What a worker tells of itself beside its actors: what it has said to others, and how its thread is.
-//
-// Lives on: anywhere (types only).
 
 import type { PeerLaneName } from "./ports.ts";
 

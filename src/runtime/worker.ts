@@ -4,12 +4,10 @@
 //
 // An exception that leaves an actor ends the whole worker: its state can no longer be trusted, and the
 // truth is on disk. Whoever started the worker hears of it and decides.
-//
-// Lives on: worker thread (or the main thread inline, or the simulator).
 
-import { assert, AssertionFailed } from "../base/assert.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import { assert, AssertionFailed } from "../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { ActorRef, Handlers, Protocol, ReplyTo, Environment } from "./actor.ts";
 import type { Waiter } from "./calls.ts";
 import { PendingCalls } from "./calls.ts";

@@ -1,6 +1,4 @@
 // Which ACLs a client means by a filter (`AclBindingFilter`): what is null, or of the code ANY, may be anything.
-//
-// Lives on: anywhere (pure).
 
 import type { Acl } from "./acl.ts";
 import { covers, PatternType } from "./acl.ts";

@@ -1,6 +1,4 @@
 // What an ACL says, in the words of kafka-acls.sh's options: "ALLOW READ on TOPIC orders for User:alice from *".
-//
-// Lives on: anywhere (pure).
 
 import type { Acl } from "./acl.ts";
 import { PatternType, Permission, ResourceTypeCode } from "./acl.ts";

@@ -1,7 +1,5 @@
 // An ACL: that a principal may, or must not, do something with the resources of a pattern. Its fields and
 // their codes are those of Kafka's `AccessControlEntryRecord`.
-//
-// Lives on: anywhere (pure).
 
 export type Acl = {
   readonly resourceType: number;

@@ -3,7 +3,7 @@
 // what a burst may be (the windows that Kafka averages over). So what is used in the long run is the limit, whatever
 // the sizes of the requests.
 //
-// Lives on: anywhere (pure). Hot.
+// Hot.
 
 const MS_PER_UNIT_MAX = 1e9;
 

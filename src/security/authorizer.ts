@@ -1,7 +1,5 @@
 // What may be refused to whom: operations on resources, in the terms of Kafka's ACLs, and the interface of
 // whoever decides (`org.apache.kafka.server.authorizer.Authorizer`).
-//
-// Lives on: anywhere (pure).
 
 import type { Principal } from "./principal.ts";
 

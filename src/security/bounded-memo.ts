@@ -1,7 +1,5 @@
 // What has been worked out for a text, kept for the next time. A full memo is emptied: whoever sends ever new
 // texts makes it useless, and not large.
-//
-// Lives on: anywhere (pure).
 
 export class BoundedMemo {
   readonly #known = new Map<string, string>();

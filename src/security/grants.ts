@@ -1,7 +1,5 @@
 // What the ACLs of one principal and one pattern come to, host by host: sets of operations, by their codes as
 // bits.
-//
-// Lives on: anywhere (pure).
 
 import type { Acl } from "./acl.ts";
 import { Permission, WILDCARD } from "./acl.ts";

@@ -1,8 +1,6 @@
 // Hosts of ACLs and addresses of clients as texts, so that a host means an address if the address's text
 // begins with the host's: the address bit by bit, behind the digit of its family. An IPv6 address can be
 // written in many ways, and all of them are the same here.
-//
-// Lives on: anywhere (pure).
 
 const IPV4_BITS = 32;
 const MAPPED_IPV4 = `${"0".repeat(80)}${"1".repeat(16)}`;

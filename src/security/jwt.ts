@@ -1,12 +1,10 @@
 // Tokens that somebody else has signed (JWT, RFC 7519) beside the keys that they publish (JWKS, RFC 7517). Only signatures
 // with a public key count: with any other kind whoever knows the published keys could sign.
-//
-// Lives on: anywhere.
 
 import type { KeyObject } from "node:crypto";
 import { constants, createPublicKey, verify } from "node:crypto";
-import { bytesFromBase64 } from "../base/base64.ts";
-import { bytesOf, textOf } from "./sasl/exchange.ts";
+import { bytesFromBase64 } from "../../protocol/src/base/base64.ts";
+import { bytesOf, textOf } from "../../protocol/src/sasl/exchange.ts";
 
 export type TokenRules = {
   /** Empty: any. */

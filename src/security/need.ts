@@ -1,6 +1,4 @@
 // What a request needs to be allowed: one operation on one resource, or all or any of several such needs.
-//
-// Lives on: anywhere (pure).
 
 import type { Asker, Authorizer, Operation, Resource, ResourceType } from "./authorizer.ts";
 import { theCluster } from "./authorizer.ts";

@@ -1,6 +1,4 @@
 // Values by the patterns of ACLs, and all those whose patterns a name comes under.
-//
-// Lives on: anywhere (pure).
 
 import type { Acl } from "./acl.ts";
 import { PatternType, WILDCARD } from "./acl.ts";

@@ -1,7 +1,5 @@
 // Values by prefix, and all those whose prefixes a text begins with. A look-up costs as much as there are
 // different lengths of prefixes, however many prefixes there are.
-//
-// Lives on: anywhere (pure).
 
 export class PrefixMap<T> {
   readonly #values = new Map<string, T>();

@@ -1,6 +1,4 @@
 // Who asks: the principal of a connection, as Kafka's ACLs name it.
-//
-// Lives on: anywhere (pure).
 
 export type Principal = {
   /** "User" for all that Kafka knows by itself. */

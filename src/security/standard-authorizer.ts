@@ -1,8 +1,6 @@
 // Decides by ACLs as Kafka's `StandardAuthorizer` does: a super user may do everything; what one ACL denies no
 // other allows; what none speaks of is refused, unless no ACL is about that resource and the settings allow it
 // then. ACLs are found by principal and name, so that a decision does not take longer when there are many.
-//
-// Lives on: anywhere (pure).
 
 import type { AuthorizerSettings } from "../config/authorizer-config.ts";
 import type { Acl } from "./acl.ts";

@@ -1,9 +1,9 @@
 // What a log has to know of a batch it stores, read from the batch's own header. The caller has
 // checked the batch and stamped its base offset and leader epoch.
 //
-// Lives on: anywhere (pure). Hot: one per batch.
+// Hot: one per batch.
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
   baseOffsetOf,
   baseSequenceOf,
@@ -16,7 +16,7 @@ import {
   maxTimestampOf,
   producerEpochOf,
   producerIdOf,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 export type BatchInfo = {
   readonly sizeBytes: number;

@@ -1,12 +1,10 @@
 // Walking the batches of a segment file in pieces of bounded size: checking that each is whole and
 // follows the one before, and, behind bytes that are none, searching for the next that is.
-//
-// Lives on: anywhere (over the Disk port).
 
 import { LOG_SUFFIX } from "./file-names.ts";
 import type { LeaderEpochCache } from "./leader-epochs.ts";
 import type { Segment } from "./segment.ts";
-import { crc32cOf } from "../base/crc32c.ts";
+import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { disk, recycle, tryDisk } from "../runtime/routine.ts";
 import {
@@ -21,7 +19,7 @@ import {
   magicOf,
   recordCountOf,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 /** What a scan holds in memory at a time. */
 export const SCAN_CHUNK_BYTES = 1024 * 1024;

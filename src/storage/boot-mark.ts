@@ -5,10 +5,8 @@
 // The mark carries the broker's epoch, as the mark of a clean stop does. It also names the file it stands in, because
 // a restored copy is another file. It is synced, or a power cut could bring back an earlier run's epoch, and the directory would
 // pass for an older copy.
-//
-// Lives on: anywhere (over the Disk port).
 
-import { need } from "../base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../runtime/routine.ts";
 import { COPIED_EPOCH } from "./clean-shutdown.ts";

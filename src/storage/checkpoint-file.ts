@@ -1,10 +1,8 @@
 // The frame of Kafka's checkpoint files (`CheckpointFile`): version, number of entries, and one entry
 // per line. What an entry is differs per file.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { bytesOf, linesOf, wholeNumber } from "./text-file.ts";
 
 const VERSION = 0;

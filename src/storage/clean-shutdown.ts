@@ -1,10 +1,8 @@
 // `.kafka_cleanshutdown`: there when the last stop of the node was in good order
 // (`CleanShutdownFileHandler` of Kafka). It is read and removed before the first write of a run.
-//
-// Lives on: anywhere (pure over the Disk port).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { tryDisk } from "../runtime/routine.ts";
 import { bytesOf } from "./text-file.ts";

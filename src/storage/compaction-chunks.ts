@@ -2,14 +2,12 @@
 // key in them. What is compressed is inflated, and made anew, by a job on another thread. The rest is
 // done here, in small chunks with way given to requests in between: such a chunk takes less than half a
 // millisecond, and the trip to a job thread, with its copies, was measured to take longer.
-//
-// Lives on: anywhere (over the Disk port and jobs; part of log-compaction.ts).
 
-import type { HashKey } from "../base/half-sip-hash.ts";
-import { failure, FaultRaised, need } from "../base/outcome.ts";
+import type { HashKey } from "../../protocol/src/base/half-sip-hash.ts";
+import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { disk, giveWay, runJob, sleep } from "../runtime/routine.ts";
-import type { KeyDigests } from "../protocol/record-batch.ts";
+import type { KeyDigests } from "../../protocol/src/kafka/record-batch.ts";
 import {
   batchSizeAt,
   batchSizeOf,
@@ -21,7 +19,7 @@ import {
   readKeyDigests,
   rebuildBatches,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { Fates } from "./compaction-fates.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
 import type { Segment } from "./segment.ts";

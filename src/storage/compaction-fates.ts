@@ -9,9 +9,9 @@
 //   - A batch without records goes, unless it has the last sequence of a producer that is still heard
 //     of, or its epoch, or the last offset of its segment.
 //
-// Lives on: anywhere (pure). Hot: once per record that is looked at.
+// Hot: once per record that is looked at.
 
-import type { KeyDigests } from "../protocol/record-batch.ts";
+import type { KeyDigests } from "../../protocol/src/kafka/record-batch.ts";
 import {
   baseOffsetOf,
   baseTimestampOf,
@@ -29,7 +29,7 @@ import {
   producerIdOf,
   recordCountOf,
   WORDS_PER_DIGEST,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { CompactionTransactions } from "./compaction-transactions.ts";
 import type { KeyMap } from "./key-map.ts";
 import type { LastOfProducers } from "./producer-states.ts";

@@ -1,8 +1,6 @@
 // What compaction has to know of transactions while it goes through a log from its beginning, batch by batch
 // (`CleanedTransactionMetadata` of Kafka): whether a batch was aborted, and whether anything is left of the transaction
 // that a marker has ended. As long as something is, the marker stays, over any number of segments (KAFKA-8351).
-//
-// Lives on: anywhere (pure; part of log-compaction.ts).
 
 import {
   batchSizeOf,
@@ -10,7 +8,7 @@ import {
   isTransactional,
   lastOffsetOf,
   producerIdOf,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { AbortedTransaction } from "./transaction-index.ts";
 import { TransactionIndex } from "./transaction-index.ts";
 

@@ -1,8 +1,6 @@
 // On every disk some room is left to what a node cannot do without: the metadata log, votes, checkpoints.
 // Records do not take it. So a disk that they have filled is one on which topics and records can still be
 // deleted, settings changed, and the node started.
-//
-// Lives on: anywhere (pure; for the real disk and the simulated one).
 
 import type { DiskResult } from "../runtime/ports.ts";
 import { offsetOfFileName } from "./file-names.ts";

@@ -1,10 +1,8 @@
 // Steps that many routines of the storage layer take over the Disk port: write all or say why not,
 // read a whole small file, put bytes in a file that may or may not be there.
-//
-// Lives on: anywhere (over the Disk port).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, need, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, need, success } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { disk, tryDisk } from "../runtime/routine.ts";
 

@@ -7,11 +7,9 @@
 //  10 producers int32, and for each of them
 //     0 producerId int64    8 batches int32, and for each of them, oldest first,
 //        0 firstOffset int64    8 offsetDelta int32    12 firstSequence int32    16 timestamp int64
-//
-// Lives on: anywhere (pure).
 
-import { crc32cOf } from "../base/crc32c.ts";
-import type { Timestamp } from "../protocol/record-batch.ts";
+import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
   readInt16,
   readInt32,
@@ -21,7 +19,7 @@ import {
   writeInt32,
   writeInt64,
   writeTimestamp,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 const VERSION = 1;
 const CRC_AT = 2;

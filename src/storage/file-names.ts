@@ -1,7 +1,5 @@
 // Names of the files of a log, Kafka's own (`LogFileUtils`): the segment's base offset in twenty
 // digits and what the file holds.
-//
-// Lives on: anywhere (pure).
 
 export const LOG_SUFFIX = ".log";
 export const OFFSET_INDEX_SUFFIX = ".index";

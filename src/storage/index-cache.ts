@@ -1,7 +1,5 @@
 // Indexes of segments that are not active, kept while they fit. A worker shares one of each kind among all its logs,
 // so that their memory has one bound; the least recently used go first.
-//
-// Lives on: anywhere (pure).
 
 import type { SegmentIndexes } from "./segment.ts";
 

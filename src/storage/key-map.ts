@@ -5,9 +5,9 @@
 // All slots that may be needed are asked for at once: growing would mean to move millions of keys while
 // the worker waits. What no key has touched is no memory yet.
 //
-// Lives on: anywhere (pure). Hot: once per record that is looked at.
+// Hot: once per record that is looked at.
 
-import { WORDS_PER_DIGEST } from "../protocol/record-batch.ts";
+import { WORDS_PER_DIGEST } from "../../protocol/src/kafka/record-batch.ts";
 
 export const BYTES_PER_SLOT = WORDS_PER_DIGEST * 4 + 8;
 

@@ -1,10 +1,8 @@
 // `leader-epoch-checkpoint` of a partition (`LeaderEpochCheckpointFile` of Kafka): one line per epoch
 // with the offset it began at.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import { decodeCheckpoint, encodeCheckpoint } from "./checkpoint-file.ts";
 import type { EpochEntry } from "./leader-epochs.ts";
 import { wholeNumber } from "./text-file.ts";

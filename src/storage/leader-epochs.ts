@@ -1,7 +1,5 @@
 // Which leader epoch began at which offset (`LeaderEpochFileCache` of Kafka, KIP-101, KIP-279): what
 // tells two replicas where their logs part. Entries ascend in both epoch and start offset.
-//
-// Lives on: anywhere (pure; one per log).
 
 export type EpochEntry = { readonly epoch: number; readonly startOffset: number };
 

@@ -3,15 +3,15 @@
 // Nothing is visible before it is written whole: state moves only after the disk has answered, and a
 // write that stopped half-way is cut off again.
 //
-// Lives on: anywhere (over the Disk port). Hot: `appendBatch` runs once per produced batch.
+// Hot: `appendBatch` runs once per produced batch.
 
-import { assert } from "../base/assert.ts";
-import { fnv1a32 } from "../base/hash.ts";
-import { need } from "../base/outcome.ts";
-import type { Fault } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import { fnv1a32 } from "../../protocol/src/base/hash.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
+import type { Fault } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../runtime/routine.ts";
-import { maxTimestampOf, recordsAt } from "../protocol/record-batch.ts";
+import { maxTimestampOf, recordsAt } from "../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import { writeAll } from "./disk-steps.ts";
 import { LOG_SUFFIX } from "./file-names.ts";

@@ -1,12 +1,10 @@
 // How dirty a compacted log is: which of its segments compaction has not looked at and may look at
 // now, and whether that is worth while (`LogCleanerManager` and `LogToClean` of Kafka). The active
 // segment is never looked at.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";
-import { maxTimestampOf, recordsAt } from "../protocol/record-batch.ts";
+import { maxTimestampOf, recordsAt } from "../../protocol/src/kafka/record-batch.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
 import { indexesOf } from "./log-indexes.ts";
 import type { LogState } from "./log-state.ts";

@@ -8,11 +8,9 @@
 //
 // A tombstone goes no earlier than what it deletes: segments are swapped from the oldest on, and each
 // swap is on disk before the next.
-//
-// Lives on: anywhere (over the Disk port and jobs; owned by one partition actor).
 
-import type { HashKey } from "../base/half-sip-hash.ts";
-import { failure, need } from "../base/outcome.ts";
+import type { HashKey } from "../../protocol/src/base/half-sip-hash.ts";
+import { failure, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, recycle } from "../runtime/routine.ts";
 import {
@@ -27,7 +25,7 @@ import {
   latestTimestampOf,
   recordCountOf,
   WORDS_PER_DIGEST,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { ChunkLimits } from "./compaction-chunks.ts";
 import { ChunkReader } from "./compaction-chunks.ts";
 import type { FateRules } from "./compaction-fates.ts";

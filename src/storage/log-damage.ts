@@ -1,10 +1,8 @@
 // Batches that have gone bad on disk, as readers meet them: up to where a damaged place goes, so that what lies behind
 // it can be read, and whether a segment has any.
-//
-// Lives on: anywhere (over the Disk port; part of log-read.ts).
 
-import { failure, need } from "../base/outcome.ts";
-import { batchSizeOf, lastOffsetOf } from "../protocol/record-batch.ts";
+import { failure, need } from "../../protocol/src/base/outcome.ts";
+import { batchSizeOf, lastOffsetOf } from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { findBatch, scanBatches } from "./batch-scan.ts";
 import { LOG_SUFFIX } from "./file-names.ts";

@@ -1,7 +1,5 @@
 // What lies in a partition's directory when its log is opened: which files are segments and snapshots,
 // and what an interrupted deletion, compaction or replacement has left (`LogLoader` of Kafka).
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { DirectoryEntry } from "../runtime/ports.ts";
 import type { Routine } from "../runtime/routine.ts";

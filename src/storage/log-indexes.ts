@@ -1,7 +1,5 @@
 // Getting at the indexes of a segment: from memory, from the cache, from the index files, or, when
 // these are missing or no use, from the segment itself.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk } from "../runtime/routine.ts";
@@ -10,7 +8,7 @@ import {
   lastOffsetOf,
   latestTimestampOf,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { walkBatches } from "./batch-scan.ts";
 import { readSmallFile, writeDerivedFile } from "./disk-steps.ts";
 import { LOG_SUFFIX, OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX } from "./file-names.ts";

@@ -5,8 +5,6 @@
 //
 // So that a power cut never leaves a hole, no two segments are begun or set aside on credit: the next one
 // waits until the one before is paid for.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";

@@ -1,13 +1,16 @@
 // Opening a log: what is in the directory, where reading has to begin, and what the log then knows of
 // itself. After a clean stop that is a look at the last segment's end; after any other, everything
 // from the recovery point on is read and checked (log-recovery.ts).
-//
-// Lives on: anywhere (over the Disk port).
 
-import { failure, need } from "../base/outcome.ts";
+import { failure, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk } from "../runtime/routine.ts";
-import { baseOffsetOf, lastOffsetOf, leaderEpochOf, recordsAt } from "../protocol/record-batch.ts";
+import {
+  baseOffsetOf,
+  lastOffsetOf,
+  leaderEpochOf,
+  recordsAt,
+} from "../../protocol/src/kafka/record-batch.ts";
 import { walkBatches } from "./batch-scan.ts";
 import { writeDerivedFile } from "./disk-steps.ts";
 import {

@@ -1,7 +1,5 @@
 // The producer states of a log and their snapshot files: which snapshot to begin with, replaying the
 // batches after it, writing new ones and removing those of no more use.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { walkBatches } from "./batch-scan.ts";

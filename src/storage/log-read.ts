@@ -5,11 +5,11 @@
 // disk. Its file is then not found, and the read begins anew with what the log is by then. So it does
 // when compaction has put another in its place.
 //
-// Lives on: anywhere (over the Disk port). Hot: once per fetched partition.
+// Hot: once per fetched partition.
 
-import { inOne } from "../base/bytes.ts";
-import type { Fault } from "../base/outcome.ts";
-import { failure, FaultRaised, need } from "../base/outcome.ts";
+import { inOne } from "../../protocol/src/base/bytes.ts";
+import type { Fault } from "../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, recycle, retain } from "../runtime/routine.ts";
 import {
@@ -22,7 +22,7 @@ import {
   leaderEpochOf,
   recordCountOf,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
 import { checkSegment, nextOffsetBefore, skipDamage } from "./log-damage.ts";
 import { indexesOf } from "./log-indexes.ts";

@@ -13,8 +13,6 @@
 // A power cut may also take the end of a segment and leave the next one. Then the log is cut there, unless it may have
 // gaps: Kafka's compaction leaves such a place as well, and what lies behind may be all there is. It is only noted, and a
 // follower has the rest sent anew.
-//
-// Lives on: anywhere (over the Disk port; part of log-open.ts).
 
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk } from "../runtime/routine.ts";
@@ -23,7 +21,7 @@ import {
   latestTimestampOf,
   recordCountOf,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { batchInfoAt } from "./batch-info.ts";
 import { findBatch, scanBatches } from "./batch-scan.ts";
 import { unlinkIfThere } from "./disk-steps.ts";

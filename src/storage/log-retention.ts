@@ -4,13 +4,11 @@
 //
 // Files are renamed first and unlinked after `file.delete.delay.ms`, so that readers which are at them
 // may end.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { tryDisk } from "../runtime/routine.ts";
-import type { Timestamp } from "../protocol/record-batch.ts";
-import { need } from "../base/outcome.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
 import { unlinkIfThere } from "./disk-steps.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
 import { roll } from "./log-append.ts";

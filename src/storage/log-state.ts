@@ -1,11 +1,9 @@
 // The state of one open log, shared by the files that work on it: log-open.ts builds it, log-append.ts,
 // log-read.ts, log-times.ts, log-truncate.ts, log-retention.ts and log-sync.ts are its verbs, and
 // log.ts is the door.
-//
-// Lives on: anywhere (pure; owned by one partition actor).
 
-import { assert } from "../base/assert.ts";
-import type { Fault } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { Fault } from "../../protocol/src/base/outcome.ts";
 import type { SharedSignal } from "../runtime/routine.ts";
 import type { ScanBounds } from "./batch-scan.ts";
 import {

@@ -9,11 +9,9 @@
 //
 // Reads go on meanwhile. From 1 on they find the new segment under the name that it has at that
 // moment; who was at an old one finds `isReplaced` and begins anew.
-//
-// Lives on: anywhere (over the Disk port; part of log-compaction.ts).
 
-import type { Fault } from "../base/outcome.ts";
-import { failure, FaultRaised, need } from "../base/outcome.ts";
+import type { Fault } from "../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../runtime/routine.ts";
 import { unlinkIfThere } from "./disk-steps.ts";

@@ -1,9 +1,7 @@
 // Making a log's bytes and what is derived from them safe: for the recovery point, for a clean stop,
 // for good.
-//
-// Lives on: anywhere (over the Disk port).
 
-import { need } from "../base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../runtime/routine.ts";
 import { unlinkIfThere } from "./disk-steps.ts";

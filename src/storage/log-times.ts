@@ -1,13 +1,11 @@
 // Finding records by time (KIP-79, KIP-734): the segment by its largest timestamp, the batch by the
 // time index, the record by looking into the batch. Batches of topics with LogAppendTime have one
 // timestamp for all their records.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
-import { need } from "../base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
 import { attempt, disk } from "../runtime/routine.ts";
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
   batchSizeOf,
   firstRecordSince,
@@ -15,7 +13,7 @@ import {
   leaderEpochOf,
   latestTimestampOf,
   maxTimestampOf,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { walkBatches } from "./batch-scan.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
 import { indexesOf } from "./log-indexes.ts";

@@ -6,11 +6,9 @@
 // before the recovery point passes them. From the first segment with transactions on each has such a file, if only an
 // empty one. Kafka leaves out the empty ones, and versions of this program that knew no transactions took files away:
 // where one is missing and a reader needs to know, the log's headers are read once from its start.
-//
-// Lives on: anywhere (over the Disk port).
 
-import { failure, need } from "../base/outcome.ts";
-import type { EndMarker } from "../protocol/record-batch.ts";
+import { failure, need } from "../../protocol/src/base/outcome.ts";
+import type { EndMarker } from "../../protocol/src/kafka/record-batch.ts";
 import {
   baseOffsetOf,
   batchSizeOf,
@@ -19,7 +17,7 @@ import {
   isTransactional,
   lastOffsetOf,
   producerIdOf,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, SharedSignal } from "../runtime/routine.ts";
 import type { BatchInfo } from "./batch-info.ts";

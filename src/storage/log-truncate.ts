@@ -3,14 +3,16 @@
 //
 // Every step leaves a log that is an honest earlier or later state: the hindmost goes first, and what
 // is derived from bytes that go is gone from disk before the bytes are.
-//
-// Lives on: anywhere (over the Disk port).
 
-import { assert } from "../base/assert.ts";
-import { failure, need } from "../base/outcome.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import { failure, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";
-import { batchSizeOf, lastOffsetOf, latestTimestampOf } from "../protocol/record-batch.ts";
+import {
+  batchSizeOf,
+  lastOffsetOf,
+  latestTimestampOf,
+} from "../../protocol/src/kafka/record-batch.ts";
 import { walkBatches } from "./batch-scan.ts";
 import { unlinkIfThere } from "./disk-steps.ts";
 import {

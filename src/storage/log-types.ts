@@ -1,8 +1,6 @@
 // What callers of a log give and get: settings, options, what recovery found.
-//
-// Lives on: anywhere (types only).
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { DirectoryEntry } from "../runtime/ports.ts";
 import type { IndexCache } from "./index-cache.ts";
 import type { SharedReads } from "./shared-reads.ts";

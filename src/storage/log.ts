@@ -4,10 +4,8 @@
 // One routine that changes the log may be in flight at a time: its actor has a queue for them. Reads may run
 // beside it. After a fault of a changing routine other than ENOSPC the log must not be written to any
 // more: what the disk then holds is not known.
-//
-// Lives on: anywhere (pure over the Disk port; owned by one actor).
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../runtime/routine.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import { LOG_SUFFIX } from "./file-names.ts";

@@ -2,10 +2,8 @@
 // may be longer than what was written of it: whole sectors then read as zeros. Such a hole was never
 // acknowledged as being on disk and the log ends before it. Anything else that is wrong is damage, and
 // damage is kept for whoever can mend it (ALICE, OSDI'14; CTRL, FAST'18).
-//
-// Lives on: anywhere (pure).
 
-import { crc32cOf } from "../base/crc32c.ts";
+import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
 import {
   attributesAt,
   baseOffsetOf,
@@ -14,7 +12,7 @@ import {
   isCrcRight,
   magicOf,
   recordsAt,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 const SECTOR_BYTES = 512;
 

@@ -1,10 +1,8 @@
 // A Disk that keeps everything in memory, for a node embedded without a data directory. Nothing
 // outlives the process; every operation is answered on the spot.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { Disk, DiskArgs, DiskRequest } from "../runtime/ports.ts";
 import { MemoryFile } from "./memory-file.ts";
 import type { MemoryNode } from "./memory-tree.ts";

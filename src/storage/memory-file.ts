@@ -1,7 +1,5 @@
 // The bytes of a file kept in memory. The first block grows with the file, so that a thousand small
 // files stay small; the blocks after it have one size, so that a large file is never copied whole.
-//
-// Lives on: anywhere (pure).
 
 const BLOCK_BYTES = 1024 * 1024;
 const FIRST_BYTES = 1024;

@@ -1,10 +1,8 @@
 // Names and directories of a file system kept in memory, with the answers a POSIX system gives. A name
 // points at a node: whoever holds the node is not disturbed by what becomes of the name.
-//
-// Lives on: anywhere (pure).
 
-import type { Fault, Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Fault, Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { DirectoryEntry } from "../runtime/ports.ts";
 import type { MemoryFile } from "./memory-file.ts";
 

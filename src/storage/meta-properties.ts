@@ -1,10 +1,8 @@
 // `meta.properties` of a data directory: which cluster, node and directory it is (`MetaProperties` of
 // Kafka, KIP-858). Written once; version 0 is what nodes wrote that came from ZooKeeper's days.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { bytesOf, linesOf, wholeNumber } from "./text-file.ts";
 
 export const META_PROPERTIES_FILE = "meta.properties";

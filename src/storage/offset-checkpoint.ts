@@ -2,11 +2,9 @@
 // Four files have this form: how far logs are surely on disk, where they start, their high watermarks,
 // and how far compaction has looked at them. All are hints: whoever reads them holds them against the
 // logs.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import { decodeCheckpoint, encodeCheckpoint } from "./checkpoint-file.ts";
 import { wholeNumber } from "./text-file.ts";
 

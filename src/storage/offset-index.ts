@@ -1,11 +1,9 @@
 // The sparse offset index of a segment, in memory and as Kafka's `.index` file: entries of offset
 // less base offset and file position, four bytes each, both ascending. An entry names the *last*
 // offset of the batch that begins at its position (`OffsetIndex` and `LogSegment.append` of Kafka).
-//
-// Lives on: anywhere (pure; the active segment has one, older segments' are loaded when needed).
 
-import { assert } from "../base/assert.ts";
-import { readInt32, writeInt32 } from "../protocol/record-batch.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import { readInt32, writeInt32 } from "../../protocol/src/kafka/record-batch.ts";
 
 export const OFFSET_INDEX_ENTRY_BYTES = 8;
 

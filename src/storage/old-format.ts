@@ -3,8 +3,6 @@
 // write, and the log goes on behind their offsets.
 //
 //   0 offset int64    8 length int32    12 CRC-32 int32    16 magic int8    17 attributes int8    18 ...
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk, recycle } from "../runtime/routine.ts";
@@ -14,7 +12,7 @@ import {
   magicAt,
   magicOf,
   readInt32,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 export const OLD_FORMAT_REASON =
   "the records have a format from before Kafka 0.11: they are kept, and not served. " +

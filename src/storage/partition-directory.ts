@@ -1,6 +1,4 @@
 // A partition's directory: what its name says, and whose it is.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { tryDisk } from "../runtime/routine.ts";

@@ -1,10 +1,8 @@
 // `partition.metadata`: the id of the topic a partition's directory belongs to (`PartitionMetadataFile`
 // of Kafka, KIP-516). Names come back after a topic was deleted, ids never do.
-//
-// Lives on: anywhere (pure).
 
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { bytesOf, linesOf } from "./text-file.ts";
 
 export const PARTITION_METADATA_FILE = "partition.metadata";

@@ -1,9 +1,9 @@
 // Whether a batch fits what is known of its producer, and whether a transaction may end with a marker
 // (`ProducerAppendInfo` of Kafka; KIP-98, KIP-360, KIP-890).
 //
-// Lives on: anywhere (pure; part of the producer states of a log). Hot: once per idempotent batch.
+// Hot: once per idempotent batch.
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import type { RememberedBatch } from "./remembered-batches.ts";
 import { SEQUENCE_MAX } from "./remembered-batches.ts";

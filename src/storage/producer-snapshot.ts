@@ -4,13 +4,11 @@
 //   0 producerId int64     10 lastSequence int32    22 offsetDelta int32    34 coordinatorEpoch int32
 //   8 producerEpoch int16  14 lastOffset int64      26 timestamp int64      38 transaction's first
 //                                                                              offset int64, or -1
-//
-// Lives on: anywhere (pure).
 
-import { crc32cOf } from "../base/crc32c.ts";
-import type { Outcome } from "../base/outcome.ts";
-import { failure, success } from "../base/outcome.ts";
-import type { Timestamp } from "../protocol/record-batch.ts";
+import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
   readInt16,
   readInt32,
@@ -20,7 +18,7 @@ import {
   writeInt32,
   writeInt64,
   writeTimestamp,
-} from "../protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 const VERSION = 1;
 const CRC_AT = 2;

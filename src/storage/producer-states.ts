@@ -4,11 +4,11 @@
 //
 // Built from the newest snapshot and the batches after it; `check` before an append, `update` after.
 //
-// Lives on: anywhere (pure; one per log). Hot: once per idempotent batch.
+// Hot: once per idempotent batch.
 
-import { failure, success } from "../base/outcome.ts";
-import type { Outcome } from "../base/outcome.ts";
-import type { EndMarker, Timestamp } from "../protocol/record-batch.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import type { EndMarker, Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import type { EarlierBatch } from "./earlier-batches.ts";
 import { decodeEarlierBatches, encodeEarlierBatches } from "./earlier-batches.ts";

@@ -1,7 +1,5 @@
 // Where readers are likely to go on: the place after what they read last. A consumer that follows the
 // log finds its next batch without the index and without reading anything twice.
-//
-// Lives on: anywhere (pure; one per log).
 
 const HINTS_MAX = 16;
 

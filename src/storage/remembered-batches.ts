@@ -1,9 +1,7 @@
 // One batch of a producer, as a log remembers it to recognise it when it is sent again: from the batch itself, from
 // Kafka's snapshot, or from the file of what that has no room for.
-//
-// Lives on: anywhere (pure; part of the producer states of a log).
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import type { EarlierBatch } from "./earlier-batches.ts";
 import type { ProducerSnapshotEntry } from "./producer-snapshot.ts";

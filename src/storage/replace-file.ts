@@ -1,8 +1,6 @@
 // Replaces a small file so that a crash leaves the old content or the new, never a mixture
 // (`Utils.atomicMoveWithFallback` and `CheckpointFile.write` of Kafka): temporary file, sync, rename,
 // sync of the directory.
-//
-// Lives on: anywhere (over the Disk port).
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";

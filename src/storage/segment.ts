@@ -1,9 +1,7 @@
 // One segment of a log: a file of record batches and what is known of it. The last one of a log is
 // active: it alone grows, and its indexes are always in memory (`LogSegment` of Kafka).
-//
-// Lives on: anywhere (pure; owned by one log).
 
-import type { Timestamp } from "../protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import { LOG_SUFFIX, offsetFileName } from "./file-names.ts";
 import { OFFSET_INDEX_ENTRY_BYTES, OffsetIndex, RELATIVE_OFFSET_MAX } from "./offset-index.ts";
 import { TIME_INDEX_ENTRY_BYTES, TimeIndex } from "./time-index.ts";

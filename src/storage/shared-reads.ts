@@ -6,9 +6,9 @@
 // the last has recycled it, it is read into again. Fresh ones made the collector a third of the worker's time
 // with ten consumers at the tail (the bench's rows `tail-10`, `tail-100`).
 //
-// Lives on: anywhere (pure). Hot: once per fetched partition.
+// Hot: once per fetched partition.
 
-import { batchSizeAt } from "../protocol/record-batch.ts";
+import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
 import type { Segment } from "./segment.ts";
 
 export const SHARED_READS_BYTES_DEFAULT = 8 * 1024 * 1024;

@@ -2,9 +2,13 @@
 // later one has its key, and whether it is a tombstone. So the second look at it takes neither digests
 // nor the map.
 //
-// Lives on: anywhere (pure). Hot: once per record that is looked at.
+// Hot: once per record that is looked at.
 
-import { baseOffsetOf, lastOffsetOf, recordCountOf } from "../protocol/record-batch.ts";
+import {
+  baseOffsetOf,
+  lastOffsetOf,
+  recordCountOf,
+} from "../../protocol/src/kafka/record-batch.ts";
 
 /** A bit each. */
 const BITMAPS = 2;

@@ -10,10 +10,8 @@
 // from its recovery point on after every start that was not clean (`mayLackMark`); that is read anyway.
 //
 // The mark itself needs no sync. A power cut that takes it takes with it what it warns of.
-//
-// Lives on: anywhere (over the Disk port; part of log-open.ts).
 
-import { need } from "../base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk, recycle } from "../runtime/routine.ts";
 import { unlinkIfThere, writeAll, writeDerivedFile } from "./disk-steps.ts";

@@ -1,10 +1,8 @@
 // The small text files of a data directory are lines of UTF-8 with numbers in decimal. Reading them is
 // the same everywhere: any bytes come out as lines, and a number is a number or it is not. Somebody may have
 // had one in an editor.
-//
-// Lives on: anywhere (pure).
 
-import { decodeText } from "../base/decode-text.ts";
+import { decodeText } from "../../protocol/src/base/decode-text.ts";
 
 const encoder = new TextEncoder();
 

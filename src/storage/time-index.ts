@@ -3,12 +3,15 @@
 // record up to the offset has a larger timestamp, and that the batch which ends at the offset has
 // this one (`TimeIndex` of Kafka, KIP-33). In memory the entries are those bytes, too: timestamps may use all
 // 64 bits of them.
-//
-// Lives on: anywhere (pure; the active segment has one, older segments' are loaded when needed).
 
-import { assert } from "../base/assert.ts";
-import type { Timestamp } from "../protocol/record-batch.ts";
-import { readInt32, readTimestamp, writeInt32, writeTimestamp } from "../protocol/record-batch.ts";
+import { assert } from "../../protocol/src/base/assert.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
+import {
+  readInt32,
+  readTimestamp,
+  writeInt32,
+  writeTimestamp,
+} from "../../protocol/src/kafka/record-batch.ts";
 import { endWithoutZeros, RELATIVE_OFFSET_MAX } from "./offset-index.ts";
 
 export const TIME_INDEX_ENTRY_BYTES = 12;

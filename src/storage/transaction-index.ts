@@ -3,10 +3,13 @@
 //
 //   0 version int16        10 first offset int64    26 last stable offset int64
 //   2 producer id int64    18 last offset int64, that of the marker
-//
-// Lives on: anywhere (pure).
 
-import { readInt16, readInt64, writeInt16, writeInt64 } from "../protocol/record-batch.ts";
+import {
+  readInt16,
+  readInt64,
+  writeInt16,
+  writeInt64,
+} from "../../protocol/src/kafka/record-batch.ts";
 
 export const TRANSACTION_INDEX_ENTRY_BYTES = 34;
 

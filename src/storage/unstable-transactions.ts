@@ -1,8 +1,6 @@
 // Transactions of a log that its `read_committed` readers must wait for: those that are open, and those that have
 // ended with a marker that not everybody in sync has yet (`ongoingTxns` and `unreplicatedTxns` of Kafka's
 // `ProducerStateManager`). The first offset of the earliest is the last stable offset.
-//
-// Lives on: anywhere (pure; part of the producer states of a log).
 
 import type { Linked } from "../base/linked-list.ts";
 import { LinkedList } from "../base/linked-list.ts";

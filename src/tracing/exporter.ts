@@ -2,12 +2,12 @@
 // spans and nothing else: no more than a few thousand wait, and nobody waits for them. Loaded where
 // `gofka.tracing.endpoint` is set.
 //
-// Lives on: every worker thread that has clients.
+// Runs on: every worker thread that has clients.
 
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
-import { errorText } from "../base/error-text.ts";
-import { clearTimeout, setTimeout } from "../base/timers.ts";
+import { errorText } from "../../protocol/src/base/error-text.ts";
+import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { TracingSettings } from "../config/tracing-config.ts";
 import type { Logger } from "../runtime/ports.ts";
 import type { Span, Spans } from "../runtime/spans.ts";

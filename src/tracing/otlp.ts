@@ -1,6 +1,6 @@
 // Spans in the form that OpenTelemetry's collectors take over HTTP (OTLP/JSON).
 //
-// Lives on: anywhere (pure).
+// Runs on: anywhere (pure).
 
 import type { Span, SpanPlace } from "../runtime/spans.ts";
 

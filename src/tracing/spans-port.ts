@@ -1,6 +1,6 @@
 // The port for spans of a worker: there where `gofka.tracing.endpoint` is set, and loading its code then.
 //
-// Lives on: every worker thread that has clients.
+// Runs on: every worker thread that has clients.
 
 import type { TracingSettings } from "../config/tracing-config.ts";
 import type { Logger } from "../runtime/ports.ts";

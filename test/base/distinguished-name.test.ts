@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { readDer } from "../../src/base/der.ts";
+import { readDer } from "../../protocol/src/base/der.ts";
 import { distinguishedName } from "../../src/base/distinguished-name.ts";
 
 const table = readFileSync(join(import.meta.dirname, "../security/java-names.tsv"), "utf8");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { BufferPool } from "../../src/base/buffer-pool.ts";
+import { BufferPool } from "../../protocol/src/base/buffer-pool.ts";
 import { LentBuffers } from "../../src/base/lent-buffers.ts";
 
 const newLent = (bytesMin?: number) => new LentBuffers(new BufferPool(1024 * 1024), bytesMin);

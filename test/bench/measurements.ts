@@ -1,6 +1,4 @@
 // Measurements as a benchmark's row makes them, for the tests of what is done with them.
-//
-// Lives on: tests.
 
 import type { Pair } from "../../bench/figures.ts";
 import type { LoadResult } from "../../bench/load.ts";

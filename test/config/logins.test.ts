@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
-import { parseJaas } from "../../src/config/jaas.ts";
+import { parseJaas } from "../../protocol/src/properties/jaas.ts";
 
 const KAFKAS = "org.apache.kafka.common.security";
 const plainUsers = `${KAFKAS}.plain.PlainLoginModule required username="n" password="x" user_alice="a;b=\\"c\\"" user_bob='d';`;

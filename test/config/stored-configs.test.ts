@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { Proposer } from "../../src/actors/controller/proposer.ts";
-import { Admin } from "../../src/client/admin.ts";
-import { Cluster } from "../../src/client/cluster.ts";
-import { Producer } from "../../src/client/producer.ts";
+import { Admin } from "../../clients/node/src/admin.ts";
+import { Cluster } from "../../clients/node/src/cluster.ts";
+import { Producer } from "../../clients/node/src/producer.ts";
 import { resolveBrokerSettings, withDynamicConfigs } from "../../src/config/broker-config.ts";
 import { parseConfigValue } from "../../src/config/config-value.ts";
 import { withGroupOverrides } from "../../src/config/group-overrides.ts";
@@ -14,7 +14,7 @@ import { brokerKeys, groupKeys, topicKeys } from "../../src/config/keys.ts";
 import { heedStored } from "../../src/config/stored-configs.ts";
 import { resolveTopicSettings } from "../../src/config/topic-config.ts";
 import { ResourceType } from "../../src/metadata/image.ts";
-import type { MetadataRecord } from "../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import { SimulatedNode, simulatedAddress } from "../support/simulated-node.ts";
 import { valuesFor } from "./values.ts";
 

@@ -1,7 +1,5 @@
 // Texts to try a configuration key with: at and beyond every bound that it or another key of its family
 // could have, wrong types, nothing, and far too much.
-//
-// Lives on: tests.
 
 import type { ConfigDefinition } from "../../src/config/definition.ts";
 import { brokerKeyOf, brokerKeys, topicKeys } from "../../src/config/keys.ts";

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { SimClock, SimWall } from "../../src/sim/clock.ts";
-import { Life } from "../../src/sim/life.ts";
-import { Scheduler } from "../../src/sim/scheduler.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { SimClock, SimWall } from "../../simulator/src/clock.ts";
+import { Life } from "../../simulator/src/life.ts";
+import { Scheduler } from "../../simulator/src/scheduler.ts";
 import { clockContract } from "./clock.contract.ts";
 import { realProgress, simProgress } from "./support.ts";
 

@@ -1,6 +1,6 @@
 // The jobs of the contract suites. Pure functions, as every job is.
 
-import { failure, FaultRaised } from "../../src/base/outcome.ts";
+import { failure, FaultRaised } from "../../protocol/src/base/outcome.ts";
 import { jobRunner } from "../../src/runtime/jobs.ts";
 
 export const runJob = jobRunner({

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Job, Jobs } from "../../src/runtime/ports.ts";
 import { JobPool } from "../../src/runtime/threads/jobs.ts";
-import { SimJobs } from "../../src/sim/jobs.ts";
-import { Life } from "../../src/sim/life.ts";
-import { Scheduler } from "../../src/sim/scheduler.ts";
+import { SimJobs } from "../../simulator/src/jobs.ts";
+import { Life } from "../../simulator/src/life.ts";
+import { Scheduler } from "../../simulator/src/scheduler.ts";
 import { runJob } from "./jobs-module.ts";
 import { realProgress, simProgress } from "./support.ts";
 import type { Progress } from "./support.ts";

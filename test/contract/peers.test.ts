@@ -2,17 +2,17 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { nodeUri } from "../../src/base/node-certificate.ts";
+import { nodeUri } from "../../protocol/src/base/node-certificate.ts";
 import { keyPem, makeIdentity } from "../../src/cli/secure/certificates.ts";
 import { grpcPeers } from "../../src/net/peers.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { SimClock, SimWall } from "../../src/sim/clock.ts";
-import { Life } from "../../src/sim/life.ts";
-import { calmNetwork, SimNetwork } from "../../src/sim/network.ts";
-import { SimPeerNetwork, SimPeers } from "../../src/sim/peers.ts";
-import { Scheduler } from "../../src/sim/scheduler.ts";
-import { SimMachine, SimSockets } from "../../src/sim/sockets.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { SimClock, SimWall } from "../../simulator/src/clock.ts";
+import { Life } from "../../simulator/src/life.ts";
+import { calmNetwork, SimNetwork } from "../../simulator/src/network.ts";
+import { SimPeerNetwork, SimPeers } from "../../simulator/src/peers.ts";
+import { Scheduler } from "../../simulator/src/scheduler.ts";
+import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
 import { bulkPeers } from "../support/bulk-peers.ts";
 import { nodeTls, testTls } from "../support/certificates.ts";

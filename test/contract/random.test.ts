@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import type { Random } from "../../src/runtime/ports.ts";
-import { realRandom } from "../../src/runtime/threads/random.ts";
-import { SimRandom } from "../../src/sim/random.ts";
+import { realRandom } from "../../protocol/src/adapters/random.ts";
+import { SimRandom } from "../../simulator/src/random.ts";
 
 function randomContract(name: string, make: () => Random): void {
   describe(`Random: ${name}`, () => {

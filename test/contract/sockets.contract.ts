@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
-import { need } from "../../src/base/outcome.ts";
-import type { TlsDialOptions, TlsSettings } from "../../src/base/tls-settings.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
+import type { TlsDialOptions, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type {
   Connection,
   ConnectionEvents,

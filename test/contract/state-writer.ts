@@ -1,8 +1,8 @@
 // Commits state until it is killed: with each batch all rows and the header change together.
 
-import { bootIdAt } from "../../src/storage/real-disk/boot-id.ts";
-import { openStateDirectory } from "../../src/streams/state/disk/state-directory.ts";
-import type { Written } from "../../src/streams/state/back-end.ts";
+import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
+import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
+import type { Written } from "../../clients/streams/src/state/back-end.ts";
 
 const [path, isRestoring] = process.argv.slice(2);
 const backEnd = openStateDirectory(path!, "app", { kernelAt: bootIdAt }).open("0_0");

@@ -3,9 +3,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import type { StateBackEnd, StateDirectory, Written } from "../../src/streams/state/back-end.ts";
-import { EVERYTHING } from "../../src/streams/state/overlay.ts";
-import type { TextRange } from "../../src/streams/state/sorted-map.ts";
+import type {
+  StateBackEnd,
+  StateDirectory,
+  Written,
+} from "../../clients/streams/src/state/back-end.ts";
+import { EVERYTHING } from "../../clients/streams/src/state/overlay.ts";
+import type { TextRange } from "../../clients/streams/src/state/sorted-map.ts";
 
 export type DirectoryUnderTest = {
   directory: StateDirectory;

@@ -8,12 +8,12 @@ import { tmpdir } from "node:os";
 import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { SimStateDirectory } from "../../src/sim/state-directory.ts";
-import type { StateBatch, Written } from "../../src/streams/state/back-end.ts";
-import { bootIdAt } from "../../src/storage/real-disk/boot-id.ts";
-import { SqliteBackEnd } from "../../src/streams/state/disk/sqlite-back-end.ts";
-import { openStateDirectory } from "../../src/streams/state/disk/state-directory.ts";
-import { MemoryStateDirectory } from "../../src/streams/state/memory-back-end.ts";
+import { SimStateDirectory } from "../../simulator/src/state-directory.ts";
+import type { StateBatch, Written } from "../../clients/streams/src/state/back-end.ts";
+import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
+import { SqliteBackEnd } from "../../clients/streams/src/state/disk/sqlite-back-end.ts";
+import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
+import { MemoryStateDirectory } from "../../clients/streams/src/state/memory-back-end.ts";
 import type { DirectoryUnderTest } from "./state.contract.ts";
 import { stateContract } from "./state.contract.ts";
 

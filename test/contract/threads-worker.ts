@@ -1,9 +1,9 @@
 // A worker for the contract suite of Threads and Links: it posts envelopes when told, notes what it
 // hears, and dies in several ways. Imported by real worker threads and by the simulator alike.
 
-import { AssertionFailed } from "../../src/base/assert.ts";
-import { failure, success } from "../../src/base/outcome.ts";
-import type { Outcome } from "../../src/base/outcome.ts";
+import { AssertionFailed } from "../../protocol/src/base/assert.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { WorkerEvents, Job, RunningWorker } from "../../src/runtime/ports.ts";
 import type { CreateWorker } from "../../src/runtime/threads/worker-module.ts";
 

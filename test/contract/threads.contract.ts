@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { WorkerEnd, WorkerStats, WorkerThread, Threads } from "../../src/runtime/ports.ts";
 import type { Heard, Report } from "./threads-worker.ts";
 import type { Progress } from "./support.ts";

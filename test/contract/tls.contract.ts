@@ -7,7 +7,7 @@ import type {
   StoreSource,
   TlsDialOptions,
   TlsSettings,
-} from "../../src/base/tls-settings.ts";
+} from "../../protocol/src/base/tls-settings.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
 import type { SocketsUnderTest } from "./sockets.contract.ts";
 

@@ -4,18 +4,18 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { crc32 } from "node:zlib";
-import { codecNumber, compress } from "../../src/codec/compression.ts";
+import { codecNumber, compress } from "../../protocol/src/codec/compression.ts";
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from "../../src/protocol/messages/19-create-topics.ts";
+} from "../../protocol/src/kafka/messages/19-create-topics.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../src/protocol/messages/02-list-offsets.ts";
-import { ProduceRequest, ProduceResponse } from "../../src/protocol/messages/00-produce.ts";
-import type { ErrorCode as Code } from "../../src/protocol/error-codes.ts";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+} from "../../protocol/src/kafka/messages/02-list-offsets.ts";
+import { ProduceRequest, ProduceResponse } from "../../protocol/src/kafka/messages/00-produce.ts";
+import type { ErrorCode as Code } from "../../protocol/src/kafka/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   attributesAt,
   batchLengthAt,
@@ -28,7 +28,7 @@ import {
   stampCrc,
   writeInt16,
   writeInt32,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { Checks } from "./harness.ts";
 import { freshName } from "./harness.ts";
 import { RawConnection } from "./raw-connection.ts";

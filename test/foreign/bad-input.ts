@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import type { Broker } from "../../bench/broker.ts";
 import { load } from "../../bench/load.ts";
 import type { Verified } from "../../bench/load.ts";
-import { MetadataRequest } from "../../src/protocol/messages/03-metadata.ts";
+import { MetadataRequest } from "../../protocol/src/kafka/messages/03-metadata.ts";
 import { badBatches } from "./bad-batches.ts";
 import type { Checks } from "./harness.ts";
 import { against, freshName, whichBroker } from "./harness.ts";

@@ -6,8 +6,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { KafkaConsumer, KafkaProducer } from "../../src/client.ts";
-import { Kafka } from "../../src/client.ts";
+import type { KafkaConsumer, KafkaProducer } from "../../clients/node/src/index.ts";
+import { Kafka } from "../../clients/node/src/index.ts";
 import { NODES, ThreeNodes } from "./cluster/three.ts";
 import { Checks, whichBroker } from "./harness.ts";
 

@@ -5,16 +5,16 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import type { KafkaAdmin } from "../../src/client.ts";
-import { ClientError, Kafka } from "../../src/client.ts";
+import type { KafkaAdmin } from "../../clients/node/src/index.ts";
+import { ClientError, Kafka } from "../../clients/node/src/index.ts";
 import {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
-} from "../../src/protocol/messages/76-share-group-heartbeat.ts";
+} from "../../protocol/src/kafka/messages/76-share-group-heartbeat.ts";
 import {
   StreamsGroupHeartbeatRequest,
   StreamsGroupHeartbeatResponse,
-} from "../../src/protocol/messages/88-streams-group-heartbeat.ts";
+} from "../../protocol/src/kafka/messages/88-streams-group-heartbeat.ts";
 
 import { TestClient, until } from "../support/kafka-client.ts";
 import { against, whichBroker } from "./harness.ts";

@@ -5,7 +5,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Kafka } from "../../src/client.ts";
+import { Kafka } from "../../clients/node/src/index.ts";
 import { ThreeNodes } from "./cluster/three.ts";
 import { Checks, whichBroker } from "./harness.ts";
 

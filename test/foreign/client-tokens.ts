@@ -4,7 +4,7 @@
 //   node test/foreign/client-tokens.ts [--against gofka|kafka]
 
 import assert from "node:assert/strict";
-import { ClientError, Kafka, kafkaOptionsFrom } from "../../src/client.ts";
+import { ClientError, Kafka, kafkaOptionsFrom } from "../../clients/node/src/index.ts";
 import { until } from "../support/kafka-client.ts";
 import { against } from "./harness.ts";
 import { adminProperties, loggingIn, tokenProperties } from "./logged-in.ts";

@@ -10,15 +10,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { Verified } from "../../bench/load.ts";
 import { load } from "../../bench/load.ts";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from "../../src/protocol/messages/80-add-raft-voter.ts";
+} from "../../protocol/src/kafka/messages/80-add-raft-voter.ts";
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from "../../src/protocol/messages/81-remove-raft-voter.ts";
+} from "../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import { Administrators, NodeClient } from "./cluster/administrators.ts";
 import { NODES, ThreeNodes } from "./cluster/three.ts";
 import { Checks, scratch, whichBroker } from "./harness.ts";

@@ -14,7 +14,7 @@ import { committed } from "../../bench/groups/commits.ts";
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from "../../src/protocol/messages/08-offset-commit.ts";
+} from "../../protocol/src/kafka/messages/08-offset-commit.ts";
 import { Checks, startBroker, whichBroker } from "./harness.ts";
 import { RawConnection } from "./raw-connection.ts";
 import { java } from "./side-by-side.ts";

@@ -15,7 +15,7 @@ import { classPath } from "../../bench/peer/kafka.ts";
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from "../../src/protocol/messages/69-consumer-group-describe.ts";
+} from "../../protocol/src/kafka/messages/69-consumer-group-describe.ts";
 import { settled, TestClient, until } from "../support/kafka-client.ts";
 import { server, tools } from "./apache-steps.ts";
 import type { Which } from "./harness.ts";

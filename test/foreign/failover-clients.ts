@@ -6,10 +6,10 @@
 
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { realRandom } from "../../src/runtime/threads/random.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../protocol/src/adapters/random.ts";
 import { GroupReader } from "../support/failover/group-reader.ts";
 import { ownWriter } from "../support/failover/own-writer.ts";
 import type { FailingNode } from "../support/failover/story.ts";

@@ -15,9 +15,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { freePort } from "../../bench/broker.ts";
 import { classPath } from "../../bench/peer/kafka.ts";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { Checks, must, scratch, startBroker, whichBroker } from "./harness.ts";
 
 const { values: given } = parseArgs({

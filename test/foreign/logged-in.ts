@@ -1,15 +1,13 @@
 // Settings under which Kafka and Gofka alike have their clients log in, by the one listener that their runners know.
-//
-// Lives on: the developer's machine.
 
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../src/protocol/messages/17-sasl-handshake.ts";
+} from "../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../src/protocol/messages/36-sasl-authenticate.ts";
+} from "../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import { RawConnection } from "./raw-connection.ts";
 
 const KAFKAS = "org.apache.kafka.common.security";

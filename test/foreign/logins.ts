@@ -12,7 +12,7 @@ import { classPath } from "../../bench/peer/kafka.ts";
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from "../../src/protocol/messages/38-create-delegation-token.ts";
+} from "../../protocol/src/kafka/messages/38-create-delegation-token.ts";
 import { TokenIssuer } from "../support/token-issuer.ts";
 import { Authority } from "../support/authority.ts";
 import { TestClient } from "../support/kafka-client.ts";

@@ -7,10 +7,10 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { classPath } from "../../bench/peer/kafka.ts";
-import type { AssignorName } from "../../src/client/group/assignors/index.ts";
-import { Client } from "../../src/client/promises.ts";
+import type { AssignorName } from "../../clients/node/src/group/assignors/index.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { against, freshName } from "./harness.ts";
 
 const PARTITIONS = 6;

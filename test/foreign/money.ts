@@ -7,17 +7,17 @@
 import { parseArgs } from "node:util";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "../../src/base/prng.ts";
-import { Admin } from "../../src/client/admin.ts";
-import { Cluster } from "../../src/client/cluster.ts";
-import { Gofka } from "../../src/index.ts";
+import { Admin } from "../../clients/node/src/admin.ts";
+import { Cluster } from "../../clients/node/src/cluster.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { drawTransactions } from "../../src/sim/transactions/transaction-draw.ts";
-import type { TransactionDraw } from "../../src/sim/transactions/transaction-draw.ts";
-import type { TransactionalClient } from "../../src/sim/transactions/transactional-client.ts";
-import { transactionTopics } from "../../src/sim/transactions/transaction-topics.ts";
-import { TransactionWork } from "../../src/sim/transactions/transaction-work.ts";
-import { Verdict } from "../../src/sim/verdict.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { drawTransactions } from "../../simulator/src/transactions/transaction-draw.ts";
+import type { TransactionDraw } from "../../simulator/src/transactions/transaction-draw.ts";
+import type { TransactionalClient } from "../../simulator/src/transactions/transactional-client.ts";
+import { transactionTopics } from "../../simulator/src/transactions/transaction-topics.ts";
+import { TransactionWork } from "../../simulator/src/transactions/transaction-work.ts";
+import { Verdict } from "../../simulator/src/verdict.ts";
 import type { FailingNode } from "../support/failover/story.ts";
 import { against, Checks } from "./harness.ts";
 

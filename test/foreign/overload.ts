@@ -18,7 +18,7 @@ import { launch } from "../../bench/broker.ts";
 import { startGofka } from "../../bench/gofka.ts";
 import type { LoadResult } from "../../bench/load.ts";
 import { buildLoad, load, loadCommand } from "../../bench/load.ts";
-import { FetchRequest } from "../../src/protocol/messages/01-fetch.ts";
+import { FetchRequest } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import { Checks, scratch } from "./harness.ts";
 import type { Times } from "./overload/probe.ts";
 import { FETCH_VERSION, fetchOf, holdAgainst, probe } from "./overload/probe.ts";

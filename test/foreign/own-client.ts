@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { against, must } from "./harness.ts";
 
-const tests = join(import.meta.dirname, "../client/api");
+const tests = join(import.meta.dirname, "../../clients/node/test/api");
 /** What these files find out depends on the broker; the others need none. */
 const files = ["producer.test.ts", "consumer.test.ts", "events.test.ts"];
 const WITHIN_MS = 300_000;

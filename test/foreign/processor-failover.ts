@@ -6,11 +6,11 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Client } from "../../src/client/promises.ts";
-import type { Processor } from "../../src/client/transactions/processor.ts";
+import { Client } from "../../clients/node/src/promises.ts";
+import type { Processor } from "../../clients/node/src/transactions/processor.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { realRandom } from "../../src/runtime/threads/random.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../protocol/src/adapters/random.ts";
 import { NODES, ThreeNodes } from "./cluster/three.ts";
 import { Checks, whichBroker } from "./harness.ts";
 

@@ -11,7 +11,7 @@ import { createWriteStream, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Kafka } from "../../src/client.ts";
+import { Kafka } from "../../clients/node/src/index.ts";
 import { dashboards } from "../../tools/monitoring/dashboards.ts";
 import { panelQuery } from "../../tools/monitoring/files.ts";
 import { freePorts } from "../support/node-cluster.ts";

@@ -1,6 +1,4 @@
 // Clients of others for Python, installed into the scratch folder of the run.
-//
-// Lives on: the developer's machine.
 
 import { join } from "node:path";
 import { must, scratch } from "./harness.ts";

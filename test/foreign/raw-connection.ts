@@ -3,19 +3,19 @@
 
 import { createConnection } from "node:net";
 import type { Socket } from "node:net";
-import { FrameReader } from "../../src/client/frame-reader.ts";
-import type { DraftShape, InferShape, Message, Shape } from "../../src/protocol/schema.ts";
+import { FrameReader } from "../../clients/node/src/frame-reader.ts";
+import type { DraftShape, InferShape, Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import {
   beginFrame,
   endFrame,
   readResponseHeader,
   writeRequestHeader,
-} from "../../src/protocol/frame.ts";
+} from "../../protocol/src/kafka/frame.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../src/protocol/messages/18-api-versions.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+} from "../../protocol/src/kafka/messages/18-api-versions.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 
 export type Heard = "closed" | "silence" | Uint8Array;
 

@@ -1,6 +1,4 @@
 // node-rdkafka, compiled on first use in a folder of its own, so that the root's `npm ci` needs no compiler.
-//
-// Lives on: the developer's machine.
 
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";

@@ -4,27 +4,30 @@
 //   node test/foreign/replica-requests.ts [--against gofka|kafka]
 
 import assert from "node:assert/strict";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
-import { ProduceRequest, ProduceResponse } from "../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import { ProduceRequest, ProduceResponse } from "../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../src/protocol/messages/02-list-offsets.ts";
-import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
+} from "../../protocol/src/kafka/messages/02-list-offsets.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from "../../src/protocol/messages/19-create-topics.ts";
+} from "../../protocol/src/kafka/messages/19-create-topics.ts";
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from "../../src/protocol/messages/23-offset-for-leader-epoch.ts";
+} from "../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from "../../src/protocol/messages/45-alter-partition-reassignments.ts";
-import { buildBatch } from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
+import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import { isWhole, partitionsAt } from "../support/failover/leader-view.ts";
 import { ThreeNodes } from "./cluster/three.ts";
 import { until } from "./cluster/until.ts";

@@ -11,7 +11,7 @@ import type { Broker } from "../../bench/broker.ts";
 import {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
-} from "../../src/protocol/messages/38-create-delegation-token.ts";
+} from "../../protocol/src/kafka/messages/38-create-delegation-token.ts";
 import { server, tools } from "./apache-steps.ts";
 import type { Which } from "./harness.ts";
 import { Checks, scratch, startBroker } from "./harness.ts";

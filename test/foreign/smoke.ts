@@ -4,12 +4,12 @@
 
 import assert from "node:assert/strict";
 import { Kafka, logLevel } from "kafkajs";
-import { Cluster } from "../../src/client/cluster.ts";
-import { Fetcher } from "../../src/client/fetcher.ts";
-import { Producer } from "../../src/client/producer.ts";
+import { Cluster } from "../../clients/node/src/cluster.ts";
+import { Fetcher } from "../../clients/node/src/fetcher.ts";
+import { Producer } from "../../clients/node/src/producer.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { recordsFrom } from "../../src/protocol/record-batch.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { against, freshName, must, run } from "./harness.ts";
 
 const count = 1_000;

@@ -2,17 +2,15 @@
 // stopped. In the end each word must have been counted once.
 //
 //   node test/foreign/streams-kills.ts [--against kafka] [--minutes 20] [--processes 3]
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { against, scratch } from "./harness.ts";
 
 const { values } = parseArgs({

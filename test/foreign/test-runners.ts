@@ -2,8 +2,6 @@
 // runners from npm. Part of `npm test`.
 //
 //   node test/foreign/test-runners.ts
-//
-// Lives on: the developer's machine and CI.
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";

@@ -5,9 +5,9 @@
 
 import { parseArgs } from "node:util";
 import type { Broker } from "../../bench/broker.ts";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { server, tools } from "./apache-steps.ts";
 import type { Which } from "./harness.ts";
 import { Checks, startBroker } from "./harness.ts";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Kafka, logLevel } from "kafkajs";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { processFacts } from "../../src/http/process-facts.ts";
 import { metrics } from "../../src/metrics/index.ts";
 import { certificateFile } from "../support/certificates.ts";

@@ -11,8 +11,8 @@ import { isOwnName } from "../../src/http/host-names.ts";
 import { json, Routes } from "../../src/http/route.ts";
 import { httpServer } from "../../src/http/server.ts";
 import { reasonsAgainst } from "../../src/http/routes/health.ts";
-import { Gofka } from "../../src/index.ts";
-import type { NodeStanding } from "../../src/node-report.ts";
+import { Gofka } from "../../src/library/index.ts";
+import type { NodeStanding } from "../../src/node/node-report.ts";
 
 async function startNode(config = {}) {
   const node = await Gofka.start({ config: { "gofka.http.port": "0", ...config } });

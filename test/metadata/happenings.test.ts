@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { advanceAndTell } from "../../src/metadata/happenings.ts";
 import { MetadataImage, ResourceType } from "../../src/metadata/image.ts";
-import type { MetadataRecord } from "../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../src/protocol/records/metadata-record.ts";
+} from "../../protocol/src/kafka/records/metadata-record.ts";
 
 const topicId = "TTTTTTTTTTTTTTTTTTTTTA";
 

@@ -5,11 +5,11 @@ import { MetadataImage, ResourceType } from "../../src/metadata/image.ts";
 import type {
   MetadataRecord,
   MetadataRecordDraft,
-} from "../../src/protocol/records/metadata-record.ts";
+} from "../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../src/protocol/records/metadata-record.ts";
+} from "../../protocol/src/kafka/records/metadata-record.ts";
 
 /** As the log hands it out: encoded and decoded, so that every field is there. */
 function record(draft: MetadataRecordDraft): MetadataRecord {

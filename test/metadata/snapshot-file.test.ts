@@ -12,9 +12,9 @@ import {
   snapshotIdOf,
   snapshotName,
 } from "../../src/metadata/snapshot-file.ts";
-import { isCrcRight, leaderEpochOf, recordsOf } from "../../src/protocol/record-batch.ts";
-import { LeaderChangeMessage } from "../../src/protocol/records/control/leader-change-message.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+import { isCrcRight, leaderEpochOf, recordsOf } from "../../protocol/src/kafka/record-batch.ts";
+import { LeaderChangeMessage } from "../../protocol/src/kafka/records/control/leader-change-message.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 
 const id = { endOffset: 42, epoch: 7 };
 

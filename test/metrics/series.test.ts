@@ -9,7 +9,7 @@ import { GROUP_CELLS, PARTITION_CELLS } from "../../src/actors/meter/messages.ts
 import type { Surroundings } from "../../src/metrics/facts.ts";
 import { Facts, Memory } from "../../src/metrics/facts.ts";
 import { metrics } from "../../src/metrics/index.ts";
-import type { NodeReport } from "../../src/node-report.ts";
+import type { NodeReport } from "../../src/node/node-report.ts";
 
 const HOUR_MS = 3_600_000;
 const TOPIC_CELLS = 8;

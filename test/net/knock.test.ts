@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { describe, it } from "node:test";
 import { Worker } from "node:worker_threads";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { knock } from "../../src/net/knock.ts";
 import { freePorts } from "../support/node-cluster.ts";
 

@@ -3,8 +3,8 @@
 import { strict as assert } from "node:assert";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import { nodeUri } from "../../src/base/node-certificate.ts";
-import type { TlsDialOptions, TlsSettings } from "../../src/base/tls-settings.ts";
+import { nodeUri } from "../../protocol/src/base/node-certificate.ts";
+import type { TlsDialOptions, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
 import { tlsSettings } from "../contract/tls.contract.ts";
@@ -13,7 +13,7 @@ import { Authority } from "../support/authority.ts";
 import { bulkPeers } from "../support/bulk-peers.ts";
 import { nodeTls } from "../support/certificates.ts";
 import { scratchDirectory } from "../support/scratch.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
 
 const host = "127.0.0.1";

@@ -3,10 +3,10 @@
 import { strict as assert } from "node:assert";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
-import type { NodeTls } from "../../src/base/tls-settings.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
 import { grpcPeers } from "../../src/net/peers.ts";
-import { nodeUri } from "../../src/base/node-certificate.ts";
+import { nodeUri } from "../../protocol/src/base/node-certificate.ts";
 import { Authority } from "../support/authority.ts";
 import { nodeTls, testTls } from "../support/certificates.ts";
 import { scratchDirectory } from "../support/scratch.ts";

@@ -5,19 +5,19 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeAclsRequest,
   DescribeAclsResponse,
-} from "../../src/protocol/messages/29-describe-acls.ts";
+} from "../../protocol/src/kafka/messages/29-describe-acls.ts";
 import {
   CreateAclsRequest,
   CreateAclsResponse,
-} from "../../src/protocol/messages/30-create-acls.ts";
+} from "../../protocol/src/kafka/messages/30-create-acls.ts";
 import {
   DeleteAclsRequest,
   DeleteAclsResponse,
-} from "../../src/protocol/messages/31-delete-acls.ts";
+} from "../../protocol/src/kafka/messages/31-delete-acls.ts";
 import { errorName, TestClient } from "../support/kafka-client.ts";
 import { batchesOf, feature, joined, topicIdOf } from "../support/kafka-metadata.ts";
 import { eventually, threeNodes } from "../support/node-cluster.ts";

@@ -8,15 +8,15 @@ import type { TestContext } from "node:test";
 import { it, test } from "node:test";
 import { changes } from "../../src/actors/front-door/audit/changes.ts";
 import { handlers } from "../../src/actors/front-door/handlers/index.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   CreateAclsRequest,
   CreateAclsResponse,
-} from "../../src/protocol/messages/30-create-acls.ts";
+} from "../../protocol/src/kafka/messages/30-create-acls.ts";
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from "../../src/protocol/messages/44-incremental-alter-configs.ts";
+} from "../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
 import { needsOf } from "../../tools/access-table.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";

@@ -9,15 +9,15 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import { dataOf, logOf } from "../../src/cli/cluster/plan.ts";
-import type { GofkaCluster } from "../../src/index.ts";
-import { Gofka } from "../../src/index.ts";
+import type { GofkaCluster } from "../../src/library/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { grpcPeers } from "../../src/net/peers.ts";
 import { decodeMetaProperties } from "../../src/storage/meta-properties.ts";
 import type { PeerStream } from "../../src/runtime/ports.ts";
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from "../../src/protocol/messages/81-remove-raft-voter.ts";
+} from "../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import { addressOf, TestClient, until } from "../support/kafka-client.ts";
 import type { Program } from "../support/node-process.ts";
 import { runGofka } from "../support/node-process.ts";

@@ -3,19 +3,22 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
-import { ProduceRequest, ProduceResponse } from "../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import { ProduceRequest, ProduceResponse } from "../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../src/protocol/messages/10-find-coordinator.ts";
-import { HeartbeatRequest, HeartbeatResponse } from "../../src/protocol/messages/12-heartbeat.ts";
-import { buildBatch } from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import {
+  HeartbeatRequest,
+  HeartbeatResponse,
+} from "../../protocol/src/kafka/messages/12-heartbeat.ts";
+import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../src/protocol/messages/60-describe-cluster.ts";
+} from "../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import { eventually, NODES, threeNodes } from "../support/node-cluster.ts";
 
 const PARTITIONS = 6;

@@ -2,27 +2,27 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../src/protocol/messages/10-find-coordinator.ts";
+} from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import {
   ListGroupsRequest,
   ListGroupsResponse,
-} from "../../src/protocol/messages/16-list-groups.ts";
+} from "../../protocol/src/kafka/messages/16-list-groups.ts";
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from "../../src/protocol/messages/44-incremental-alter-configs.ts";
+} from "../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from "../../src/protocol/messages/68-consumer-group-heartbeat.ts";
+} from "../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from "../../src/protocol/messages/69-consumer-group-describe.ts";
+} from "../../protocol/src/kafka/messages/69-consumer-group-describe.ts";
 import { errorName, settled, TestClient, until } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 

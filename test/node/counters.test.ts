@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { NodeCounts, UserCounts } from "../../src/actors/front-door/counters/reading.ts";
-import { Gofka } from "../../src/index.ts";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
-import { HeartbeatRequest, HeartbeatResponse } from "../../src/protocol/messages/12-heartbeat.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import {
+  HeartbeatRequest,
+  HeartbeatResponse,
+} from "../../protocol/src/kafka/messages/12-heartbeat.ts";
 import { freePorts } from "../support/node-cluster.ts";
 import { TestClient } from "../support/kafka-client.ts";
 

@@ -7,12 +7,12 @@ import { statfsSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { ZERO_UUID } from "../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from "../../src/protocol/messages/20-delete-topics.ts";
-import { buildBatch } from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/messages/20-delete-topics.ts";
+import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";

@@ -6,8 +6,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import type { ClusterOptions, GofkaOptions, StartRefusedCode } from "../../src/index.ts";
-import { Gofka, StartRefused } from "../../src/index.ts";
+import type { ClusterOptions, GofkaOptions, StartRefusedCode } from "../../src/library/index.ts";
+import { Gofka, StartRefused } from "../../src/library/index.ts";
 import { runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
@@ -83,7 +83,7 @@ describe("options of Gofka.start", () => {
   });
 
   it("are warned of where they have no effect", async (t) => {
-    const library = join(import.meta.dirname, "../../src/index.ts");
+    const library = join(import.meta.dirname, "../../src/library/index.ts");
     const config = '{ "log.retention.ms": 5000, "log.retention.hours": 1 }';
     const program = `import { Gofka } from ${JSON.stringify(library)};
       await (await Gofka.start({ config: ${config} })).stop();`;

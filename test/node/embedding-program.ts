@@ -1,9 +1,7 @@
 // A program that starts a node, uses it and stops it, and has nothing else to do: run as a process of
 // its own by embedding.test.ts, which waits for its end.
-//
-// Lives on: tests.
 
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { TestClient } from "../support/kafka-client.ts";
 
 const [hosts = "0", dataDir = ""] = process.argv.slice(2);

@@ -6,7 +6,7 @@ import { createServer } from "node:net";
 import type { Server } from "node:net";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { addressOf, TestClient } from "../support/kafka-client.ts";
 import { runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";

@@ -3,8 +3,11 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { describeError } from "../../src/protocol/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
+import { describeError } from "../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../protocol/src/kafka/messages/03-metadata.ts";
 import { isHealthy, RawConnection } from "../foreign/raw-connection.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import {

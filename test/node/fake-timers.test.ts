@@ -3,8 +3,8 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { Gofka, StartRefused } from "../../src/index.ts";
-import { monotonicMs } from "../../src/base/timers.ts";
+import { Gofka, StartRefused } from "../../src/library/index.ts";
+import { monotonicMs } from "../../protocol/src/base/timers.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 

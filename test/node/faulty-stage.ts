@@ -1,7 +1,5 @@
 // A node of two workers, as a process of its own, with a topic over both and records in every partition,
 // in which a test can make an actor throw.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
 import type { TestContext } from "node:test";

@@ -4,8 +4,8 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { Kafka, logLevel } from "kafkajs";
-import type { GroupPartition } from "../../src/index.ts";
-import { Gofka } from "../../src/index.ts";
+import type { GroupPartition } from "../../src/library/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const config = { "group.initial.rebalance.delay.ms": 0 };

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Kafka, logLevel } from "kafkajs";
-import { Gofka } from "../../src/index.ts";
-import type { HistoryEvent } from "../../src/protocol/history-event.ts";
+import { Gofka } from "../../src/library/index.ts";
+import type { HistoryEvent } from "../../protocol/src/kafka/history-event.ts";
 
 it("tells who made, changed and deleted a topic, and refuses questions that it does not understand", async () => {
   await using node = await Gofka.start({ config: { "gofka.http.port": "0" }, logLevel: "silent" });

@@ -1,9 +1,7 @@
 // A program that starts a node or a cluster, uses it, and never stops it. keep-alive.test.ts runs it.
-//
-// Lives on: tests.
 
-import type { ClusterOptions, GofkaOptions } from "../../src/index.ts";
-import { Gofka } from "../../src/index.ts";
+import type { ClusterOptions, GofkaOptions } from "../../src/library/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { TestClient } from "../support/kafka-client.ts";
 
 const options = JSON.parse(process.argv[2]!) as ClusterOptions & GofkaOptions;

@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { it } from "node:test";
-import type { Credentials } from "../../src/client/login.ts";
-import { Gofka } from "../../src/index.ts";
+import type { Credentials } from "../../clients/node/src/login.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 

@@ -16,16 +16,16 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import { ConfigSource } from "../../src/config/sources.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../src/protocol/messages/22-init-producer-id.ts";
-import type { DescribeConfigsResponse } from "../../src/protocol/messages/32-describe-configs.ts";
+} from "../../protocol/src/kafka/messages/22-init-producer-id.ts";
+import type { DescribeConfigsResponse } from "../../protocol/src/kafka/messages/32-describe-configs.ts";
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from "../../src/protocol/messages/61-describe-producers.ts";
+} from "../../protocol/src/kafka/messages/61-describe-producers.ts";
 import {
   baseOffsetOf,
   batchSizeAt,
@@ -33,7 +33,7 @@ import {
   lastOffsetOf,
   leaderEpochOf,
   recordsOf,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { RawConnection } from "../foreign/raw-connection.ts";
 import { settled, TestClient, until } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";

@@ -8,7 +8,7 @@ import { describe, it } from "node:test";
 import { TestClient } from "../support/kafka-client.ts";
 import { runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 
 async function idleWith(t: TestContext, options: object) {
   const program = join(import.meta.dirname, "idle-program.ts");

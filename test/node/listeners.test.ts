@@ -3,16 +3,16 @@
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../src/protocol/messages/10-find-coordinator.ts";
+} from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../src/protocol/messages/60-describe-cluster.ts";
+} from "../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import { hasIpv6 } from "../support/ipv6.ts";
 import { listenersOn } from "../support/kernel-listeners.ts";
 import { TestClient, until } from "../support/kafka-client.ts";

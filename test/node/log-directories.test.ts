@@ -14,13 +14,16 @@ import {
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { Gofka } from "../../src/index.ts";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from "../../src/protocol/messages/35-describe-log-dirs.ts";
+} from "../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";

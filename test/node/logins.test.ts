@@ -6,13 +6,13 @@ import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import type { Credentials } from "../../src/client/login.ts";
-import { Gofka } from "../../src/index.ts";
+import type { Credentials } from "../../clients/node/src/login.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from "../../src/protocol/messages/51-alter-user-scram-credentials.ts";
-import { saltedPassword } from "../../src/security/sasl/scram-keys.ts";
+} from "../../protocol/src/kafka/messages/51-alter-user-scram-credentials.ts";
+import { saltedPassword } from "../../protocol/src/sasl/scram-keys.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 import { TokenIssuer } from "../support/token-issuer.ts";

@@ -8,15 +8,15 @@ import { closeSync, existsSync, openSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../src/protocol/messages/22-init-producer-id.ts";
+} from "../../protocol/src/kafka/messages/22-init-producer-id.ts";
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from "../../src/protocol/messages/55-describe-quorum.ts";
+} from "../../protocol/src/kafka/messages/55-describe-quorum.ts";
 import { eventually, NODES, threeNodes } from "../support/node-cluster.ts";
 import type { TestClient } from "../support/kafka-client.ts";
 import { settled, until } from "../support/kafka-client.ts";

@@ -3,23 +3,23 @@
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
-import { Gofka } from "../../src/index.ts";
-import { ProduceRequest, ProduceResponse } from "../../src/protocol/messages/00-produce.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { ProduceRequest, ProduceResponse } from "../../protocol/src/kafka/messages/00-produce.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../src/protocol/messages/02-list-offsets.ts";
+} from "../../protocol/src/kafka/messages/02-list-offsets.ts";
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from "../../src/protocol/messages/61-describe-producers.ts";
+} from "../../protocol/src/kafka/messages/61-describe-producers.ts";
 import {
   baseTimestampAt,
   buildBatch,
   maxTimestampAt,
   stampCrc,
   writeTimestamp,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { RawConnection } from "../foreign/raw-connection.ts";
 import { TestClient } from "../support/kafka-client.ts";
 

@@ -2,10 +2,10 @@
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
-import { Client } from "../../src/client/promises.ts";
-import { Gofka } from "../../src/index.ts";
+import { Client } from "../../clients/node/src/promises.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { TestClient } from "../support/kafka-client.ts";
 
 const TOPIC = "orders";

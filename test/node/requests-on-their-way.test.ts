@@ -3,11 +3,11 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
-import { readResponseHeader } from "../../src/protocol/frame.ts";
-import { FetchRequest } from "../../src/protocol/messages/01-fetch.ts";
-import { MetadataRequest } from "../../src/protocol/messages/03-metadata.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { readResponseHeader } from "../../protocol/src/kafka/frame.ts";
+import { FetchRequest } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import { MetadataRequest } from "../../protocol/src/kafka/messages/03-metadata.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 import { isHealthy, RawConnection } from "../foreign/raw-connection.ts";
 
 const METADATA_VERSION = 12;

@@ -4,7 +4,7 @@
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { Authority } from "../support/authority.ts";
 import { certificateFile } from "../support/certificates.ts";
 import { TestClient } from "../support/kafka-client.ts";

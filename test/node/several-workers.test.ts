@@ -3,10 +3,13 @@
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
 import { placePartition } from "../../src/actors/partition/messages.ts";
-import { Gofka } from "../../src/index.ts";
-import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
-import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
-import { recordsFrom } from "../../src/protocol/record-batch.ts";
+import { Gofka } from "../../src/library/index.ts";
+import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../protocol/src/kafka/messages/03-metadata.ts";
+import { recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
 import { RawConnection } from "../foreign/raw-connection.ts";
 import { listenersOn } from "../support/kernel-listeners.ts";
 import { errorName, TestClient } from "../support/kafka-client.ts";

@@ -3,9 +3,9 @@
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 import { until } from "../support/kafka-client.ts";
 import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";

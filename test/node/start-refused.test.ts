@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import type { GofkaOptions } from "../../src/index.ts";
-import { Gofka, StartRefused } from "../../src/index.ts";
+import type { GofkaOptions } from "../../src/library/index.ts";
+import { Gofka, StartRefused } from "../../src/library/index.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const quiet = { logLevel: "silent" } as const;

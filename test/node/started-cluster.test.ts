@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { findProcess } from "../../src/cli/cluster/node-process.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { runProgram } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";

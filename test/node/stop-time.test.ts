@@ -3,9 +3,9 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { failure, success } from "../../src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
-import { Node } from "../../src/node.ts";
+import { Node } from "../../src/node/node.ts";
 import type { NodeSockets, Sockets, Threads } from "../../src/runtime/ports.ts";
 import { VirtualClock } from "../support/virtual-clock.ts";
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
 import { connect } from "node:tls";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { Authority } from "../support/authority.ts";
 import { TestClient, until } from "../support/kafka-client.ts";
 import { runGofka } from "../support/node-process.ts";

@@ -1,7 +1,5 @@
 // Kafka's side of the oracle: fetches its jars with Maven, compiles the programs in java/ and runs
 // them. Both are kept, git-ignored, until a source is newer.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readdirSync, statSync } from "node:fs";

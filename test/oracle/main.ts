@@ -4,8 +4,6 @@
 //
 //   npm run oracle -- [--per 20] [--batches 100] [--seed 1]     says how many differ
 //   npm run oracle -- --sample                                  writes anew what `npm test` checks
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, createReadStream, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
@@ -14,7 +12,7 @@ import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
-import { codecNames } from "../../src/protocol/record-batch.ts";
+import { codecNames } from "../../protocol/src/kafka/record-batch.ts";
 import { prepare, runJava } from "./java.ts";
 import { codecOf, drawnBatches, drawnMessages, pairOf, parseLine, withOurBytes } from "./ours.ts";
 

@@ -1,12 +1,10 @@
 // Logs of batches that no producer of today would send and that a log may hold all the same: every field at
 // its ends, gaps between offsets, nothing but headers, markers, bits that mean nothing yet. All checksums are
 // right. Kafka says what they are worth (odd-logs.ts).
-//
-// Lives on: anywhere (pure).
 
 import type { Prng } from "../../src/base/prng.ts";
-import { batchFromJson } from "../../src/protocol/json/batch.ts";
-import { integerJson } from "../../src/protocol/json/text.ts";
+import { batchFromJson } from "../../protocol/src/kafka/json/batch.ts";
+import { integerJson } from "../../protocol/src/kafka/json/text.ts";
 
 const MAX = 2n ** 63n - 1n;
 const MIN = -(2n ** 63n);

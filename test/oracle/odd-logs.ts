@@ -2,8 +2,6 @@
 // time. With --sample the logs and its answers are written for test/storage/odd-logs.test.ts.
 //
 //   node test/oracle/odd-logs.ts [--seed N] [--logs 60] [--sample]      (needs Java and Maven's artifacts)
-//
-// Lives on: the developer's machine.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { mkdtempSync } from "node:fs";
@@ -13,12 +11,12 @@ import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import { startKafka } from "../../bench/peer/kafka.ts";
 import { Prng } from "../../src/base/prng.ts";
-import { readResponseHeader } from "../../src/protocol/frame.ts";
+import { readResponseHeader } from "../../protocol/src/kafka/frame.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../src/protocol/messages/02-list-offsets.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+} from "../../protocol/src/kafka/messages/02-list-offsets.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 import { RawConnection } from "../foreign/raw-connection.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { oddBatches, times } from "./odd-batches.ts";

@@ -2,14 +2,12 @@
 // both are to take the same ones, refuse the others with the same error, and store the same bytes.
 //
 //   node test/oracle/odd-produce.ts [--seed N] [--batches 400]      (needs Java and Maven's artifacts)
-//
-// Lives on: the developer's machine.
 
 import { rmSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { startKafka } from "../../bench/peer/kafka.ts";
 import { Prng } from "../../src/base/prng.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   baseOffsetOf,
   batchSizeOf,
@@ -17,7 +15,7 @@ import {
   producerIdOf,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { oddBatches } from "./odd-batches.ts";
 

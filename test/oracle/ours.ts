@@ -1,22 +1,20 @@
 // Lines for Kafka to read: what our codec makes of the oracle's lines, and instances drawn from our own
 // declarations, so that a field which only we have, or have elsewhere, comes to light.
-//
-// Lives on: the developer's machine.
 
 import fc from "fast-check";
 import { Prng } from "../../src/base/prng.ts";
-import { batchFromJson, batchToJson } from "../../src/protocol/json/batch.ts";
-import { exactJson } from "../../src/protocol/json/convert.ts";
-import type { JsonCodec } from "../../src/protocol/json/convert.ts";
-import type { Json } from "../../src/protocol/json/text.ts";
-import { parseJson, printJson } from "../../src/protocol/json/text.ts";
-import { buildBatch, codecNames } from "../../src/protocol/record-batch.ts";
-import type { RecordDraft } from "../../src/protocol/record-batch.ts";
-import { messagesByName } from "../../src/protocol/registry.ts";
-import type { Message, Shape } from "../../src/protocol/schema.ts";
-import { Reader, Writer } from "../../src/protocol/wire.ts";
-import { versionsOf } from "../protocol/support/declared.ts";
-import { valuesOf } from "../protocol/support/values.ts";
+import { batchFromJson, batchToJson } from "../../protocol/src/kafka/json/batch.ts";
+import { exactJson } from "../../protocol/src/kafka/json/convert.ts";
+import type { JsonCodec } from "../../protocol/src/kafka/json/convert.ts";
+import type { Json } from "../../protocol/src/kafka/json/text.ts";
+import { parseJson, printJson } from "../../protocol/src/kafka/json/text.ts";
+import { buildBatch, codecNames } from "../../protocol/src/kafka/record-batch.ts";
+import type { RecordDraft } from "../../protocol/src/kafka/record-batch.ts";
+import { messagesByName } from "../../protocol/src/kafka/registry.ts";
+import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
+import { Reader, Writer } from "../../protocol/src/kafka/wire.ts";
+import { versionsOf } from "../../protocol/test/kafka/support/declared.ts";
+import { valuesOf } from "../../protocol/test/kafka/support/values.ts";
 
 export type Line = {
   readonly message?: string;

@@ -1,6 +1,4 @@
 // Sample directories of released versions as small archives.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";

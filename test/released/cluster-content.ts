@@ -1,7 +1,5 @@
 // Contents of the three-node samples. make-cluster.ts writes them with a version's own nodes; the test reads them with
 // today's. Uses kafkajs, which finds the leader of each partition.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,6 +1,4 @@
 // Command lines with each option of `gofka start`, `cluster` and `wire` in every form, and a version's parsers for them.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
 import type * as Start from "../../src/cli/arguments.ts";

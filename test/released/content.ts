@@ -1,6 +1,4 @@
 // Contents of the one-node samples. make.ts writes them with a version's own node; the test reads them with today's.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { commit, committed } from "../../bench/groups/commits.ts";
@@ -11,11 +9,11 @@ import {
   AclResourceTypes,
   Kafka,
   ResourcePatternTypes,
-} from "../../src/client.ts";
+} from "../../clients/node/src/index.ts";
 import { ConfigSource } from "../../src/config/sources.ts";
-import type { DescribeConfigsResponse } from "../../src/protocol/messages/32-describe-configs.ts";
-import type { CodecName, RecordView } from "../../src/protocol/record-batch.ts";
-import { buildBatch, codecNames } from "../../src/protocol/record-batch.ts";
+import type { DescribeConfigsResponse } from "../../protocol/src/kafka/messages/32-describe-configs.ts";
+import type { CodecName, RecordView } from "../../protocol/src/kafka/record-batch.ts";
+import { buildBatch, codecNames } from "../../protocol/src/kafka/record-batch.ts";
 import type { TestClient } from "../support/kafka-client.ts";
 import { settled } from "../support/kafka-client.ts";
 

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { before, describe, it } from "node:test";
-import * as library from "../../src/index.ts";
+import * as library from "../../src/library/index.ts";
 import { describeHttp } from "./http.ts";
 import { lossesBetween } from "./offers.ts";
 import { recordedText } from "./recorded.ts";

@@ -1,11 +1,9 @@
 // HTTP routes of a version: status and content type of each answer, names of JSON fields, and metrics with their types
 // and labels.
-//
-// Lives on: tests.
 
 import { once } from "node:events";
 import { request } from "node:http";
-import type * as Library from "../../src/index.ts";
+import type * as Library from "../../src/library/index.ts";
 import { parseMetrics } from "../support/metrics-text.ts";
 import { clientOf, Load } from "./load.ts";
 

@@ -1,12 +1,10 @@
 // Clients that do not stop while nodes do: one record after another to each partition, with acks=all, and a group
 // that reads them. What they count is what an upgrade is held to.
-//
-// Lives on: tests.
 
-import { Client } from "../../src/client/promises.ts";
+import { Client } from "../../clients/node/src/promises.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
-import { realRandom } from "../../src/runtime/threads/random.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../protocol/src/adapters/random.ts";
 import { until } from "../support/kafka-client.ts";
 
 export function clientOf(ports: readonly number[]): Client {

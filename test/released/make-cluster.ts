@@ -1,20 +1,18 @@
 // Makes a sample of what three nodes of a version write (README.md).
 //
 //   node test/released/make-cluster.ts cluster-N /path/to/that/version
-//
-// Lives on: the developer's machine.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type * as Library from "../../src/index.ts";
+import type * as Library from "../../src/library/index.ts";
 import { must } from "../foreign/harness.ts";
 import { pack } from "./archive.ts";
 import { clusterConfig, fillCluster, lookAtCluster } from "./cluster-content.ts";
 
 const [name, path] = process.argv.slice(2);
 if (name === undefined || path === undefined) throw new Error("make-cluster.ts NAME VERSION");
-const { Gofka } = (await import(join(resolve(path), "src/index.ts"))) as typeof Library;
+const { Gofka } = (await import(join(resolve(path), "src/library/index.ts"))) as typeof Library;
 
 const dataDir = mkdtempSync(join(tmpdir(), "released-"));
 const cluster = await Gofka.startCluster({ dataDir, config: clusterConfig });

@@ -1,8 +1,6 @@
 // Keeps a version's node as one small file, so that tests can run it beside today's (README.md).
 //
 //   node test/released/make-node.ts node-N /path/to/that/version
-//
-// Lives on: the developer's machine.
 
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,8 +1,6 @@
 // Makes a sample of what a version of Gofka writes (README.md).
 //
 //   node test/released/make.ts format-N /path/to/that/version/src/main.ts
-//
-// Lives on: the developer's machine.
 
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

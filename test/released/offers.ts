@@ -1,6 +1,4 @@
 // Compares two versions by what they offer: a line of JSON for each command, HTTP route or name of the Python client.
-//
-// Lives on: tests.
 
 /** A name of the Python client, a command or a route. */
 export type Offer = {

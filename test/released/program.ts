@@ -1,14 +1,12 @@
 // A program as it was written for the first version. Every export, option and member of it occurs here
 // (programs.test.ts sees to that), and it runs.
-//
-// Lives on: tests.
 
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Consumer } from "kafkajs";
 import { Kafka, logLevel } from "kafkajs";
-import { Gofka, StartRefused } from "../../src/index.ts";
+import { Gofka, StartRefused } from "../../src/library/index.ts";
 import type {
   ChangedTopic,
   ClusterOptions,
@@ -23,9 +21,9 @@ import type {
   QuorumView,
   Rebalance,
   RebalanceCause,
-} from "../../src/index.ts";
-import { Gofka as Tested, StartRefused as Refused } from "../../src/testing.ts";
-import type { GofkaOptions as TestedOptions } from "../../src/testing.ts";
+} from "../../src/library/index.ts";
+import { Gofka as Tested, StartRefused as Refused } from "../../src/library/testing.ts";
+import type { GofkaOptions as TestedOptions } from "../../src/library/testing.ts";
 
 const dataDir = mkdtempSync(join(tmpdir(), "gofka-released-"));
 const levels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;

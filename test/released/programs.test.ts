@@ -29,8 +29,8 @@ const nodenext = { module: "nodenext", moduleResolution: "nodenext" };
 
 /** As people write it, who have the package installed. */
 const program = readFileSync(join(import.meta.dirname, "program.ts"), "utf8")
-  .replaceAll("../../src/index.ts", "gofka")
-  .replaceAll("../../src/testing.ts", "gofka/testing");
+  .replaceAll("../../src/library/index.ts", "gofka")
+  .replaceAll("../../src/library/testing.ts", "gofka/testing");
 
 for (const [file, module] of Object.entries(modules)) {
   for (const [version, text] of recordedText(file)) {

@@ -4,7 +4,7 @@ import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { runProgram } from "../support/node-process.ts";
 import { lossesBetween } from "./offers.ts";
 import { describePython } from "./python.ts";

@@ -1,6 +1,4 @@
 // Runs describe.py, which inspects a version's Python client.
-//
-// Lives on: tests.
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

@@ -1,8 +1,6 @@
 // Records what a version of Gofka offers to programs and people (README.md):
 //
 //   node test/released/record.ts programs-N /path/to/that/version
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import {
@@ -18,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { ConfigDefinition } from "../../src/config/definition.ts";
 import type * as Keys from "../../src/config/keys.ts";
-import type * as Library from "../../src/index.ts";
+import type * as Library from "../../src/library/index.ts";
 import { gatherDeclarations } from "../../tools/declarations.ts";
 import { readRows } from "../config/kafka/rows.ts";
 import { valuesFor } from "../config/values.ts";
@@ -177,9 +175,14 @@ function writeNew(file: string, text: string): void {
 
 /** Values that programs import, without types. */
 async function exportedValues(): Promise<string> {
-  const names = [...Object.values(modules), "gofka/testing"].map(async (module) => {
-    const source = join(root, "src", `${module.split("/")[1] ?? "index"}.ts`);
-    const values = Object.keys((await import(source)) as object);
+  const sources = {
+    gofka: "src/library/index.ts",
+    "gofka/client": "clients/node/src/index.ts",
+    "gofka/streams": "clients/streams/src/index.ts",
+    "gofka/testing": "src/library/testing.ts",
+  };
+  const names = Object.entries(sources).map(async ([module, source]) => {
+    const values = Object.keys((await import(join(root, source))) as object);
     return values.map((value) => `${module} ${value}\n`);
   });
   return (await Promise.all(names)).flat().join("");
@@ -194,5 +197,5 @@ writeNew("settings.tsv", await settings());
 writeNew("commands.jsonl", await commands());
 writeNew("verbs.jsonl", await describeVerbs(root));
 writeNew("python.jsonl", describePython(join(root, "clients/python/src")));
-const library = (await import(join(root, "src/index.ts"))) as typeof Library;
+const library = (await import(join(root, "src/library/index.ts"))) as typeof Library;
 writeNew("http.jsonl", await describeHttp(library));

@@ -1,6 +1,4 @@
 // Reads the files that record.ts has written for released versions.
-//
-// Lives on: tests.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

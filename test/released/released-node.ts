@@ -1,6 +1,4 @@
 // The node of a released version, as make-node.ts keeps it: started with the words that today's is started with.
-//
-// Lives on: tests.
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -5,7 +5,7 @@ import { strict as assert } from "node:assert";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import { TestClient } from "../support/kafka-client.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 import { unpack } from "./archive.ts";

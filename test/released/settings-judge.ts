@@ -1,6 +1,4 @@
 // Asks a version's own code which settings it accepts: of a broker at its start and while it runs, of topics and groups.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
 import type * as Changes from "../../src/config/broker-changes.ts";

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
-import { parseProperties } from "../../src/config/server-properties.ts";
+import { parseProperties } from "../../protocol/src/properties/server-properties.ts";
 import type { Level, Setting } from "./settings-judge.ts";
 import { judgeOf } from "./settings-judge.ts";
 import { recorded, root } from "./recorded.ts";

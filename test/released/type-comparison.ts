@@ -1,7 +1,5 @@
 // Writes a TypeScript program that compiles only if programs written against a module's recorded types still compile:
 // arguments that were accepted are accepted, and results have the members that they had.
-//
-// Lives on: tests.
 
 const className = /^export declare class (\w+)(?:<([^>]*)>)?/gm;
 const valueName = /^export declare (?:function|const) (\w+)/gm;

@@ -5,22 +5,22 @@ import { strict as assert } from "node:assert";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { it } from "node:test";
-import type { ClientError } from "../../src/client/client-error.ts";
-import type { Client } from "../../src/client/promises.ts";
+import type { ClientError } from "../../clients/node/src/client-error.ts";
+import type { Client } from "../../clients/node/src/promises.ts";
 import { latestGofkaVersion } from "../../src/metadata/features.ts";
-import { ErrorCode } from "../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../src/protocol/messages/18-api-versions.ts";
+} from "../../protocol/src/kafka/messages/18-api-versions.ts";
 import {
   DescribeAclsRequest,
   DescribeAclsResponse,
-} from "../../src/protocol/messages/29-describe-acls.ts";
+} from "../../protocol/src/kafka/messages/29-describe-acls.ts";
 import {
   CreateAclsRequest,
   CreateAclsResponse,
-} from "../../src/protocol/messages/30-create-acls.ts";
+} from "../../protocol/src/kafka/messages/30-create-acls.ts";
 import { until } from "../support/kafka-client.ts";
 import { freePorts } from "../support/node-cluster.ts";
 import type { Program } from "../support/node-process.ts";

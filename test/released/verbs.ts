@@ -1,6 +1,4 @@
 // Words, options, environment variables and output fields of a version's commands.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
 import type * as GivenModule from "../../src/cli/frame/given.ts";

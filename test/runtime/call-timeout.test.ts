@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { ActorKind, Call, Cast, Handlers, Outbox } from "../../src/runtime/actor.ts";
 import { refTo } from "../../src/runtime/actor.ts";
 import { ask } from "../../src/runtime/routine.ts";

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { Outcome } from "../../src/base/outcome.ts";
-import { success } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import { PendingCalls } from "../../src/runtime/calls.ts";
 import { Deadlines } from "../../src/runtime/timers.ts";
 import { FakeClock } from "../support/fake-ports.ts";

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { success } from "../../src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import type { ActorKind, Call, Cast, Handlers, Outbox, ReplyTo } from "../../src/runtime/actor.ts";
 import { refTo } from "../../src/runtime/actor.ts";
 import { Worker } from "../../src/runtime/worker.ts";

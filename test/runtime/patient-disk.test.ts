@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { FaultCode, Outcome } from "../../src/base/outcome.ts";
-import { failure, success } from "../../src/base/outcome.ts";
+import type { FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { patientDisk } from "../../src/runtime/patient-disk.ts";
 import type { Disk, DiskOperation, DiskRequest } from "../../src/runtime/ports.ts";
 import { VirtualClock } from "../support/virtual-clock.ts";

@@ -6,8 +6,8 @@ import { encodePeerMessage } from "../../src/runtime/peer-envelope.ts";
 import { BULK_BEGINS } from "../../src/runtime/peer-bulk-hello.ts";
 import { frameOf } from "../../src/runtime/peer-frames.ts";
 import type { Connection } from "../../src/runtime/ports.ts";
-import { Life } from "../../src/sim/life.ts";
-import { SimMachine, SimSockets } from "../../src/sim/sockets.ts";
+import { Life } from "../../simulator/src/life.ts";
+import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
 import { setUp, WORKERS } from "../support/peer-workers.ts";
 import { CLIENT_PORT, SHARED_PORT } from "../support/talker.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { joined } from "../../src/base/bytes.ts";
+import { joined } from "../../protocol/src/base/bytes.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { Framed } from "../../src/runtime/peer-frames.ts";
 import { frameOf, FrameReader, goodbye, stillHere } from "../../src/runtime/peer-frames.ts";

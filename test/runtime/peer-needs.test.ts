@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { failure } from "../../src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { Outbox, PeerCommand, Protocol } from "../../src/runtime/actor.ts";
 import type { ConnectionEvents } from "../../src/runtime/ports.ts";
 import { ActorHarness } from "../support/actor-harness.ts";

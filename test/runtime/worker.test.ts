@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { assert as mustHold } from "../../src/base/assert.ts";
-import type { Outcome } from "../../src/base/outcome.ts";
-import { success } from "../../src/base/outcome.ts";
+import { assert as mustHold } from "../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import type { ActorKind, Call, Cast, Handlers, Outbox, ReplyTo } from "../../src/runtime/actor.ts";
 import { refTo } from "../../src/runtime/actor.ts";
 import { Worker } from "../../src/runtime/worker.ts";

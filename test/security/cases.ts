@@ -5,8 +5,6 @@
 //   acl       resource type  name  pattern type  principal  host  operation  permission      (codes)
 //   one       user  address  operation  resource type  name  [verdict]
 //   any       user  address  operation  resource type  [verdict]
-//
-// Lives on: tests.
 
 import { Prng } from "../../src/base/prng.ts";
 import type { Acl } from "../../src/security/acl.ts";

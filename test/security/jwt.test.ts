@@ -5,7 +5,7 @@ import { createHmac, generateKeyPairSync, sign } from "node:crypto";
 import { describe, it } from "node:test";
 import type { TokenRules } from "../../src/security/jwt.ts";
 import { readToken, readTokenKeys } from "../../src/security/jwt.ts";
-import { bytesOf, textOf } from "../../src/security/sasl/exchange.ts";
+import { bytesOf, textOf } from "../../protocol/src/sasl/exchange.ts";
 import { OauthBearerExchange } from "../../src/security/sasl/oauthbearer.ts";
 import { TokenIssuer } from "../support/token-issuer.ts";
 

@@ -2,16 +2,16 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { apiOf } from "../../src/protocol/api-keys.ts";
+import { apiOf } from "../../protocol/src/kafka/api-keys.ts";
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../src/protocol/messages/17-sasl-handshake.ts";
+} from "../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../src/protocol/messages/36-sasl-authenticate.ts";
-import type { MetadataRecord } from "../../src/protocol/records/metadata-record.ts";
+} from "../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import { StandardAuthorizer } from "../../src/security/standard-authorizer.ts";
 import { oblige } from "../actors/front-door/obliging-node.ts";
 import type { TestClient } from "../actors/front-door/test-door.ts";

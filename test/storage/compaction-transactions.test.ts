@@ -11,7 +11,7 @@ import {
   recordCountOf,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import { batchesOf, compact, keyedBatch } from "../support/compaction-fixtures.ts";
 import { LogDesk } from "../support/log-desk.ts";

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { decodeCleanShutdown, encodeCleanShutdown } from "../../src/storage/clean-shutdown.ts";
 import { offsetFileName, offsetOfFileName, parentOf } from "../../src/storage/file-names.ts";
 import {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import type { CodecName } from "../../src/protocol/record-batch.ts";
+import type { CodecName } from "../../protocol/src/kafka/record-batch.ts";
 import {
   baseOffsetOf,
   baseSequenceOf,
@@ -15,8 +15,8 @@ import {
   leaderEpochOf,
   producerIdOf,
   recordCountOf,
-} from "../../src/protocol/record-batch.ts";
-import type { BatchOptions } from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
+import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
 import type { Found, Keyed } from "../support/compaction-fixtures.ts";
 import {
   batchesOf,

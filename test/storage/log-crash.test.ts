@@ -11,9 +11,9 @@ import {
   endMarkerAt,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
-import type { SimDisk } from "../../src/sim/disk.ts";
+import type { SimDisk } from "../../simulator/src/disk.ts";
 import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, DamagedRange, LogSettings, RecoveryReport } from "../../src/storage/log.ts";
 import { ProducerStates } from "../../src/storage/producer-states.ts";

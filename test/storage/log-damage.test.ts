@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { batchSizeAt } from "../../src/protocol/record-batch.ts";
+import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
 import { disk } from "../../src/runtime/routine.ts";
 import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, RecoveryReport } from "../../src/storage/log.ts";

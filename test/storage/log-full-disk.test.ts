@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import type { FaultCode } from "../../src/base/outcome.ts";
+import type { FaultCode } from "../../protocol/src/base/outcome.ts";
 import type { DiskOperation, DiskRequest } from "../../src/runtime/ports.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import { Log } from "../../src/storage/log.ts";

@@ -8,7 +8,7 @@ import type { Disk } from "../../src/runtime/ports.ts";
 import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch } from "../../src/storage/log.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
-import { batchSizeAt } from "../../src/protocol/record-batch.ts";
+import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
 import { batchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
 import type { Driver } from "../support/run-routine.ts";
 import { driverOver } from "../support/run-routine.ts";

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { FaultRaised } from "../../src/base/outcome.ts";
+import { FaultRaised } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import { memoryDisk } from "../../src/storage/memory-disk.ts";
 import { batchOf, START_MS } from "../support/log-fixtures.ts";

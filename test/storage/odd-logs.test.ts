@@ -6,14 +6,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 import { gunzipSync } from "node:zlib";
-import type { Timestamp } from "../../src/protocol/record-batch.ts";
+import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
   firstRecordSince,
   latestTimestampOf,
   maxTimestampOf,
   recordsOf,
   timestampOf,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { LogSettings } from "../../src/storage/log.ts";
 import { batchesOf, compact } from "../support/compaction-fixtures.ts";
 import { LogDesk } from "../support/log-desk.ts";

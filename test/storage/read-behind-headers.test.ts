@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { recordCountOf, recordsFrom } from "../../src/protocol/record-batch.ts";
+import { recordCountOf, recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
 import { compact, keyedBatch } from "../support/compaction-fixtures.ts";
 import { LogDesk } from "../support/log-desk.ts";
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import { success } from "../../src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import { recycle } from "../../src/runtime/routine.ts";
 import { Log } from "../../src/storage/log.ts";

@@ -3,7 +3,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
-import { buildBatch, digestKeys, DigestWriter, stampCrc } from "../../src/protocol/record-batch.ts";
+import {
+  buildBatch,
+  digestKeys,
+  DigestWriter,
+  stampCrc,
+} from "../../protocol/src/kafka/record-batch.ts";
 import { decideFates, needsDigests } from "../../src/storage/compaction-fates.ts";
 import { KeyMap } from "../../src/storage/key-map.ts";
 import { SupersededOffsets } from "../../src/storage/superseded-offsets.ts";

@@ -3,13 +3,11 @@
 // Actors that are not under test are played by puppets: what they hear is noted, and the test
 // answers their calls when it likes. When a method here returns, every turn that could be taken has
 // been taken, so tests need no waiting.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
-import type { Outcome } from "../../src/base/outcome.ts";
-import { failure, success } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type {
   ActorKind,
   ActorRef,

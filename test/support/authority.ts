@@ -1,12 +1,10 @@
 // An authority of a test's own, and what it signs, as files.
-//
-// Lives on: tests.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CertificateWish, Identity } from "../../src/cli/secure/certificates.ts";
 import { keyPem, makeIdentity } from "../../src/cli/secure/certificates.ts";
-import type { TlsDialOptions } from "../../src/base/tls-settings.ts";
+import type { TlsDialOptions } from "../../protocol/src/base/tls-settings.ts";
 
 const HOSTS = ["localhost", "127.0.0.1", "::1"];
 

@@ -1,10 +1,8 @@
 // Certificates for nodes on this machine, good for a hundred years: `authority` has signed its own
 // node's, `stranger` another's. Made once by openssl; their keys are known to everyone.
-//
-// Lives on: tests.
 
 import { join } from "node:path";
-import type { NodeTls, StoreSource } from "../../src/base/tls-settings.ts";
+import type { NodeTls, StoreSource } from "../../protocol/src/base/tls-settings.ts";
 import { tlsSettings } from "../contract/tls.contract.ts";
 
 type Authority = "authority" | "stranger";

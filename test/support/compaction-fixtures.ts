@@ -1,16 +1,14 @@
 // Logs of keyed records for tests of compaction, what is in them, and what ought to be.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
-import { need } from "../../src/base/outcome.ts";
-import type { BatchOptions } from "../../src/protocol/record-batch.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
+import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
 import {
   batchSizeAt,
   buildBatch,
   lastOffsetOf,
   recordsOf,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import type { CompactionReport, CompactionSettings, Log } from "../../src/storage/log.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";

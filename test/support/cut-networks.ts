@@ -1,7 +1,5 @@
 // Network namespaces on a bridge, one for each machine of a test, that can be cut off: nothing that is sent to a
 // machine or by it arrives, and nobody is told. Needs root and `ip`.
-//
-// Lives on: tests.
 
 import { spawnSync } from "node:child_process";
 import type { TestContext } from "node:test";

@@ -1,10 +1,8 @@
 // Lets a test do things to a disk at once: for disks that answer on the spot or when their clock is
 // not needed.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type {
   Disk,
   DiskArgs,

@@ -11,7 +11,7 @@ import type {
   ReadBuffers,
   TimerHandle,
 } from "../../src/runtime/ports.ts";
-import type { Outcome } from "../../src/base/outcome.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
 
 export class FakeClock implements Clock {
   nowMs = 1_000;

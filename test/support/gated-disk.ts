@@ -1,10 +1,8 @@
 // A disk between an actor and the disk below, whose operations a test may hold back, let go one by
 // one, or make fail. Everything it was asked is noted in `requests`.
-//
-// Lives on: tests.
 
-import type { FaultCode, Outcome } from "../../src/base/outcome.ts";
-import { failure } from "../../src/base/outcome.ts";
+import type { FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
+import { failure } from "../../protocol/src/base/outcome.ts";
 import type { Disk, DiskOperation, DiskRequest } from "../../src/runtime/ports.ts";
 
 type Done = (outcome: Outcome<unknown>) => void;

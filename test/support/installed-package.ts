@@ -1,6 +1,4 @@
 // A project that has the package installed, as `npm install gofka` leaves it: compiled from today's sources.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";

@@ -1,6 +1,4 @@
 // Whether this machine has IPv6: many containers do not.
-//
-// Lives on: tests.
 
 import { networkInterfaces } from "node:os";
 

@@ -1,31 +1,32 @@
-// A client with promises over src/client, for tests that hold a running node and want to say things
+// A client with promises over clients/node/src, for tests that hold a running node and want to say things
 // in the order they happen. One cluster object, so one connection per broker address.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { randomBytes } from "node:crypto";
-import type { Outcome } from "../../src/base/outcome.ts";
-import type { TopicPlan } from "../../src/client/admin.ts";
-import { Admin } from "../../src/client/admin.ts";
-import { Cluster } from "../../src/client/cluster.ts";
-import type { ApiPair } from "../../src/client/connection.ts";
-import type { Credentials } from "../../src/client/login.ts";
-import { ClientLogin } from "../../src/client/login.ts";
-import type { DeliveryReport } from "../../src/client/producer-batch.ts";
-import type { ProducerOptions } from "../../src/client/producer.ts";
-import { Producer } from "../../src/client/producer.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import type { TopicPlan } from "../../clients/node/src/admin.ts";
+import { Admin } from "../../clients/node/src/admin.ts";
+import { Cluster } from "../../clients/node/src/cluster.ts";
+import type { ApiPair } from "../../clients/node/src/connection.ts";
+import type { Credentials } from "../../clients/node/src/login.ts";
+import { ClientLogin } from "../../clients/node/src/login.ts";
+import type { DeliveryReport } from "../../clients/node/src/producer-batch.ts";
+import type { ProducerOptions } from "../../clients/node/src/producer.ts";
+import { Producer } from "../../clients/node/src/producer.ts";
 import { tcpSockets } from "../../src/net/sockets.ts";
-import { describeError } from "../../src/protocol/error-codes.ts";
-import { ProduceRequest, ProduceResponse } from "../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
-import { MetadataRequest, MetadataResponse } from "../../src/protocol/messages/03-metadata.ts";
-import type { CreateTopicsResponse } from "../../src/protocol/messages/19-create-topics.ts";
-import type { RecordView } from "../../src/protocol/record-batch.ts";
-import type { Draft, Infer, Message, Shape } from "../../src/protocol/schema.ts";
-import { recordsFrom } from "../../src/protocol/record-batch.ts";
-import type { TlsDialOptions } from "../../src/base/tls-settings.ts";
-import { realClock } from "../../src/runtime/threads/clock.ts";
+import { describeError } from "../../protocol/src/kafka/error-codes.ts";
+import { ProduceRequest, ProduceResponse } from "../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../protocol/src/kafka/messages/03-metadata.ts";
+import type { CreateTopicsResponse } from "../../protocol/src/kafka/messages/19-create-topics.ts";
+import type { RecordView } from "../../protocol/src/kafka/record-batch.ts";
+import type { Draft, Infer, Message, Shape } from "../../protocol/src/kafka/schema.ts";
+import { recordsFrom } from "../../protocol/src/kafka/record-batch.ts";
+import type { TlsDialOptions } from "../../protocol/src/base/tls-settings.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
 
 const produceApi = { request: ProduceRequest, response: ProduceResponse };
 const fetchApi = { request: FetchRequest, response: FetchResponse };

@@ -1,12 +1,10 @@
 // Metadata logs and snapshots as Kafka writes them, made by hand.
-//
-// Lives on: tests.
 
-import { ZERO_UUID } from "../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import { leaderChangeBatch } from "../../src/metadata/control-records.ts";
-import { buildBatch, nextOffsetOf } from "../../src/protocol/record-batch.ts";
-import type { MetadataRecordDraft } from "../../src/protocol/records/metadata-record.ts";
-import { encodeMetadataRecord } from "../../src/protocol/records/metadata-record.ts";
+import { buildBatch, nextOffsetOf } from "../../protocol/src/kafka/record-batch.ts";
+import type { MetadataRecordDraft } from "../../protocol/src/kafka/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 
 export function topicIdOf(n: number): string {
   return `${"t".repeat(18)}${String(n).padStart(3, "0")}A`;

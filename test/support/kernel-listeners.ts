@@ -1,6 +1,4 @@
 // Sockets of this machine that listen on an IPv4 port, as the Linux kernel counts them.
-//
-// Lives on: tests.
 
 import { readFileSync } from "node:fs";
 

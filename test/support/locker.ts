@@ -1,7 +1,5 @@
 // Processes that lock a data directory and keep it: beside the test, or in a container of their own, as far as
 // the kernel is concerned.
-//
-// Lives on: tests.
 
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";

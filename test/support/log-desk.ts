@@ -1,6 +1,6 @@
 // One log over a disk that counts what is asked of it, driven step by step: what tests of the log share.
 
-import type { FaultCode } from "../../src/base/outcome.ts";
+import type { FaultCode } from "../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import { Log } from "../../src/storage/log.ts";

@@ -1,13 +1,11 @@
 // Logs and batches for tests of storage: small ones, made quickly.
-//
-// Lives on: tests.
 
 import { Prng } from "../../src/base/prng.ts";
-import type { BatchOptions } from "../../src/protocol/record-batch.ts";
-import { buildBatch } from "../../src/protocol/record-batch.ts";
+import type { BatchOptions } from "../../protocol/src/kafka/record-batch.ts";
+import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
 import type { Disk, DiskRequest } from "../../src/runtime/ports.ts";
 import { disk } from "../../src/runtime/routine.ts";
-import { calmDisk, SimDisk } from "../../src/sim/disk.ts";
+import { calmDisk, SimDisk } from "../../simulator/src/disk.ts";
 import type { LogOptions, LogSettings } from "../../src/storage/log.ts";
 import { batchInfoAt } from "../../src/storage/log.ts";
 import type { Batch } from "../../src/storage/log.ts";

@@ -1,6 +1,4 @@
 // Reads metrics as text, as strictly as Prometheus does: a series is told once, below the lines that introduce it.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
 

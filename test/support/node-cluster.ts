@@ -1,6 +1,4 @@
 // Three nodes as processes of their own, over real sockets and streams, for tests that hold all of them.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { createServer } from "node:net";

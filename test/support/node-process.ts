@@ -1,7 +1,5 @@
 // Programs run as processes of their own: the command `gofka` as people start it, and small programs
 // that embed a node. What they print is kept; nothing of them outlives the test.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import type { ChildProcess } from "node:child_process";

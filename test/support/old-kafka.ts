@@ -3,18 +3,18 @@
 
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
-import { FrameReader } from "../../src/client/frame-reader.ts";
-import { Gofka } from "../../src/index.ts";
+import { FrameReader } from "../../clients/node/src/frame-reader.ts";
+import { Gofka } from "../../src/library/index.ts";
 import {
   beginFrame,
   endFrame,
   readRequestHeader,
   writeResponseHeader,
-} from "../../src/protocol/frame.ts";
-import type { RequestHeader } from "../../src/protocol/frame.ts";
-import { FetchRequest, FetchResponse } from "../../src/protocol/messages/01-fetch.ts";
-import { ApiVersionsResponse } from "../../src/protocol/messages/18-api-versions.ts";
-import { Reader } from "../../src/protocol/wire.ts";
+} from "../../protocol/src/kafka/frame.ts";
+import type { RequestHeader } from "../../protocol/src/kafka/frame.ts";
+import { FetchRequest, FetchResponse } from "../../protocol/src/kafka/messages/01-fetch.ts";
+import { ApiVersionsResponse } from "../../protocol/src/kafka/messages/18-api-versions.ts";
+import { Reader } from "../../protocol/src/kafka/wire.ts";
 
 /** The newest version of each API in Apache Kafka 2.1.1, by its key; APIs that are missing came later. */
 // oxfmt-ignore

@@ -1,7 +1,5 @@
 // What a `read_committed` consumer hands out of a fetch: the broker sends everything up to the last stable offset and
 // says which transactions were aborted; the client passes over their records (`CompletedFetch` of Kafka).
-//
-// Lives on: tests.
 
 import {
   batchSizeOf,
@@ -11,7 +9,7 @@ import {
   lastOffsetOf,
   producerIdOf,
   recordsOf,
-} from "../../src/protocol/record-batch.ts";
+} from "../../protocol/src/kafka/record-batch.ts";
 
 type Aborted = { readonly producerId: number; readonly firstOffset: number };
 

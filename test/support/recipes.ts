@@ -1,8 +1,6 @@
 // Runs the commands of a docs page word for word on nodes of this machine. Every node has its own settings and
 // data, and `systemctl` in front of the real one starts and stops it. Addresses and paths are replaced, nothing else.
 // With GOFKA_SHOW_RECIPES=1 the commands of recipes are printed, with their output.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";

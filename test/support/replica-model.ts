@@ -4,13 +4,15 @@
 //
 // What must hold: every record once, in order, at the offset that was acknowledged; nothing that a reader has seen
 // changes; the high watermark of a leader does not go back; in the end all logs are the same.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { Prng } from "../../src/base/prng.ts";
 import type { ProduceReply } from "../../src/actors/partition/messages.ts";
-import { baseOffsetOf, baseSequenceOf, batchSizeOf } from "../../src/protocol/record-batch.ts";
+import {
+  baseOffsetOf,
+  baseSequenceOf,
+  batchSizeOf,
+} from "../../protocol/src/kafka/record-batch.ts";
 import { batchOf } from "../actors/partition/stage.ts";
 import type { Asked } from "./actor-harness.ts";
 import { hasAgreed, ReplicaSet } from "./replica-set.ts";

@@ -1,14 +1,12 @@
 // One machine of a replica set (replica-set.ts): its disk, which outlives the process, and what the partition has told
 // its replicator.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { Prng } from "../../src/base/prng.ts";
 import type { Role } from "../../src/actors/partition/messages.ts";
 import type { LogPosition } from "../../src/actors/replication/messages.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
-import { calmDisk, SimDisk } from "../../src/sim/disk.ts";
+import { calmDisk, SimDisk } from "../../simulator/src/disk.ts";
 import type { ActorHarness } from "./actor-harness.ts";
 
 export type Position = LogPosition & { readonly logStartOffset: number };

@@ -1,8 +1,6 @@
 // Several replicas of one partition, each on a node of its own: real partition and durability actors over a
 // simulated disk. There is no network and no controller: the test carries what a leader has to its followers, in
 // as many steps as it likes, and says who leads and who is in sync. `copyAll` does all that is to be done.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { durabilityActor } from "../../src/actors/durability/durability.ts";
@@ -15,11 +13,11 @@ import type {
   Role,
 } from "../../src/actors/partition/messages.ts";
 import { partitionActor } from "../../src/actors/partition/partition.ts";
-import { success } from "../../src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
 import type { ArgsOf, Calls, ReplyOf } from "../../src/runtime/actor.ts";
 import type { IsrProposal, LogPosition } from "../../src/actors/replication/messages.ts";
 import { replicatorRef } from "../../src/actors/replication/messages.ts";
-import { recordBatchJobs } from "../../src/protocol/record-batch/jobs.ts";
+import { recordBatchJobs } from "../../protocol/src/kafka/record-batch/jobs.ts";
 import { jobRunner } from "../../src/runtime/jobs.ts";
 import {
   batchOf,

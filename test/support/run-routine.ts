@@ -1,12 +1,10 @@
 // Drives a routine over a Disk, with no worker around it: for tests of what works on the Disk port.
 // Jobs are done on the spot, sleeps are over at once, way given is given; effects of any other kind are refused.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
-import type { Outcome } from "../../src/base/outcome.ts";
-import { FaultRaised, need, success } from "../../src/base/outcome.ts";
-import { recordBatchJobs } from "../../src/protocol/record-batch/jobs.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { FaultRaised, need, success } from "../../protocol/src/base/outcome.ts";
+import { recordBatchJobs } from "../../protocol/src/kafka/record-batch/jobs.ts";
 import { jobRunner } from "../../src/runtime/jobs.ts";
 import type { Disk } from "../../src/runtime/ports.ts";
 import type { Effect, Routine } from "../../src/runtime/routine.ts";

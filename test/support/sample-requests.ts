@@ -1,11 +1,9 @@
 // A request of every API and version that means something: wherever it names topics, groups or the like, it
 // names the same two, and where there is room for one only, the second.
-//
-// Lives on: tests and tools.
 
-import { ZERO_UUID } from "../../src/base/uuid.ts";
-import type { AnyField, Message, Shape, Spec } from "../../src/protocol/schema.ts";
-import { Reader, Writer } from "../../src/protocol/wire.ts";
+import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
+import type { AnyField, Message, Shape, Spec } from "../../protocol/src/kafka/schema.ts";
+import { Reader, Writer } from "../../protocol/src/kafka/wire.ts";
 
 export type Values = Readonly<Record<string, unknown>>;
 export type SampleNames = readonly [string, string];

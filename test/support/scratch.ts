@@ -1,6 +1,4 @@
 // Directories and processes that a test makes and that are gone when it ends.
-//
-// Lives on: tests.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,16 +1,14 @@
 // A simulated world of nodes without a story: the test says what happens, and asks nodes by the Kafka
 // protocol. Time is virtual, so how long an answer takes is exact and no machine's load matters.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
-import type { ApiPair } from "../../src/client/connection.ts";
-import type { Draft, Infer, Message, Shape } from "../../src/protocol/schema.ts";
-import type { ClusterConfig } from "../../src/sim/cluster-plan.ts";
-import { drawCluster } from "../../src/sim/cluster-plan.ts";
-import { ClusterWorld } from "../../src/sim/cluster-world.ts";
-import type { SimNode } from "../../src/sim/sim-node.ts";
-import type { ClusterClient } from "../../src/sim/workload/cluster-clients.ts";
+import type { ApiPair } from "../../clients/node/src/connection.ts";
+import type { Draft, Infer, Message, Shape } from "../../protocol/src/kafka/schema.ts";
+import type { ClusterConfig } from "../../simulator/src/cluster-plan.ts";
+import { drawCluster } from "../../simulator/src/cluster-plan.ts";
+import { ClusterWorld } from "../../simulator/src/cluster-world.ts";
+import type { SimNode } from "../../simulator/src/sim-node.ts";
+import type { ClusterClient } from "../../simulator/src/workload/cluster-clients.ts";
 
 /** Of virtual time. */
 const WITHIN_MS = 60_000;

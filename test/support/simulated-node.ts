@@ -1,19 +1,17 @@
 // One simulated node, and beside it a desk from which clients reach it.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
 import type { BrokerSettings } from "../../src/config/broker-config.ts";
-import type { Cluster } from "../../src/client/cluster.ts";
-import { SimClock, SimWall } from "../../src/sim/clock.ts";
-import { SimDisk } from "../../src/sim/disk.ts";
-import { Life } from "../../src/sim/life.ts";
-import { SimNetwork } from "../../src/sim/network.ts";
-import { SimPeerNetwork } from "../../src/sim/peers.ts";
-import { SimRandom } from "../../src/sim/random.ts";
-import { Scheduler } from "../../src/sim/scheduler.ts";
-import { SimNode } from "../../src/sim/sim-node.ts";
-import { SimMachine, SimSockets } from "../../src/sim/sockets.ts";
+import type { Cluster } from "../../clients/node/src/cluster.ts";
+import { SimClock, SimWall } from "../../simulator/src/clock.ts";
+import { SimDisk } from "../../simulator/src/disk.ts";
+import { Life } from "../../simulator/src/life.ts";
+import { SimNetwork } from "../../simulator/src/network.ts";
+import { SimPeerNetwork } from "../../simulator/src/peers.ts";
+import { SimRandom } from "../../simulator/src/random.ts";
+import { Scheduler } from "../../simulator/src/scheduler.ts";
+import { SimNode } from "../../simulator/src/sim-node.ts";
+import { SimMachine, SimSockets } from "../../simulator/src/sockets.ts";
 
 /** What the settings have to say that the node is at. */
 export const simulatedAddress = { host: "node", port: 9092 };

@@ -1,6 +1,4 @@
 // Somebody who signs tokens, and publishes the keys for that.
-//
-// Lives on: tests.
 
 import type { KeyObject } from "node:crypto";
 import { generateKeyPairSync, sign } from "node:crypto";

@@ -1,7 +1,5 @@
 // A clock that stands still until a test moves it. Timers fire in the order of their deadlines,
 // those of one deadline in the order they were started.
-//
-// Lives on: tests.
 
 import type { Clock, TimerHandle } from "../../src/runtime/ports.ts";
 

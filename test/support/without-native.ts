@@ -1,7 +1,5 @@
 // Loaded before everything else in every thread of a process under test: packages of native code are there,
 // but their binaries are not, as after `npm ci --omit=optional`.
-//
-// Lives on: tests (all threads of the node's process).
 
 import { registerHooks } from "node:module";
 

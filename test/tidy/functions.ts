@@ -1,8 +1,6 @@
 // How long each function is, told from the indentation that the formatter guarantees: a function
 // begins on a line that ends with `{` and ends on the next line of the same indent that begins
 // with `}`.
-//
-// Lives on: tests and tools.
 
 import type { Source } from "./source.ts";
 

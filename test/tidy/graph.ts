@@ -1,7 +1,6 @@
 // Who imports whom: by file, for cycles, and by folder, for the picture in docs/ARCHITECTURE.md.
-//
-// Lives on: tests and tools.
 
+import { isSource } from "../../tools/products.ts";
 import type { Source } from "./source.ts";
 import { resolvePath } from "./source.ts";
 
@@ -14,7 +13,7 @@ function edges(
 ): Map<string, Set<string>> {
   const result = new Map<string, Set<string>>();
   for (const source of tree) {
-    if (!source.path.startsWith("src/")) continue;
+    if (!isSource(source.path)) continue;
     const from = nodeOf(source.path);
     const targets = result.get(from) ?? new Set();
     result.set(from, targets);
@@ -27,9 +26,9 @@ function edges(
   return result;
 }
 
-/** `storage` for all files below src/storage; a file of src/ itself stands for itself. */
+/** The node and the protocol are divided by their top folders; each other product is one unit. */
 function folderOf(path: string): string {
-  return path.split("/")[1] ?? path;
+  return /^(?:protocol\/)?src\/[^/]+|^.*?(?=\/src\/)/.exec(path)?.[0] ?? path;
 }
 
 export function folderEdges(tree: readonly Source[]): Edges {

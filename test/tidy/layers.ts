@@ -1,306 +1,243 @@
-// The layer table: which folder may import what. The folders are the architecture, and this table is
-// its only authority; docs/ARCHITECTURE.md shows it to readers.
-//
-// Lives on: tests and tools.
+// The layer table: which folder may import what. docs/ARCHITECTURE.md shows a generated copy.
 
+import { within } from "../../tools/products.ts";
 import type { Import, Source } from "./source.ts";
 import { resolvePath } from "./source.ts";
 
 export type Layer = {
-  /** A folder or file under src/. The longest match decides. */
+  /** A folder or file. The longest match applies. */
   readonly at: string;
   /**
-   * Folders or files under src/ that it may import beside itself. `type x`: its types only.
-   * `*`: all but entry points and adapters; `**`: all.
+   * Folders or files that the layer may import besides its own. `type x` allows only the types of
+   * `x`. `*` allows everything except entry points and adapters, and `**` allows those too.
    */
   readonly imports: readonly string[];
   readonly builtins: readonly string[];
   readonly packages: readonly string[];
 };
 
-/** The real adapters of the ports: the only places that touch the outside world. */
-export const adapters = [
-  "storage/real-disk",
-  "storage/directory-lock",
-  "net",
-  "http",
-  "tracing",
-  "runtime/threads",
-  "streams/state/disk",
-  "streams/threads",
-];
-/** Where a process begins. Nobody imports these but one another. */
-export const entries = [
-  "main.ts",
-  "client.ts",
-  "streams.ts",
-  "streams-thread-main.ts",
-  "worker-main.ts",
-  "job-main.ts",
-  "http-main.ts",
-  "kept-code.ts",
-  "start-node.ts",
-  "answer-http.ts",
-  "index.ts",
-  "testing.ts",
-  "library-entry.ts",
-  "node-version.ts",
-  "cli",
+const sharedBase = "protocol/src/base";
+const sharedPorts = "type protocol/src/ports.ts";
+const sharedAdapters = "protocol/src/adapters";
+const codec = "protocol/src/codec";
+const kafka = "protocol/src/kafka";
+const sasl = "protocol/src/sasl";
+const properties = "protocol/src/properties";
+const base = [sharedBase, "src/base"];
+
+/** Real implementations of the ports: the only code that touches the outside world. */
+const adapters = [
+  sharedAdapters,
+  "src/storage/real-disk",
+  "src/storage/directory-lock",
+  "src/net",
+  "src/http",
+  "src/tracing",
+  "src/runtime/threads",
+  "clients/streams/src/state/disk",
+  "clients/streams/src/threads",
 ];
 
-/** No actor, but what all coordinators are made of: they import it, and it knows none of them. */
-const sharedRoom = "actors/coordinator";
+const nodeEntries = ["src/main.ts", "src/cli", "src/start", "src/library"];
+const streamsEntries = ["index.ts", "streams-thread-main.ts"].map(
+  (file) => `clients/streams/src/${file}`,
+);
+/** Entry points of processes, threads and packages. Only other entry points may import them. */
+const entries = [
+  ...nodeEntries,
+  ...streamsEntries,
+  "clients/node/src/index.ts",
+  "simulator/src/main.ts",
+];
 
-/** The halves of a replicator know nothing of each other: each imports what both are made of. */
-const half = (at: string): Layer => ({
-  at: `actors/replication/${at}`,
-  imports: [
-    "base",
-    "protocol",
-    "runtime/actor.ts",
-    "runtime/routine.ts",
-    "actors/partition/messages.ts",
-    "actors/replication/batch-run.ts",
-    "actors/replication/conversation.ts",
-    "actors/replication/events.ts",
-    "actors/replication/messages.ts",
-  ],
-  builtins: [],
-  packages: [],
-});
+/** Building blocks for all coordinators. Not an actor, so any actor may import it. */
+const coordinatorKit = "src/actors/coordinator";
 
-const anything = ["*"];
-function entry(at: string): Layer {
-  return { at, imports: ["**"], builtins: anything, packages: anything };
-}
+const all = ["*"];
+const layer = (
+  at: string,
+  imports: readonly string[],
+  builtins: readonly string[] = [],
+  packages: readonly string[] = [],
+): Layer => ({ at, imports, builtins, packages });
+const node = (...names: readonly string[]): string[] => names.map((name) => `node:${name}`);
+
+const actorBasics = [...base, kafka, "src/runtime/actor.ts", "src/runtime/routine.ts"];
+
+/** The two halves of a replicator share these files, and don't import each other. */
+const replicatorHalf = (half: string): Layer =>
+  layer(`src/actors/replication/${half}`, [
+    ...actorBasics,
+    "src/actors/partition/messages.ts",
+    "src/actors/replication/batch-run.ts",
+    "src/actors/replication/conversation.ts",
+    "src/actors/replication/events.ts",
+    "src/actors/replication/messages.ts",
+  ]);
 
 export const layers: readonly Layer[] = [
-  { at: "base", imports: [], builtins: [], packages: [] },
-  { at: "base/sqlite.ts", imports: [], builtins: ["node:sqlite"], packages: [] },
-  {
-    at: "codec",
-    imports: ["base"],
-    builtins: ["node:zlib", "node:buffer", "node:module"],
-    packages: ["@node-rs/crc32", "snappy"],
-  },
-  { at: "protocol", imports: ["base", "codec"], builtins: ["node:buffer"], packages: [] },
-  { at: "config", imports: ["base"], builtins: [], packages: [] },
-  {
-    at: "metadata",
-    imports: ["base", "protocol", "config", "security/acl.ts"],
-    builtins: [],
-    packages: [],
-  },
-  {
-    at: "security",
-    imports: ["base", "type config/authorizer-config.ts"],
-    // What it computes depends on nothing but what it is given.
-    builtins: ["node:crypto"],
-    packages: [],
-  },
-  { at: "runtime", imports: ["base"], builtins: [], packages: [] },
-  { at: "runtime/envelope.ts", imports: ["base", "runtime"], builtins: [], packages: ["msgpackr"] },
-  {
-    at: "runtime/threads",
-    imports: ["base", "runtime"],
-    builtins: [
-      "node:fs",
-      "node:worker_threads",
-      "node:diagnostics_channel",
-      "node:os",
-      "node:url",
-      "node:crypto",
-      "node:perf_hooks",
-      "node:v8",
-      "node:vm",
-      "node:tty",
-      "node:module",
-      "node:path",
+  layer(sharedBase, []),
+  layer(`${sharedBase}/sqlite.ts`, [], node("sqlite")),
+  layer("protocol/src/ports.ts", [`type ${sharedBase}`]),
+  layer(codec, [sharedBase], node("zlib", "buffer", "module"), ["@node-rs/crc32", "snappy"]),
+  layer(kafka, [sharedBase, codec], node("buffer")),
+  layer(sasl, [sharedBase], node("crypto")),
+  layer(properties, [sharedBase]),
+  layer(
+    sharedAdapters,
+    [sharedBase, sharedPorts],
+    node("net", "tls", "crypto", "fs", "worker_threads"),
+    ["comlink"],
+  ),
+
+  layer("src/base", [sharedBase]),
+  layer("src/config", [...base, properties]),
+  layer("src/metadata", [...base, kafka, "src/config", "src/security/acl.ts"]),
+  // Its uses of node:crypto are pure functions of their arguments.
+  layer("src/security", [...base, sasl, "type src/config/authorizer-config.ts"], node("crypto")),
+  layer("src/runtime", [...base, sharedPorts]),
+  layer("src/runtime/envelope.ts", [...base, "src/runtime"], [], ["msgpackr"]),
+  layer(
+    "src/runtime/threads",
+    [...base, sharedAdapters, "src/runtime"],
+    node("fs", "worker_threads", "diagnostics_channel", "os", "url", "crypto").concat(
+      node("perf_hooks", "v8", "vm", "tty", "module", "path"),
+    ),
+    ["piscina", "comlink", "pino", "pino-pretty"],
+  ),
+  layer("src/storage", [
+    ...base,
+    `${kafka}/record-batch.ts`,
+    `${kafka}/record-batch`,
+    "src/runtime/ports.ts",
+    "src/runtime/routine.ts",
+  ]),
+  layer(
+    "src/storage/real-disk",
+    [...base, sharedAdapters, "src/runtime"],
+    node("fs", "fs/promises", "path"),
+    ["pino"],
+  ),
+  layer(
+    "src/storage/directory-lock",
+    [...base, "src/runtime"],
+    node("fs", "net", "os", "path", "sqlite"),
+  ),
+  layer(
+    "src/net",
+    [...base, sharedAdapters, "src/runtime", `${kafka}/frame.ts`],
+    node("net", "tls", "crypto", "dns/promises", "fs", "os"),
+    ["@grpc/grpc-js", "pino"],
+  ),
+  layer("src/metrics", [
+    ...base,
+    `${kafka}/api-keys.ts`,
+    `${kafka}/error-codes.ts`,
+    "src/actors/front-door/counters/reading.ts",
+    "src/actors/meter/rows.ts",
+    "type src/actors",
+    "type src/node/node-report.ts",
+    "type src/runtime",
+  ]),
+  // Runs on its own thread and reaches the node only through messages.
+  layer(
+    "src/http",
+    [
+      ...base,
+      "src/metrics",
+      "type src/config/http-config.ts",
+      `${kafka}/history-query.ts`,
+      "type src/node/node-report.ts",
+      "type src/runtime",
     ],
-    packages: ["piscina", "comlink", "pino", "pino-pretty"],
-  },
-  {
-    at: "storage",
-    imports: [
-      "base",
-      "protocol/record-batch.ts",
-      "protocol/record-batch",
-      "runtime/ports.ts",
-      "runtime/routine.ts",
-    ],
-    builtins: [],
-    packages: [],
-  },
-  {
-    at: "storage/real-disk",
-    imports: ["base", "runtime"],
-    builtins: ["node:fs", "node:fs/promises", "node:path"],
-    packages: ["pino"],
-  },
-  {
-    at: "storage/directory-lock",
-    imports: ["base", "runtime"],
-    builtins: ["node:fs", "node:net", "node:os", "node:path", "node:sqlite"],
-    packages: [],
-  },
-  {
-    at: "net",
-    imports: ["base", "runtime", "protocol/frame.ts"],
-    builtins: ["node:net", "node:tls", "node:crypto", "node:dns/promises", "node:fs", "node:os"],
-    packages: ["@grpc/grpc-js", "pino"],
-  },
-  {
-    at: "metrics",
-    imports: [
-      "base",
-      "protocol/api-keys.ts",
-      "protocol/error-codes.ts",
-      "actors/front-door/counters/reading.ts",
-      "actors/meter/rows.ts",
-      "type actors",
-      "type node-report.ts",
-      "type runtime",
-    ],
-    builtins: [],
-    packages: [],
-  },
-  {
-    // Talks to the node by messages alone.
-    at: "http",
-    imports: [
-      "base",
-      "metrics",
-      "type config/http-config.ts",
-      "protocol/history-query.ts",
-      "type node-report.ts",
-      "type runtime",
-    ],
-    builtins: ["node:fs", "node:http", "node:net", "node:os", "node:worker_threads", "node:zlib"],
-    packages: [],
-  },
-  {
-    at: "tracing",
-    imports: ["base", "type config/tracing-config.ts", "type runtime"],
-    builtins: ["node:http", "node:https"],
-    packages: [],
-  },
-  {
-    at: "actors",
-    imports: [
-      "base",
-      "protocol",
-      "storage",
-      "config",
-      "metadata",
-      "security",
-      "runtime/actor.ts",
-      "runtime/pace.ts",
-      "runtime/routine.ts",
-      "runtime/serial-queue.ts",
-      "type runtime/ports.ts",
-      "type runtime/spans.ts",
-    ],
-    builtins: [],
-    packages: [],
-  },
-  {
-    at: sharedRoom,
-    imports: [
-      "base",
-      "protocol",
-      "runtime/actor.ts",
-      "runtime/routine.ts",
-      "actors/partition/messages.ts",
-    ],
-    builtins: [],
-    packages: [],
-  },
-  half("leader"),
-  half("follower"),
-  {
-    at: "client",
-    imports: [
-      "base",
-      "codec",
-      "protocol",
-      "type runtime/ports.ts",
-      "security/sasl",
-      "config/jaas.ts",
-      "config/server-properties.ts",
-    ],
-    builtins: [],
-    packages: [],
-  },
-  { at: "streams", imports: ["base", "protocol", "client"], builtins: [], packages: [] },
-  {
-    at: "streams/threads",
-    imports: ["base", "streams"],
-    builtins: ["node:worker_threads"],
-    packages: [],
-  },
-  {
-    at: "streams/state/disk",
-    imports: ["base", "storage/real-disk/boot-id.ts", "streams/state", "streams/streams-error.ts"],
-    builtins: ["node:fs", "node:path", "node:sqlite"],
-    packages: [],
-  },
-  {
-    at: "listener-port.ts",
-    imports: ["base", "type config", "runtime/ports.ts"],
-    builtins: [],
-    packages: [],
-  },
-  { at: "node.ts", imports: ["*"], builtins: [], packages: [] },
-  { at: "node-report.ts", imports: ["*"], builtins: [], packages: [] },
-  { at: "node-worker.ts", imports: ["*"], builtins: [], packages: [] },
-  { at: "sim", imports: ["*"], builtins: [], packages: [] },
-  { at: "sim/main.ts", imports: ["*"], builtins: anything, packages: [] },
-  ...entries.map(entry),
+    node("fs", "http", "net", "os", "worker_threads", "zlib"),
+  ),
+  layer(
+    "src/tracing",
+    [...base, "type src/config/tracing-config.ts", "type src/runtime"],
+    node("http", "https"),
+  ),
+  layer("src/actors", [
+    ...actorBasics,
+    sasl,
+    properties,
+    "src/storage",
+    "src/config",
+    "src/metadata",
+    "src/security",
+    "src/runtime/pace.ts",
+    "src/runtime/serial-queue.ts",
+    "type src/runtime/ports.ts",
+    "type src/runtime/spans.ts",
+  ]),
+  layer(coordinatorKit, [...actorBasics, "src/actors/partition/messages.ts"]),
+  replicatorHalf("leader"),
+  replicatorHalf("follower"),
+  layer("src/node", ["protocol/src", "src"]),
+  ...nodeEntries.map((at) => layer(at, ["**"], all, all)),
+
+  layer("clients/node/src", [sharedBase, sharedPorts, codec, kafka, sasl, properties]),
+  layer("clients/node/src/index.ts", ["protocol/src", sharedAdapters, "clients/node/src"]),
+  layer("clients/streams/src", [sharedBase, sharedPorts, kafka, "clients/node/src"]),
+  layer("clients/streams/src/threads", [sharedBase, "clients/streams/src"], node("worker_threads")),
+  layer(
+    "clients/streams/src/state/disk",
+    [sharedBase, "clients/streams/src/state", "clients/streams/src/streams-error.ts"],
+    node("fs", "path", "sqlite"),
+  ),
+  ...streamsEntries.map((at) =>
+    layer(
+      at,
+      [
+        "protocol/src",
+        "clients",
+        ...adapters.filter((place) => !within(place, "src")),
+        "clients/streams/src/index.ts",
+      ],
+      node("worker_threads"),
+      ["comlink"],
+    ),
+  ),
+
+  layer("simulator/src", all),
+  layer("simulator/src/main.ts", all, all),
 ];
 
-function within(path: string, place: string): boolean {
-  return path === place || path.startsWith(`${place}/`);
-}
-
-export function layerOf(path: string): Layer | undefined {
-  const fits = layers.filter((layer) => within(path, layer.at));
+function layerOf(path: string): Layer | undefined {
+  const fits = layers.filter(({ at }) => within(path, at));
   return fits.sort((a, b) => b.at.length - a.at.length)[0];
 }
 
-export function isAdapter(path: string): boolean {
-  return adapters.some((place) => within(path, place));
+/** Returns true for adapters and entry points, which may use the outside world directly. */
+export function touchesOutside(path: string): boolean {
+  return [...adapters, ...entries].some((place) => within(path, place));
 }
 
-export function isEntry(path: string): boolean {
-  return entries.some((place) => within(path, place)) || path === "sim/main.ts";
-}
-
-/** `actors/partition` for `actors/partition/lane.ts`; undefined for other files. */
+/** `src/actors/partition` for `src/actors/partition/actor.ts`; undefined outside of actors. */
 function actorFolder(path: string): string | undefined {
-  if (within(path, sharedRoom)) return undefined;
-  return /^actors\/[^/]+(?=\/)/.exec(path)?.[0];
+  if (within(path, coordinatorKit)) return undefined;
+  return /^src\/actors\/[^/]+(?=\/)/.exec(path)?.[0];
 }
 
-/** Real timers: everybody else asks the Clock port. */
-export const realTimers = "base/timers.ts";
+/** Real timers. All code but adapters and entry points uses the Clock port instead. */
+export const realTimers = `${sharedBase}/timers.ts`;
 
-function mayImportFile(from: string, layer: Layer, to: string, typeOnly: boolean): boolean {
-  if (to === realTimers) return isAdapter(from) || isEntry(from);
+function mayImportFile(from: string, own: Layer, to: string, typeOnly: boolean): boolean {
+  if (to === realTimers) return touchesOutside(from);
   const ownActor = actorFolder(from);
   const otherActor = actorFolder(to);
   if (ownActor !== undefined && otherActor !== undefined && otherActor !== ownActor) {
     return to === `${otherActor}/messages.ts`;
   }
-  for (const allowed of layer.imports) {
+  if (layerOf(to) === own) return true;
+  if (within(to, "simulator") && !within(from, "simulator")) return false;
+  return [own.at, ...own.imports].some((allowed) => {
     if (allowed === "**") return true;
-    if (allowed === "*") {
-      if (within(to, "sim") ? within(from, "sim") && !isEntry(to) : !isEntry(to) && !isAdapter(to))
-        return true;
-    } else if (allowed.startsWith("type ")) {
-      if (typeOnly && within(to, allowed.slice(5))) return true;
-    } else if (within(to, allowed) && !isAdapter(to)) return true;
-  }
-  return layerOf(to) === layer || (within(to, layer.at) && !isAdapter(to) && !isEntry(to));
+    if (allowed === "*") return !touchesOutside(to);
+    if (allowed.startsWith("type ")) return typeOnly && within(to, allowed.slice("type ".length));
+    // Allowing a folder doesn't allow the adapters and entry points inside it.
+    return within(to, allowed) && (!touchesOutside(to) || touchesOutside(allowed));
+  });
 }
 
 function allows(list: readonly string[], name: string): boolean {
@@ -311,22 +248,19 @@ function packageOf(specifier: string): string {
   return specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
 }
 
-/** Why the import is not allowed; undefined when it is. */
-export function whyForbidden(source: Source, found: Import): string | undefined {
-  const from = source.path.replace(/^src\//, "");
-  const layer = layerOf(from);
-  if (layer === undefined) return `src/${from} is in no layer of the table`;
+/** Returns the reason why an import is forbidden, or undefined if it's allowed. */
+export function whyForbidden({ path }: Source, found: Import): string | undefined {
+  const own = layerOf(path);
+  if (own === undefined) return `${path} isn't in any layer of the table`;
   const { specifier, typeOnly } = found;
   if (specifier.startsWith(".")) {
-    const target = resolvePath(source.path, specifier);
-    if (!target.startsWith("src/")) return `${layer.at} may not import ${target}`;
-    const to = target.slice(4);
-    if (mayImportFile(from, layer, to, typeOnly)) return undefined;
-    return `${layer.at} may not import ${to}${typeOnly ? " (not even types)" : ""}`;
+    const to = resolvePath(path, specifier);
+    if (layerOf(to) !== undefined && mayImportFile(path, own, to, typeOnly)) return undefined;
+    return `${own.at} may not import ${to}${typeOnly ? " (not even types)" : ""}`;
   }
   if (specifier.startsWith("node:")) {
-    return allows(layer.builtins, specifier) ? undefined : `${layer.at} may not use ${specifier}`;
+    return allows(own.builtins, specifier) ? undefined : `${own.at} may not use ${specifier}`;
   }
   const name = packageOf(specifier);
-  return allows(layer.packages, name) ? undefined : `${layer.at} may not use the package ${name}`;
+  return allows(own.packages, name) ? undefined : `${own.at} may not use the package ${name}`;
 }

@@ -1,9 +1,8 @@
 // The house rules that a machine can hold, each a function from the whole tree to what is wrong.
 // Every rule has a planted violation in tidy.test.ts: a rule that finds nothing there is broken.
-//
-// Lives on: tests and tools.
 
-import { isAdapter, isEntry, realTimers, whyForbidden } from "./layers.ts";
+import { isSource, isTest } from "../../tools/products.ts";
+import { realTimers, touchesOutside, whyForbidden } from "./layers.ts";
 import { findCycle, folderEdges, valueEdges } from "./graph.ts";
 import { longFunctions } from "./functions.ts";
 import type { Source } from "./source.ts";
@@ -15,8 +14,7 @@ const functionLinesMax = 70;
 /** Tests tell longer stories. */
 const testFunctionLinesMax = 100;
 
-const inSource = (source: Source): boolean => source.path.startsWith("src/");
-const underSource = (source: Source): string => source.path.slice("src/".length);
+const inSource = (source: Source): boolean => isSource(source.path);
 
 /** One violation per line of `lines` that matches. */
 function matching(
@@ -54,10 +52,10 @@ const outsideWorld = new RegExp(
 
 /** Folders whose code takes one step at a time: nothing in them may await. */
 const synchronous =
-  /^(?:base|codec|protocol|config|metadata|storage|actors)\/(?!disk\.ts$|directory-lock\/|timers\.ts$)|^runtime\/(?!threads\/)/;
+  /^(?:protocol\/src\/(?!adapters\/|base\/timers\.ts$)|src\/(?:base|config|metadata|storage|actors|runtime)\/(?!directory-lock\/|threads\/))/;
 
 const explicitAny = /(?:[:<|&]\s*|\bas\s+|=>\s*)any\b(?!\s*[(.:])|,\s*any(?:\[\])*\s*>/;
-const mayUseAny = /^src\/(?:protocol\/schema(?:\.ts|\/)|runtime\/actor\.ts)/;
+const mayUseAny = /^(?:protocol\/src\/kafka\/schema(?:\.ts|\/)|src\/runtime\/actor\.ts)/;
 
 /** How long a comparison takes must not tell how much of a guess was right. */
 const secretName =
@@ -90,12 +88,6 @@ const commentedOutCode = new RegExp(
 const kebabCase =
   /^(?:[a-z0-9]+(?:-[a-z0-9]+)*\/)*[a-z0-9]+(?:-[a-z0-9]+)*(?:\.test|\.contract|\.d)?\.ts$/;
 
-function opening(source: Source): string {
-  const lines = source.lines[0]?.startsWith("#!") === true ? source.lines.slice(1) : source.lines;
-  const end = lines.findIndex((line) => !line.startsWith("//"));
-  return lines.slice(0, end === -1 ? lines.length : end).join("\n");
-}
-
 export const rules: Readonly<Record<string, Rule>> = {
   "imports follow the layer table": (tree) =>
     tree.filter(inSource).flatMap((source) =>
@@ -115,14 +107,13 @@ export const rules: Readonly<Record<string, Rule>> = {
   "only adapters and entries reach the outside world": (tree) =>
     tree
       .filter(inSource)
-      .filter((source) => !isAdapter(underSource(source)) && !isEntry(underSource(source)))
-      .filter((source) => underSource(source) !== realTimers)
+      .filter(({ path }) => !touchesOutside(path) && path !== realTimers)
       .flatMap((source) =>
         matching(source, source.codeLines, outsideWorld, ([word]) => `${word}: ask a port`),
       ),
   "actors, storage and protocol never await": (tree) =>
     tree
-      .filter((source) => inSource(source) && synchronous.test(underSource(source)))
+      .filter((source) => synchronous.test(source.path))
       .flatMap((source) =>
         matching(
           source,
@@ -159,10 +150,9 @@ export const rules: Readonly<Record<string, Rule>> = {
     ),
   "functions are short": (tree) =>
     tree.flatMap((source) =>
-      longFunctions(
-        source,
-        source.path.startsWith("test/") ? testFunctionLinesMax : functionLinesMax,
-      ).map(({ line, length }) => ({ path: source.path, line, what: `${length} lines` })),
+      longFunctions(source, isTest(source.path) ? testFunctionLinesMax : functionLinesMax).map(
+        ({ line, length }) => ({ path: source.path, line, what: `${length} lines` }),
+      ),
     ),
   "nothing is left to do in comments": (tree) =>
     tree
@@ -180,13 +170,8 @@ export const rules: Readonly<Record<string, Rule>> = {
     tree
       .filter((source) => !kebabCase.test(source.path))
       .map((source) => ({ path: source.path, line: 1, what: "not kebab-case" })),
-  "files open by saying what they are and where they live": (tree) =>
+  "files open with a comment that says what they are": (tree) =>
     tree
-      .filter((source) => !source.path.endsWith(".test.ts") && !source.path.startsWith("test/"))
-      .filter((source) => !/Lives on/.test(opening(source)))
-      .map((source) => ({
-        path: source.path,
-        line: 1,
-        what: "no opening comment with “Lives on: ...”",
-      })),
+      .filter(({ path, text }) => !isTest(path) && !/^(?:#!.*\n)?\/\/ \S/.test(text))
+      .map(({ path }) => ({ path, line: 1, what: "no opening comment" })),
 };

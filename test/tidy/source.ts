@@ -1,7 +1,5 @@
 // A source file as the tidiness rules see it: its text, the same text with comments and the insides
 // of strings blanked out (so that a word there is never taken for code), and what it imports.
-//
-// Lives on: tests and tools.
 
 export type Import = {
   /** As written: `./x.ts`, `node:fs`, `piscina`. */

@@ -9,7 +9,7 @@ import type { AddressInfo } from "node:net";
 import { describe, it } from "node:test";
 import { Kafka, logLevel } from "kafkajs";
 import { traceParentIn } from "../../src/actors/front-door/tracing/traceparent.ts";
-import { Gofka } from "../../src/index.ts";
+import { Gofka } from "../../src/library/index.ts";
 import type { Span } from "../../src/runtime/spans.ts";
 import { Exporter, exportBounds } from "../../src/tracing/exporter.ts";
 import { otlpOf } from "../../src/tracing/otlp.ts";

@@ -1,6 +1,4 @@
 // The alerts. Each says what is wrong for whom, and what to do.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Alert } from "./description.ts";
 

@@ -1,6 +1,4 @@
 // The dashboards, by what somebody wants to know.
-//
-// Lives on: the developer's machine and tests.
 
 import { overview, quorum } from "./dashboards/cluster.ts";
 import { group, topic } from "./dashboards/data.ts";

@@ -1,7 +1,5 @@
 // How dashboards and alerts are described. Queries are PromQL; in those of panels `{}` stands for the cluster that is
 // looked at, and `[]` for a span that fits the picture.
-//
-// Lives on: the developer's machine and tests.
 
 export type Query = {
   readonly expr: string;

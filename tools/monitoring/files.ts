@@ -1,7 +1,5 @@
 // The files of deploy/ that follow from the descriptions: Grafana's dashboards, and Prometheus' rules, once for
 // itself and once for the Helm chart.
-//
-// Lives on: the developer's machine and tests.
 
 import { alerts } from "./alerts.ts";
 import { dashboards } from "./dashboards.ts";

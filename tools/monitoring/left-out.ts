@@ -1,7 +1,5 @@
 // Names that Kafka tells and Gofka does not, and why. With those under src/metrics/names/ they are all that Kafka 4.3.1
 // has.
-//
-// Lives on: the developer's machine and tests.
 
 export type LeftOut = { readonly why: string; readonly names: readonly string[] };
 

@@ -1,6 +1,4 @@
 // Short forms for what most panels are.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Panel, Query } from "./description.ts";
 

@@ -1,6 +1,4 @@
 // The tables of docs/METRICS.md.
-//
-// Lives on: the developer's machine and tests.
 
 import { metrics } from "../../src/metrics/index.ts";
 import { alerts } from "./alerts.ts";

@@ -1,8 +1,6 @@
 // What to do about an error: the last sentence of the Python client's exceptions.
-//
-// Lives on: the developer's machine and tests.
 
-import type { ErrorName } from "../../src/protocol/error-codes.ts";
+import type { ErrorName } from "../../protocol/src/kafka/error-codes.ts";
 
 /** After these a client is of no use any more. */
 export const fatalErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([

@@ -1,8 +1,6 @@
 // Renders one message, and the structs in it, as Python classes: attributes in slots, `write` and `read`.
-//
-// Lives on: the developer's machine and tests.
 
-import type { Message, Shape } from "../../src/protocol/schema.ts";
+import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
 import { className } from "./names.ts";
 import { renderRead } from "./read.ts";

@@ -1,11 +1,9 @@
 // Which messages the Python client has, in which modules, and the frame of such a module.
-//
-// Lives on: the developer's machine and tests.
 
-import { apis } from "../../src/protocol/api-keys.ts";
-import { requestHeaderVersion } from "../../src/protocol/header-versions.ts";
-import { messagesByName } from "../../src/protocol/registry.ts";
-import type { Message, Shape } from "../../src/protocol/schema.ts";
+import { apis } from "../../protocol/src/kafka/api-keys.ts";
+import { requestHeaderVersion } from "../../protocol/src/kafka/header-versions.ts";
+import { messagesByName } from "../../protocol/src/kafka/registry.ts";
+import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import { renderMessage } from "./classes.ts";
 import { ModuleSource } from "./module-source.ts";
 import { snakeCase } from "./names.ts";

@@ -1,6 +1,4 @@
 // How names of declarations are spelled in Python.
-//
-// Lives on: the developer's machine and tests.
 
 /** `topicId` and `ListOffsets` become `topic_id` and `list_offsets`. */
 export function snakeCase(name: string): string {

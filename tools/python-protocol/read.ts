@@ -1,9 +1,7 @@
 // Renders `read`: fields of fixed size that follow one another come by one call of a packer. Whatever is
 // not there raises, and `Message.decode` says what that means.
-//
-// Lives on: the developer's machine and tests.
 
-import type { Spec } from "../../src/protocol/schema.ts";
+import type { Spec } from "../../protocol/src/kafka/schema.ts";
 import type { FieldOf, Target } from "./target.ts";
 import { flexible, isSolid, presence, runAt } from "./target.ts";
 import { className } from "./names.ts";

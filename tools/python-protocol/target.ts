@@ -1,9 +1,7 @@
 // What a struct is rendered for, and what follows from that for its fields: their names, the versions that
 // have them, which leave together.
-//
-// Lives on: the developer's machine and tests.
 
-import type { Shape, Spec } from "../../src/protocol/schema.ts";
+import type { Shape, Spec } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
 import { snakeCase } from "./names.ts";
 import { fixedOf } from "./types.ts";

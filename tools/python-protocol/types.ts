@@ -1,9 +1,7 @@
 // What a declared field is in Python: its type, its default, its letter in Python's struct module.
-//
-// Lives on: the developer's machine and tests.
 
-import { isField } from "../../src/protocol/schema/target.ts";
-import type { AnyField, Shape, Spec, WireType } from "../../src/protocol/schema.ts";
+import { isField } from "../../protocol/src/kafka/schema/target.ts";
+import type { AnyField, Shape, Spec, WireType } from "../../protocol/src/kafka/schema.ts";
 import type { ModuleSource } from "./module-source.ts";
 import { className } from "./names.ts";
 

@@ -1,8 +1,6 @@
 // Renders `write`: fields of fixed size that follow one another leave by one call of a packer.
-//
-// Lives on: the developer's machine and tests.
 
-import type { Spec } from "../../src/protocol/schema.ts";
+import type { Spec } from "../../protocol/src/kafka/schema.ts";
 import type { FieldOf, Target } from "./target.ts";
 import { flexible, isSolid, presence, runAt } from "./target.ts";
 import { fixedOf, plainElementOf, pythonDefault } from "./types.ts";

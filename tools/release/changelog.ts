@@ -1,6 +1,4 @@
 // The changelog's part of a release: what was unreleased gets the version and its day.
-//
-// Lives on: the developer's machine.
 
 const OPEN = "## Unreleased\n";
 

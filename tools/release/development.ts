@@ -1,7 +1,5 @@
 // Versions of builds between releases. npm and pip take two files with one version for the same package, so each
 // commit gets its own.
-//
-// Lives on: the developer's machine.
 
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,6 +1,4 @@
 // Builds what is published: the npm package, and wheel and sdist of the Python client.
-//
-// Lives on: the developer's machine.
 
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

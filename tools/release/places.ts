@@ -1,7 +1,5 @@
 // Where the version of a release stands in the repository, and how it gets a new one. A test holds all of them against
 // package.json.
-//
-// Lives on: the developer's machine.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +22,7 @@ export const places: readonly Place[] = [
     around: (v) => `"name": "gofka",\n      ${inJson(v)}`,
     times: 1,
   },
-  { file: "src/base/version.ts", around: (v) => `"${v}"`, times: 1 },
+  { file: "protocol/src/base/version.ts", around: (v) => `"${v}"`, times: 1 },
   { file: "clients/python/pyproject.toml", around: (v) => `\nversion = "${v}"`, times: 1 },
   {
     file: "clients/python/src/gofka/__init__.py",

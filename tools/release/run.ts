@@ -1,6 +1,4 @@
 // Runs one command of a release, shown as it is typed. What it prints is shown when it fails.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 

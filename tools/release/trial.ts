@@ -1,7 +1,5 @@
 // Tries each package as a user gets it, in an empty folder: the node of the npm package starts there, and the Python
 // client, installed from its wheel and from its sdist, writes to it and reads back.
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

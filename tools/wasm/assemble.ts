@@ -1,10 +1,8 @@
 // WebAssembly text to bytes: as much of the text format as this repository's own sources use (folded
 // expressions, named parameters, locals and labels, one memory), so that no assembler need be installed
-// to read how a few hundred bytes in src/codec came to be.
+// to read how a few hundred bytes in protocol/src/codec came to be.
 //
 // Format: WebAssembly 2.0, sections 5 (binary) and 6 (text).
-//
-// Lives on: the developer's machine, and its tests.
 
 type Node = string | readonly Node[];
 

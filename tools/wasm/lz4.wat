@@ -1,4 +1,4 @@
-;; LZ4 blocks and xxHash32 for src/codec/lz4-memory.ts, where the bytes that `node tools/wasm.ts` makes of
+;; LZ4 blocks and xxHash32 for protocol/src/codec/lz4-memory.ts, where the bytes that `node tools/wasm.ts` makes of
 ;; this stand. Input and output lie in one memory, the output last. Both ends of both are checked for
 ;; what a block says; copies go in words of 16 bytes and may touch up to 32 bytes behind the end of the
 ;; output, which the caller keeps free.

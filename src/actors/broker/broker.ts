@@ -3,12 +3,10 @@
 //
 // At start it reads what the log directory holds, tells the controller that the worker is here, and
 // repeats that until it is sent an image. From then on it follows (image-follower.ts).
-//
-// Lives on: worker thread, one per worker.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import type { ActorKind, Handlers, ReplyTo, Environment } from "../../runtime/actor.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -2,8 +2,6 @@
 // every log clamps to what it really holds, but only hints about the right log are harmless: a log
 // start that was true of a deleted topic would cut away the records of a new one of the same name.
 // So an entry is forgotten, on disk too, before a directory of its name is made.
-//
-// Lives on: worker 0 (pure; part of the broker actor).
 
 import type { PartitionOffset } from "../../storage/offset-checkpoint.ts";
 import {

@@ -1,12 +1,10 @@
 // Keeps the checkpoint files of the log directory for all workers of the node. There is one set of
 // files and several workers, so one of them writes: workers report what they know and are answered when
 // the files hold it. Writes are made one at a time; reports that arrive meanwhile share the next.
-//
-// Lives on: worker 0 (part of the broker actor).
 
-import { isSame } from "../../base/bytes.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
+import { isSame } from "../../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -1,8 +1,6 @@
 // When which log is compacted (`LogCleaner` and `LogCleanerManager` of Kafka): the dirtiest of those
 // that are due, one at a time on this worker, again until none is; then a pause. The bounds in memory and
 // speed are the node's, and each of its workers has its share.
-//
-// Lives on: worker thread, one per worker (part of the broker actor).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, askEffect, askInGroups } from "../../runtime/routine.ts";

@@ -1,10 +1,8 @@
 // Closes the partitions of a worker when its node stops, in turns: a stop has little time, and thousands of
 // logs may need more. After each turn the node hears how much is left, and grants another one for as long as
 // something is done in each. A data directory that stands still is waited for once.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { askAll, askEffect } from "../../runtime/routine.ts";
 import type { PartitionCheckpoint } from "../partition/messages.ts";

@@ -1,7 +1,5 @@
 // The group coordinators of this worker: one beside each partition of the offsets topic that it leads. It reads
 // the partition when that begins to lead, and ends when another node leads it.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";

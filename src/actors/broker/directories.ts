@@ -1,9 +1,7 @@
 // A worker's view of the node's data directories, and what happens to the partitions in one that fails.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import { failure } from "../../base/outcome.ts";
-import type { Fault, FaultCode } from "../../base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
+import type { Fault, FaultCode } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, sleep } from "../../runtime/routine.ts";
 import { writeDerivedFile } from "../../storage/disk-steps.ts";

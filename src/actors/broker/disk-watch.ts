@@ -3,8 +3,6 @@
 //
 // A disk hangs when a partition has waited for it for a while without any progress. A slow sync that no record waits for
 // doesn't count.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { tryDisk } from "../../runtime/routine.ts";

@@ -4,10 +4,8 @@
 //
 // A directory that has failed as a whole is reported once for all its replicas (controller/failed-directories.ts).
 // Each of them is reported here only if the metadata still counts it afterwards.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";
 import { controllerRef } from "../controller/messages.ts";

@@ -3,10 +3,8 @@
 // The controller assigns a directory to each new replica. A replica that an administrator has moved is opened where it is.
 // A replica whose directory is gone is copied again from its leader. An only replica stays offline instead, because an empty
 // log in its place would pass for the real one (ADR 0013).
-//
-// Lives on: worker thread (part of the broker actor).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt, sleep } from "../../runtime/routine.ts";
 import { readTopicId } from "../../storage/partition-directory.ts";

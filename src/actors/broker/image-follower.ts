@@ -1,10 +1,8 @@
 // Follows the metadata image: whatever a change means for this worker's partitions is done before the
 // front door sees the change, and the controller hears of it last of all. So whoever is told that a
 // topic exists can reach its partitions, and nobody reaches those of a topic that is gone.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { withDynamicConfigs } from "../../config/broker-config.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";

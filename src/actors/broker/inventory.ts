@@ -1,6 +1,4 @@
 // What the meter of this worker cannot ask of others: what lives here, and whether clients should come.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
 import { Pace } from "../../runtime/pace.ts";

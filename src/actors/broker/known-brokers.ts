@@ -1,7 +1,5 @@
 // Tells the replicator and the transaction link of this worker which brokers there are, which run of each is registered, and where it is to
 // be found. A node that has never had another beside it says nothing.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 import type { KnownBroker } from "../replication/messages.ts";

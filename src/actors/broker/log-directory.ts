@@ -5,11 +5,9 @@
 // partition.metadata names, and only the worker on which that id's partition lives may rename it. So
 // two workers never touch one directory, and a new topic cannot take over the files of an old one of
 // the same name.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import { need } from "../../base/outcome.ts";
-import { randomUuid } from "../../base/uuid.ts";
+import { need } from "../../../protocol/src/base/outcome.ts";
+import { randomUuid } from "../../../protocol/src/base/uuid.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
 import { readSmallFile } from "../../storage/disk-steps.ts";

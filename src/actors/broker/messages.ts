@@ -1,10 +1,8 @@
 // What a broker actor hears: the public face of actors/broker. One per worker: it follows the metadata
 // image, opens, configures, closes and removes the partitions placed on its worker, keeps the log
 // directory's checkpoints, and then lets the front door see the change.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataDelta, MetadataSnapshot } from "../../metadata/image.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";

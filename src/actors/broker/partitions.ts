@@ -1,8 +1,6 @@
 // Opens, removes and questions the partition actors of this worker, so many at a time.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { askAll, askEffect, askInGroups, sleep } from "../../runtime/routine.ts";
 import type { PartitionCheckpoint, PartitionSettings } from "../partition/messages.ts";

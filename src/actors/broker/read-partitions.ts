@@ -1,6 +1,4 @@
 // Reads the partitions of this worker: how each is replicated by the metadata, and what its log has by its gauge.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import { minInSyncOf } from "../../metadata/min-in-sync.ts";

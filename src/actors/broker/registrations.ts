@@ -1,7 +1,5 @@
 // Looks up what the metadata has of one partition of this worker after another. Those of a topic mostly follow each
 // other, so the topic is not looked for each time.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import type { BrokerState, OwnPartition } from "./state.ts";

@@ -1,7 +1,5 @@
 // The settings that topics work by. Most have no configs of their own, or the same as others: what is equal is worked
 // out once, until the broker's own settings change.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { Properties } from "../../config/sources.ts";

@@ -1,8 +1,6 @@
 // What the parts of a broker actor share.
-//
-// Lives on: worker thread (part of the broker actor).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import type { MetadataDelta, MetadataImage, MetadataSnapshot } from "../../metadata/image.ts";

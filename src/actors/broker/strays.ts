@@ -1,8 +1,6 @@
 // Partition directories that belong to no topic of the image. At start, when the first image has
 // been followed, they are put aside under another name, so that a topic of that name can be created;
 // the worker on which the old partition would live does it (log-directory.ts).
-//
-// Lives on: worker 0 (part of the broker actor).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { ask } from "../../runtime/routine.ts";

@@ -1,7 +1,5 @@
 // The transaction coordinators of this worker: one beside each partition of `__transaction_state` that it leads. Their
 // markers carry the epoch that they lead in, so in another one there is another coordinator.
-//
-// Lives on: worker thread (part of the broker actor).
 
 import { levelOf, TRANSACTION_VERSION } from "../../metadata/features.ts";
 import type { MetadataImage } from "../../metadata/image.ts";

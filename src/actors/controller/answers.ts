@@ -1,10 +1,8 @@
 // How a request comes to its answer. Where this controller leads, it is planned against everything that
 // is proposed, its records are proposed, and it is answered when they are committed and every worker has
 // applied them. Where another leads, it goes there, and is answered here when this node has followed.
-//
-// Lives on: the metadata worker (part of the controller).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { ArgsOf, Outbox, ReplyTo } from "../../runtime/actor.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";

@@ -1,9 +1,7 @@
 // Whether a client's request is sent again after an answer of the controller: while nobody leads, and after
 // the leader was lost where the operation's declaration says so.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Answer, AnswerPart, Coded } from "./operation.ts";
 import { lostOverRequest } from "./operation.ts";
 import type { OperationName } from "./operation-protocol.ts";

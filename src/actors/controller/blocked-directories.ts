@@ -3,11 +3,9 @@
 // restarts or gets room again says so within a heartbeat.
 //
 // While a directory is blocked, in-sync replicas elsewhere lead its partitions (partition-change.ts).
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { NO_LEADER } from "./partition-change.ts";
 import { isBlocked, PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";

@@ -1,9 +1,7 @@
 // What a controller does first when it has come to lead: the features of a new cluster, this node's
 // registration, and topics found on disk that the metadata log does not know.
-//
-// Lives on: anywhere (pure).
 
-import { bytesFromBase64 } from "../../base/base64.ts";
+import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
 import { ScramCode } from "../../metadata/scram-book.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerDefinitionOf } from "../../config/known-keys.ts";
@@ -22,7 +20,7 @@ import {
 import type { BrokerRegistration, ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import { topicNameProblem } from "../../metadata/topic-names.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { FoundCluster, FoundTopic } from "../log-directory/messages.ts";
 import { levelFor, requireLevel } from "./feature-levels.ts";
 import type { ControllerSettings } from "./messages.ts";

@@ -1,7 +1,5 @@
 // Which brokers are heard of (`BrokerHeartbeatManager`). Time is the leader's own, and begins anew with
 // each leader: nobody is fenced for what a former leader may have heard.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 

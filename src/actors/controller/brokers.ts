@@ -4,16 +4,14 @@
 //
 // The record about the broker itself comes last. Of what needs more than one batch the end may be lost with the
 // controller: then the broker is still as it was, and whoever leads next begins again.
-//
-// Lives on: anywhere (pure).
 
 import type {
   BrokerRegistration,
   MetadataImage,
   PartitionRegistration,
 } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Wish } from "./partition-change.ts";
 import { NO_LEADER } from "./partition-change.ts";
 import type { Turn } from "./partition-planner.ts";

@@ -1,18 +1,16 @@
 // The image of what is committed, and when it is worth a snapshot.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf } from "../../metadata/features.ts";
 import { advanceAndTell } from "../../metadata/happenings.ts";
 import type { MetadataDelta } from "../../metadata/image.ts";
 import { MetadataImage } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../protocol/records/metadata-record.ts";
-import { WireError } from "../../protocol/wire.ts";
+} from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import { historyRef } from "../history/messages.ts";
 import type { CommittedEntry } from "../raft-node/messages.ts";

@@ -1,7 +1,5 @@
 // Tells once of each dynamic config in the metadata log that this node cannot use, with what holds in its
 // place, and of each that has no effect here.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { parseConfigValue } from "../../config/config-value.ts";
@@ -12,7 +10,7 @@ import { heedStored } from "../../config/stored-configs.ts";
 import { neglectOf, whyChangeIsIgnored } from "../../config/without-effect.ts";
 import type { ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";
 

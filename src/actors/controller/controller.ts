@@ -3,12 +3,10 @@
 //
 //   request -> plan (against the image with all that is proposed) -> propose -> committed
 //           -> delta to every worker's broker -> workerApplied from all -> answer
-//
-// Lives on: the metadata worker, one per node.
 
-import { randomUuid } from "../../base/uuid.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { randomUuid } from "../../../protocol/src/base/uuid.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ActorKind,
   ArgsOf,

@@ -1,9 +1,7 @@
 // In which of its broker's data directories a new partition is to lie: the one with the fewest partitions, unless its
 // disk is full or hangs. (In Kafka the broker chooses, and reports it: KIP-858.)
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 
 /** Of one plan: what it has placed counts, though the image does not have it yet. */

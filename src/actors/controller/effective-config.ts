@@ -1,7 +1,5 @@
 // The broker's settings under the dynamic configs of an image. Worked out anew only when these have
 // changed.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { withDynamicConfigs } from "../../config/broker-config.ts";

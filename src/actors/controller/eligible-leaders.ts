@@ -1,12 +1,10 @@
 // Who is eligible to lead beside those in sync has everything that was acknowledged by min.insync.replicas.
 // When that changes it may have less, and is forgotten in the same batch (Kafka's ClearElrRecord). A partition
 // that nobody leads acknowledges nothing: those that are eligible stay so.
-//
-// Lives on: anywhere (pure).
 
 import type { TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
 

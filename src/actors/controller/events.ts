@@ -1,9 +1,7 @@
 // What the controller hears besides its public messages: answers to its own questions and timers.
-//
-// Lives on: the metadata worker (types only).
 
-import type { Outcome } from "../../base/outcome.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Cast, PeerCasts } from "../../runtime/actor.ts";
 import type { Stock } from "../log-directory/messages.ts";
 import type { QuorumDescription } from "../raft-node/messages.ts";

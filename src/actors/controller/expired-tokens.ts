@@ -1,6 +1,4 @@
 // Removes delegation tokens that have expired, now and then, while this controller leads.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { MetadataImage } from "../../metadata/image.ts";
 import { endOf } from "../../metadata/token-book.ts";

@@ -1,9 +1,7 @@
 // Data directories of this node that have failed: whoever leads is told of each until it knows.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { BrokerRegistration } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";
 import { controllerRef } from "./messages.ts";

@@ -1,7 +1,5 @@
 // What may be done only where every node understands what is written for it (`gofka.version`, ADR 0018).
 // Whoever plans such a thing asks `requireLevel` first.
-//
-// Lives on: anywhere (pure).
 
 import {
   GOFKA_VERSION,
@@ -10,7 +8,7 @@ import {
   TRANSACTIONS_FROM_GOFKA_VERSION,
 } from "../../metadata/features.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
 

@@ -1,8 +1,6 @@
 // Requests that reached a node whose controller does not lead: they go to the one that does, over the
 // stream between the nodes, and their answers come back. An answer brings how far the metadata was when
 // it was given, so that whoever asked here finds here what was changed there.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { firstQuestion } from "../../base/question-numbers.ts";
 import type { Environment, Outbox } from "../../runtime/actor.ts";

@@ -1,7 +1,5 @@
 // Raises `gofka.version` where this controller leads: as soon as every registered broker and every voter
 // supports the latest level (ADR 0018). Nothing lowers it again.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { GOFKA_VERSION, levelOf } from "../../metadata/features.ts";
 import type { MetadataImage } from "../../metadata/image.ts";

@@ -1,8 +1,6 @@
 // A stream to another node breaks when its process has ended or the connection was reset, and at no lost packet
 // and no pause of its threads. Two living nodes have another one at once. So where none comes, the process is
 // gone, and nobody waits for its session to end.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";

@@ -1,7 +1,5 @@
 // What the controller hears: the public face of actors/controller. It is the state machine on the
 // metadata log: topics by id, partitions, configs, features, producer-id blocks. One per node.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";

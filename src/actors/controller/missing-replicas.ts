@@ -1,8 +1,6 @@
 // A topic that is created with the default replication factor gets as many replicas as there are nodes, and the missing ones
 // when more nodes come. Internal topics go by their settings. For other topics the factor is noted in the metadata until they
 // have reached it, because a factor that a client has chosen must stay as it is.
-//
-// Lives on: anywhere (pure).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerText } from "../../config/sources.ts";
@@ -15,7 +13,7 @@ import {
   SHARE_STATE_TOPIC,
   TRANSACTIONS_TOPIC,
 } from "../../metadata/topic-names.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { requireLevel } from "./feature-levels.ts";
 import { isUsable, PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";

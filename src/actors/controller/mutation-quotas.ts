@@ -1,12 +1,10 @@
 // Quotas for changes of topics (KIP-599): each partition that is made or removed counts. Only the controller that leads
 // counts, so the limit is one of the cluster. Clients of today are refused when they have used up theirs; older ones
 // would not know the error, and have to pause.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { Limit } from "../../metadata/quota-book.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { Allowance, msPerUnit } from "../../security/allowance.ts";
 import type { Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";

@@ -1,9 +1,7 @@
 // What follows from the list of operations: the controller's messages and their handlers, and what a
 // controller may be asked by another.
-//
-// Lives on: anywhere (pure).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, Call, Handlers, ReplyOf, ReplyTo } from "../../runtime/actor.ts";
 import type { ControllerProtocol } from "./messages.ts";
 import type { Payer } from "./mutation-quotas.ts";

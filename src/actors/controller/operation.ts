@@ -2,11 +2,9 @@
 // what is told when nothing comes of it. The rest follows from that: the controller's message, its way to
 // the controller that leads, the check of what another node sends, and whether a client's request is sent
 // again. The operations are in operations/, each in a file of its own; operations/index.ts lists them.
-//
-// Lives on: anywhere (pure).
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, Calls, ReplyOf } from "../../runtime/actor.ts";
 import type { RaftNodeProtocol } from "../raft-node/messages.ts";
 import type { Plan, PlanContext, Refusal } from "./plan.ts";

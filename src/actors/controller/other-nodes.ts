@@ -1,13 +1,11 @@
 // What a controller has to do with those of other nodes. Where another leads, it has its own broker
 // registered there, says again and again that it is there, and at its end has it fenced
 // (`BrokerLifecycleManager`). Where it leads itself, it does as it is asked and fences who is not heard of.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf, rangeOf } from "../../metadata/features.ts";
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 import type { ArgsOf, Outbox, ReplyTo } from "../../runtime/actor.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
 import type { BlockedDirectories } from "./blocked-directories.ts";

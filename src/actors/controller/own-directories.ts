@@ -6,8 +6,6 @@
 //
 // A directory returns once it has been fine for a few seconds. If it is blocked again soon after, it has to be fine for
 // twice as long, or replicas would leave and join the in-sync sets all the time.
-//
-// Lives on: the metadata worker (part of the controller).
 
 const SILENT_MS = 3_000;
 /** Applies unless a worker has already found the disk of the metadata log full or hanging. */

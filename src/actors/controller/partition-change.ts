@@ -8,12 +8,10 @@
 // Last known (ELR): has left these sets because it stopped uncleanly, and may lack the end of its log. When both
 //   are empty, the last one that led leads again; another one does only if that has come with another disk or an older
 //   copy.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import { minInSyncOf } from "../../metadata/min-in-sync.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Replicas } from "./placement.ts";
 import type { Assignment } from "../../metadata/reassignment.ts";
 import { settled } from "../../metadata/reassignment.ts";

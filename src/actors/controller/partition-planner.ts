@@ -1,9 +1,7 @@
 // What holds for each partition while one plan is made: which brokers may lead it, and what its topic's
 // configs say.
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import { resolveTopicSettings } from "../../config/topic-config.ts";
 import type {

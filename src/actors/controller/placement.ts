@@ -1,11 +1,9 @@
 // Which brokers hold which partitions: placement of new ones and checks of those a client places
 // itself (`StripedReplicaPlacer`, `ReplicationControlManager.validateManualPartitionAssignment`).
-//
-// Lives on: anywhere (pure).
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { ableAmong, NO_LEADER } from "./partition-change.ts";
 import { isUsable } from "./partition-planner.ts";
 import { StripedPlacer } from "./striped-placer.ts";

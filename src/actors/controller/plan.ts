@@ -1,15 +1,13 @@
 // What a request to the controller comes to: the records that carry it out and the answer for when
 // they are committed. A plan is made against the image with everything in it that was proposed
 // before, so plans never contradict one another.
-//
-// Lives on: anywhere (pure).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { Mutations } from "./mutation-quotas.ts";
 import type { DirectoryChooser } from "./directory-chooser.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 
 export type Plan<R> = {
   readonly records: readonly MetadataRecord[];

@@ -1,14 +1,12 @@
 // One term in which this controller leads: it proposes records and keeps the image as it will be when
 // all of them are committed. Plans are made against that image, so requests need not wait for one
 // another; if the term ends early the image is thrown away with it.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { makeHistory } from "../../metadata/happenings.ts";
 import { MetadataImage } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
-import { encodeMetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
 import type { ControllerSelf } from "./events.ts";

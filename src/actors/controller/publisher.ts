@@ -3,8 +3,6 @@
 //
 // Nobody is told anything before the first image is worth following: that of a node that leads and has
 // registered itself.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
 import type { Outbox, ReplyTo } from "../../runtime/actor.ts";

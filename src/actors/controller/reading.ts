@@ -1,13 +1,11 @@
 // What a controller tells of the cluster for metrics: by the committed metadata, and of what it has heard itself.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { brokerText } from "../../config/sources.ts";
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
 import { wantedReplicas } from "../../metadata/wanted-replicas.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";

@@ -1,7 +1,5 @@
 // Why an operation writes what it writes, in words for the history. Changes of in-sync sets speak for themselves: who left
 // lacked records, who came has them.
-//
-// Lives on: anywhere (pure).
 
 import type { OperationName } from "./operation-protocol.ts";
 import type { Why } from "./proposer.ts";

@@ -1,8 +1,6 @@
 // What a message between nodes has to look like, written down once: its type follows from that, and so does
 // the check of what another node sends. One of another release, or whoever speaks on its port, must not be
 // able to end this node by a field that is missing.
-//
-// Lives on: anywhere (pure).
 
 /**
  * `?`: or null. `boolean?`, `left out?`: missing in what earlier releases send. `a|b`: one of two words. `number`: a whole

@@ -3,11 +3,9 @@
 // What is found on disk is taken over by a new cluster alone. Later a directory that no topic owns is
 // what a deletion has left behind, and must not bring the topic back. A cluster is new until its
 // features are committed, which is with the last of what was found.
-//
-// Lives on: the metadata worker (part of the controller).
 
 import { topicText } from "../../config/sources.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { Stock } from "../log-directory/messages.ts";
 import type { ConfigImport, Import } from "./bootstrap.ts";

@@ -1,8 +1,6 @@
 // Where replicas go (`StripedReplicaPlacer`): leaders go round the racks, and round the brokers of each;
 // followers go to other racks as far as there are any. When every broker that is there has had a leader,
 // all are shuffled, so that the same ones do not follow one another again and again.
-//
-// Lives on: anywhere (pure).
 
 export type PlaceableBroker = {
   readonly brokerId: number;

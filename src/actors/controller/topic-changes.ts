@@ -1,8 +1,6 @@
 // Whether records make topics or partitions, or end them. Who leads a partition is another matter.
-//
-// Lives on: anywhere (pure).
 
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 
 const kinds: ReadonlySet<MetadataRecord["kind"]> = new Set([
   "TopicRecord",

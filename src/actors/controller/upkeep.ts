@@ -1,11 +1,9 @@
 // Background work of the active controller. It returns leadership to preferred replicas, elects leaders for leaderless
 // partitions once their topic allows it, and adds missing replicas
 // (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
-//
-// Lives on: the metadata worker (part of the controller).
 
 import type { MetadataDelta } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";
 import { missingReplicas } from "./missing-replicas.ts";

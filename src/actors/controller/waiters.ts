@@ -1,10 +1,8 @@
 // Answers that wait for an offset of the metadata log: to be committed, or to have been applied by
 // every live worker. Bounded in number and in time, so that an answer which never becomes due (a disk
 // that hangs, a worker that does not come back) costs little and ends.
-//
-// Lives on: the metadata worker (part of the controller).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 
 export type Waiter = {
   readonly offset: number;

@@ -1,10 +1,8 @@
 // Which replicas of a broker that starts still have every record that they had acknowledged. Each data directory tells
 // which run of the broker left it, and whether that run's writes are all there. The cluster knows the latest run: a
 // directory of an earlier one was restored from a copy, and lacks what came later (KIP-966).
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { writesEpochs } from "../../metadata/features.ts";
 import type { BrokerRegistration, PartitionRegistration } from "../../metadata/image.ts";
 import { COPIED_EPOCH, DOUBTFUL_EPOCH, UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";

@@ -1,7 +1,5 @@
 // How far each worker of the node has followed the metadata image. A worker counts from when it has said
 // that it is there; one that died counts no more once its successor says so and starts from nothing.
-//
-// Lives on: the metadata worker (part of the controller).
 
 const nothing = -1;
 

@@ -1,7 +1,5 @@
 // The actors that a coordinator has for single ids, such as a group. Requests are passed on to them, and
 // they answer. One that has nothing left says so, and ends unless a request is still on its way to it.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
 import type { ActorRef, ArgsOf, Calls, Outbox, Protocol, ReplyOf } from "../../runtime/actor.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";

@@ -4,13 +4,11 @@
 //
 // An entry may ask to be alone: it is made out when all before it are settled, so that it can look at
 // what they have left, and nothing after it is written before it is settled.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import { BatchBuilder } from "../../protocol/record-batch.ts";
-import { DraftError } from "../../protocol/wire.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { BatchBuilder } from "../../../protocol/src/kafka/record-batch.ts";
+import { DraftError } from "../../../protocol/src/kafka/wire.ts";
 import type { ActorRef, Cast, Environment, Outbox } from "../../runtime/actor.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { CoordinatorRecord } from "./records.ts";

@@ -1,9 +1,7 @@
 // Reads a coordinator's partition from its start to its end, once, before any request is served.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
-import { failure, need } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";

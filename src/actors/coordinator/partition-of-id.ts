@@ -1,6 +1,4 @@
 // Which partition of a coordinators' topic keeps what belongs to an id: a group, or a transactional id.
-//
-// Lives on: anywhere (pure).
 
 /** Java's hash of the id, without its sign (`Utils.abs`). */
 export function partitionOfId(id: string, partitionCount: number): number {

@@ -1,10 +1,8 @@
 // Changes of a coordinator's state on their way into the log. A change is in force at once, so that the
 // next request builds on it, and heard of when it is durable: its answer waits, and so does every answer
 // that rests on it. When it is refused, it and all that came after it are taken back, the latest first.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Journal } from "./journal.ts";
 import type { CoordinatorRecord } from "./records.ts";
 

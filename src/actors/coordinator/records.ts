@@ -1,6 +1,4 @@
 // What a coordinator writes into its partition and finds there. What the bytes mean is its own affair.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
 /** To be written. A value of null is a tombstone: the key stands for nothing from then on. */
 export type CoordinatorRecord = { readonly key: Uint8Array; readonly value: Uint8Array | null };

@@ -4,8 +4,6 @@
 // Records that are part of a transaction count from its commit marker on, and never when it aborts. Of two
 // records of a key the later one in the log is right, whenever they come to count
 // (`OffsetMetadataManager.replayEndTransactionMarker`).
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
 import {
   batchSizeAt,
@@ -14,8 +12,8 @@ import {
   lastOffsetOf,
   producerIdOf,
   recordsOf,
-} from "../../protocol/record-batch.ts";
-import { Reader, WireError } from "../../protocol/wire.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { StoredRecord } from "./records.ts";
 
 /** One character per byte, so that a key of any bytes can be looked up. */

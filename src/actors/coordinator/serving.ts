@@ -8,11 +8,9 @@
 //   actors-by-id.ts     to have an actor for an id
 //
 // What is left for it to say: its records, whose they are, and what a request does.
-//
-// Lives on: worker thread (part of the actors that coordinate).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Cast } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { PartitionProtocol } from "../partition/messages.ts";

@@ -1,7 +1,5 @@
 // The words for a coordinator's record that exceeds `max.message.bytes` of its topic. Kafka answers
 // UNKNOWN_SERVER_ERROR then, so the code alone doesn't help anyone.
-//
-// Lives on: anywhere (pure).
 
 export function tooLargeFor(topic: string): string {
   const raise = `gofka topics alter ${topic} --set max.message.bytes=BYTES`;

@@ -10,13 +10,11 @@
 //   failed   for good, until `forget`: after one failed sync the kernel may have marked the lost
 //            pages clean, and a second call would report success for bytes that are gone
 // Each log directory has a queue of its own: a disk that stands still holds up nobody but its own files.
-//
-// Lives on: worker thread, one per worker.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import { innermostFirst, rootOf } from "../../base/roots.ts";
-import type { Fault, Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type {
   ActorKind,
   Cast,

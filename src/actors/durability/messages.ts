@@ -1,9 +1,7 @@
 // What the durability actor hears: the public face of actors/durability. One per worker: every actor
 // of the worker that must know its bytes safe asks it, and one sync serves all who wait (group commit).
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ActorRef, Call } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 

@@ -1,9 +1,7 @@
 // What the rules of access.ts do with a request and its response. Here requests and responses are records
 // of any fields: the types are where the rules are declared.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   Access,
   Each,

@@ -10,10 +10,8 @@
 // The pipeline applies the rules in their order, each to what the one before has left. A handler never asks:
 // it gets the rest of the request, and answers as if that were all. A refused name is not looked up, so its
 // answer is the same whether it exists or not.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Need } from "../../security/need.ts";
 import type { RequestContext } from "./request-context.ts";
 import type { Unanswered } from "./unanswered.ts";

@@ -1,7 +1,5 @@
 // The authorizer of a front door: the one that the node's settings name, with the ACLs of the metadata. It is as
 // far as the image is, and so a change of ACLs holds as soon as every worker has applied it.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { AuthorizerSettings } from "../../config/authorizer-config.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";

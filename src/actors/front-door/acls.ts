@@ -1,10 +1,8 @@
 // What requests about ACLs have in common (`AclApis`). As by Kafka, who leaves a code at 0 has the connection
 // ended.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { DescribeAclsRequest } from "../../protocol/messages/29-describe-acls.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { DescribeAclsRequest } from "../../../protocol/src/kafka/messages/29-describe-acls.ts";
 import type { AclFilter } from "../../security/acl-filter.ts";
 import type { Unanswered } from "./unanswered.ts";
 import { closeConnection } from "./unanswered.ts";

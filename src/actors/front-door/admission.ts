@@ -7,10 +7,8 @@
 // that stands still keeps their answers. So frames have pools by size: who claims much and sends nothing
 // keeps others from sending much, until the idle rules end it, and no number of batches that wait for the
 // disk keeps anybody from asking for metadata.
-//
-// Lives on: anywhere (pure; part of the front door).
 
-import { assert } from "../../base/assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 
 /** Frames up to a size, and their share of all that may be taken. Of records there are few in a tiny one. */
 const CLASSES = [

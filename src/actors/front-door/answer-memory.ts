@@ -3,8 +3,6 @@
 // less when it fills (fetch-budget.ts); when it is full a connection gets one answer at a time, and a
 // request that was sent before the last answer could be read waits until it is not (connection.ts); and
 // who then takes nothing for a while is let go (idle-rules.ts).
-//
-// Lives on: anywhere (pure; part of the front door).
 
 export class AnswerMemory {
   readonly bytesMax: number;

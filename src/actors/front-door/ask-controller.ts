@@ -5,11 +5,9 @@
 // Kafka also sends again what the last controller may have carried out, and then a client can hear that its
 // new topic exists already, or delete what somebody else has made meanwhile. Here the next controller refuses
 // such a request when topics have changed since it was sent first; its client decides then.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Fault, Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, ReplyOf, Environment } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";

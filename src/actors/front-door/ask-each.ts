@@ -1,11 +1,9 @@
 // One question per partition of a request, all at once, and answers in the request's shape: what
 // ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeProducers have in common.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { TopicState } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, Calls, ReplyOf } from "../../runtime/actor.ts";
 import type { Effect, Routine } from "../../runtime/routine.ts";
 import { askAll, askEffect } from "../../runtime/routine.ts";

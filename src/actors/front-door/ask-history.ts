@@ -1,10 +1,8 @@
 // A client's question to this node's history. It is told of topics, groups and settings that it may describe, and of who
 // asked for a change if it may describe the cluster.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { HistoryEvent, SettingChanged } from "../../protocol/history-event.ts";
-import { historyQueryIn } from "../../protocol/history-query.ts";
+import type { HistoryEvent, SettingChanged } from "../../../protocol/src/kafka/history-event.ts";
+import { historyQueryIn } from "../../../protocol/src/kafka/history-query.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask } from "../../runtime/routine.ts";
 import { theCluster } from "../../security/authorizer.ts";

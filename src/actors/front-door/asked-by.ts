@@ -1,6 +1,4 @@
 // Who asks for a change, in the words in which the history tells it.
-//
-// Lives on: anywhere (part of the front door).
 
 import { textOf } from "../../security/principal.ts";
 import type { RequestContext } from "./request-context.ts";

@@ -1,10 +1,8 @@
 // Topics that come into being because a client asked for their metadata (`auto.create.topics.enable`,
 // AutoTopicCreationManager of Kafka). The client is told at once that the topic is not known, asks
 // again as for any topic that is not there yet, and finds it.
-//
-// Lives on: anywhere (part of the front door).
 
-import { describeError, ErrorCode } from "../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { ReplyOf } from "../../runtime/actor.ts";
 import type { ControllerProtocol, Payer } from "../controller/messages.ts";

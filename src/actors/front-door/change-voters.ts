@@ -1,9 +1,7 @@
 // One voter more or less, as the controller that leads says (`KafkaRaftClient.handleAddVoterRequest`).
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../base/uuid.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { VoterChange, VoterChangeResult } from "../raft-node/messages.ts";
 import { askController, errorOfController } from "./ask-controller.ts";

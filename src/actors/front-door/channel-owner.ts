@@ -1,8 +1,6 @@
 // What a client connection (kafka-channel.ts) needs of its front door, and what it is told about itself.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { BufferPool } from "../../base/buffer-pool.ts";
+import type { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import type { SocketCommand } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Admission } from "./admission.ts";

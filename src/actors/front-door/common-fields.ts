@@ -1,9 +1,7 @@
 // Fields that every response has and no handler writes: the pipeline fills them in, here.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { DraftShape, Message, Shape } from "../../protocol/schema.ts";
-import { message } from "../../protocol/schema.ts";
+import type { DraftShape, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
+import { message } from "../../../protocol/src/kafka/schema.ts";
 import type { RequestContext } from "./request-context.ts";
 
 const names = ["throttleTimeMs"] as const;

@@ -1,10 +1,8 @@
 // What AlterConfigs and IncrementalAlterConfigs answer, and which broker configs may be asked of.
-//
-// Lives on: anywhere (part of the front door).
 
 import { ResourceType } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
-import { describeError } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyOf } from "../../runtime/actor.ts";
 import type { Operation } from "../../security/authorizer.ts";
 import type { Need } from "../../security/need.ts";

@@ -6,8 +6,6 @@
 // limit would refuse clients that are within it.
 //
 // Whatever the settings say, descriptors are left for files: a process that has none left writes nothing.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { bitsOfAddress } from "../../security/host-bits.ts";

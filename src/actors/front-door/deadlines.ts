@@ -1,6 +1,4 @@
 // How long a request may take, from what its client says.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 /** Less would say "timed out" of what is only on its way. */
 const LEAST_MS = 500;

@@ -1,6 +1,4 @@
 // Who comes in by which listener, and as whom.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { ListenerSettings } from "../../config/listeners.ts";
 import { PrincipalRules } from "../../config/principal-rules.ts";

@@ -1,6 +1,4 @@
 // Where clients reach brokers, and who leads what, in the terms of the listener they came in on.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import type { RequestContext } from "./request-context.ts";

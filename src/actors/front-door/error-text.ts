@@ -1,6 +1,4 @@
 // Words for clients beside an error code.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 /**
  * A string on the wire has 32,767 bytes at most, and a message may quote what a client sent, which

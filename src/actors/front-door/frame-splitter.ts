@@ -6,11 +6,9 @@
 // gathered once, in a lent buffer. Such a buffer, or a chunk that holds one frame and nothing else, can
 // be given to another worker without a copy. Of a frame that says it is large the beginning is gathered
 // apart, and moved when enough of it has come to be believed.
-//
-// Lives on: anywhere (pure; part of the front door).
 
-import type { BufferPool } from "../../base/buffer-pool.ts";
-import { release } from "../../base/bytes.ts";
+import type { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
+import { release } from "../../../protocol/src/base/bytes.ts";
 
 /** Why a connection's bytes cannot be Kafka frames. */
 export type FrameProblem = "negativeLength" | "tooLong" | "http" | "tls";

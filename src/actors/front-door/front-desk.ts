@@ -1,8 +1,6 @@
 // What the handlers of one front door share: the metadata image, the settings, and the things that
 // outlive a request. One per worker; the actor owns and changes it, handlers read it as it stands at
 // each of their steps.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { withDynamicConfigs } from "../../config/broker-config.ts";

@@ -4,11 +4,9 @@
 // it answers by itself; the rest it asks of partitions and the controller.
 //
 //   socket bytes -> frame-splitter -> connection -> router -> handlers/NN-name -> router -> connection
-//
-// Lives on: worker thread, one per worker.
 
 import { brokerRef } from "../broker/messages.ts";
-import { BufferPool } from "../../base/buffer-pool.ts";
+import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import type {
   ActorKind,
   Cast,

@@ -7,8 +7,6 @@
 //     connects again when it goes on reading;
 //   - ten seconds for one whose client does not come to the end of its login;
 //   - half a minute for one that was told to end and whose client does not let go.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import type { KafkaChannel } from "./kafka-channel.ts";
 

@@ -1,7 +1,5 @@
 // A coordinators' topic comes into being when the first client looks for a coordinator (`AutoTopicCreationManager`).
 // Whoever asks waits for it; several who ask at once get the same one.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TopicState } from "../../metadata/image.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -17,10 +17,8 @@
 //   draining  dispatches nothing more; ends when all that was dispatched is answered
 //   ending    what was written still leaves; hears nothing
 //   closed    answers that come now are dropped, and only give their frame's bytes back
-//
-// Lives on: anywhere (part of the front door).
 
-import { assert } from "../../base/assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 import type { Principal } from "../../security/principal.ts";
 import { ANONYMOUS } from "../../security/principal.ts";
 import type { ConnectionFacts, ConnectionOwner } from "./channel-owner.ts";

@@ -1,6 +1,4 @@
 // The listeners of a front door: all are open or none is, and none before the worker has heard of the cluster.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Outbox, ReplyTo } from "../../runtime/actor.ts";
 import type { DoorListener, FrontDoorProtocol } from "./messages.ts";

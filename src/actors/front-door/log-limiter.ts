@@ -1,8 +1,6 @@
 // Bounds how many log lines clients can cause: so many of each event in a while, then only a count,
 // told with the next line that is let through. A client that sends garbage in a loop must not fill
 // the disk with our words about it.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 type Allowance = { windowEndsMs: number; lines: number; suppressed: number };
 

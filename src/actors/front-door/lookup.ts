@@ -1,11 +1,9 @@
 // Finding the partition that a request names, and what to tell a client whose partition did not answer.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Fault } from "../../base/outcome.ts";
-import { ZERO_UUID } from "../../base/uuid.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { MetadataImage, PartitionRegistration, TopicState } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Operation } from "../../security/authorizer.ts";
 import type { Need } from "../../security/need.ts";
 import { noNeed, onTopic } from "../../security/need.ts";

@@ -1,8 +1,6 @@
 // How much memory requests and answers may take on one worker thread: `queued.max.request.bytes` and 64 MiB
 // of answers for a whole node, and less where a container allows the process little. A node that is killed
 // for its memory serves nobody; one with small bounds makes clients wait for each other.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 

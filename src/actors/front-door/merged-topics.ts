@@ -1,7 +1,5 @@
 // What some requests come to in Kafka, which reads them into a map: a topic named twice is one topic,
 // of a partition named twice the last word counts, and a topic without partitions is none.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 type Topic<P> = { readonly name: string; readonly partitions: readonly P[] };
 

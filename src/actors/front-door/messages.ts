@@ -1,15 +1,13 @@
 // What a front door hears: the public face of actors/front-door. There is one per worker; its key is
 // the worker's index. It owns the worker's listener and every connection accepted there.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { ActorRef, Call, Cast, SocketCasts } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
-import type { TlsSettings } from "../../base/tls-settings.ts";
+import type { TlsSettings } from "../../../protocol/src/base/tls-settings.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataDelta, MetadataSnapshot } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { GroupSummary, Rebalance } from "../group/messages.ts";
 import type { ClientSoftware } from "./counters/client-software.ts";
 import type { CountersReading } from "./counters/reading.ts";

@@ -1,10 +1,8 @@
 // One partition as Metadata and DescribeTopicPartitions tell it (KRaftMetadataCache of Kafka).
-//
-// Lives on: anywhere (part of the front door).
 
 import type { BrokerRegistration, PartitionRegistration } from "../../metadata/image.ts";
 import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { aliveEndpoints } from "./endpoints.ts";
 import type { RequestContext } from "./request-context.ts";
 

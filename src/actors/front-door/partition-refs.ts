@@ -1,7 +1,5 @@
 // Addresses of partitions, and of the coordinators of the offsets topic's, made once per topic instead of
 // once per request.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TopicState } from "../../metadata/image.ts";
 import type { ActorRef, Protocol } from "../../runtime/actor.ts";

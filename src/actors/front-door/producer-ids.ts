@@ -1,12 +1,10 @@
 // Producer ids for idempotent producers, handed out from blocks that the controller gives to this
 // worker alone (KIP-730). The next block is asked for when the present one is used up; who comes
 // meanwhile waits for the same answer.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { SharedSignal } from "../../runtime/routine.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Asker } from "./ask-controller.ts";
 import { askController } from "./ask-controller.ts";
 

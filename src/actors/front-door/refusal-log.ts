@@ -1,8 +1,6 @@
 // The lines about clients that were not let in, or were shown the door: a few of each kind, however many there are.
-//
-// Lives on: anywhere (part of the front door).
 
-import { bootstrapAddress } from "../../base/bootstrap-address.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Limit } from "./connection-limits.ts";

@@ -1,11 +1,9 @@
 // What is known of the request at hand, beside the request itself: who asks, by which listener, and what
 // the pipeline has found out. Handlers read it; the pipeline (request-pipeline.ts) writes it.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import type { Asker } from "../../security/authorizer.ts";
 import { authorizedOperations, theCluster } from "../../security/authorizer.ts";

@@ -1,14 +1,12 @@
 // What happens to every request between its decoding and its answer, whatever its API: what the client is
 // not allowed is taken out, the handler serves the rest, fields that all responses have are filled in, and the
 // response is written. An error of the whole request has the shape that its handler declares.
-//
-// Lives on: anywhere (part of the front door).
 
-import { FaultRaised } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { RequestHeader } from "../../protocol/frame.ts";
-import { beginFrame, endFrame, writeResponseHeader } from "../../protocol/frame.ts";
-import { DraftError } from "../../protocol/wire.ts";
+import { FaultRaised } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { RequestHeader } from "../../../protocol/src/kafka/frame.ts";
+import { beginFrame, endFrame, writeResponseHeader } from "../../../protocol/src/kafka/frame.ts";
+import { DraftError } from "../../../protocol/src/kafka/wire.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { ResourceType } from "../../security/authorizer.ts";
 import type { Need } from "../../security/need.ts";

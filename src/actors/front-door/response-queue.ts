@@ -1,10 +1,8 @@
 // Keeps the responses of one connection in the order of its requests (SocketServer of Kafka promises
 // it, clients rely on it): a request opens a slot when it is dispatched, the slot is filled whenever
 // its answer is there, and filled slots leave from the head only.
-//
-// Lives on: anywhere (pure; part of the front door).
 
-import { assert } from "../../base/assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 
 /** The bytes of a response; `nothing` for a request that gets none; `close` ends the connection. */
 export type Answer = readonly Uint8Array[] | "nothing" | "close";

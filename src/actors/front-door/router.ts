@@ -4,11 +4,9 @@
 // What cannot be a request ends its own connection with one log line, and nothing else: bytes that do
 // not hold what they should, an API or a version that is not served (KafkaApis closes too, there being
 // no response that such a client could read). ApiVersions alone answers a version it does not know.
-//
-// Lives on: anywhere (part of the front door).
 
-import { readRequestHeader } from "../../protocol/frame.ts";
-import { Reader, WireError } from "../../protocol/wire.ts";
+import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
+import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import { nothingNeeded } from "./access.ts";
 import { ruleOf } from "./access-rules.ts";
 import type { KafkaChannel, PendingRequest } from "./kafka-channel.ts";

@@ -6,12 +6,10 @@
 // A busy worker stands still for a moment as well. So requests wait for the answer, and are refused only if it
 // doesn't come soon. A partition that no other node has a replica of is always served: clients that get
 // NOT_LEADER_OR_FOLLOWER send the batch again behind later ones.
-//
-// Lives on: anywhere (part of the front door).
 
 import { GOFKA_VERSION, levelOf } from "../../metadata/features.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, SharedSignal, sleep } from "../../runtime/routine.ts";
 import { controllerRef } from "../controller/messages.ts";

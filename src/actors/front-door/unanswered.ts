@@ -1,6 +1,4 @@
 // What a handler answers instead of a response, where its client gets no bytes back.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 /** The request asked for none, or its connection ends. */
 export type Unanswered =

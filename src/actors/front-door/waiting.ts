@@ -1,6 +1,4 @@
 // Requests that wait for somebody else by their nature: a fetch for records, a member for the rest of its group.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Routine } from "../../runtime/routine.ts";
 import type { RequestContext } from "./request-context.ts";

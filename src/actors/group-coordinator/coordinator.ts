@@ -2,12 +2,10 @@
 // that it finds there to life, and from then on passes each request on to its group, which answers. A
 // group that nobody has heard of begins with the first request that names it, and ends when there is
 // nothing left of it.
-//
-// Lives on: worker thread, on the worker of its partition.
 
 import type { GroupSettings } from "../../config/group-config.ts";
 import { withGroupOverrides } from "../../config/group-overrides.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ActorKind,
   Cast,

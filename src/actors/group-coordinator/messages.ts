@@ -1,10 +1,8 @@
 // What a group coordinator hears: the public face of actors/group-coordinator. There is one for each
 // partition of the offsets topic, on the worker of that partition and under its key.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { GroupSettings } from "../../config/group-config.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { CoordinatorRecord } from "../coordinator/records.ts";

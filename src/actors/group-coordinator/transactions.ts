@@ -1,12 +1,10 @@
 // The offsets that transactions put into this coordinator's partition: each commit of a group is a batch
 // of its own there, and a marker ends what its producer has put there, for all groups at once. Who has a part
 // in which transaction is known here, in the order of the log, so that each group hears of its end.
-//
-// Lives on: worker thread (part of the group coordinator).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import { buildBatch } from "../../protocol/record-batch.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import type { ActorRef, Cast, Environment, ReplyTo } from "../../runtime/actor.ts";
 import { errorOfAppend, PRODUCE_VERSION, sizeUntold } from "../coordinator/journal.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";

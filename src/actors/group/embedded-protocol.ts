@@ -1,18 +1,16 @@
 // The clients' own format inside the classic protocol, of groups of the type `consumer`: what a member
 // subscribes to, and what its leader assigns to it. A broker looks into it to know the topics, and
 // writes it for members that speak the classic protocol in a consumer group.
-//
-// Lives on: worker thread (part of the group actor; pure).
 
-import { ConsumerProtocolAssignment } from "../../protocol/records/consumer-protocol/consumer-protocol-assignment.ts";
-import type { ConsumerProtocolSubscription } from "../../protocol/records/consumer-protocol/consumer-protocol-subscription.ts";
+import { ConsumerProtocolAssignment } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-assignment.ts";
+import type { ConsumerProtocolSubscription } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
 import {
   CONSUMER_PROTOCOL_VERSION_MAX,
   decodeAssignment,
   decodeSubscribedTopics,
   decodeSubscription,
-} from "../../protocol/records/consumer-protocol/reading.ts";
-import { Reader, WireError, Writer } from "../../protocol/wire.ts";
+} from "../../../protocol/src/kafka/records/consumer-protocol/reading.ts";
+import { Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
 
 export type NamedPartitions = { readonly topic: string; readonly partitions: readonly number[] };
 

@@ -8,11 +8,9 @@
 //
 // A change counts when it is durable, and its answer waits until then; what is not durable is seen by
 // nobody. A new start finds in the log exactly what has been answered.
-//
-// Lives on: worker thread, on the worker of its coordinator.
 
 import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorKind, Handlers, Outbox, Environment } from "../../runtime/actor.ts";
 import { Journal } from "../coordinator/journal.ts";
 import { PendingChanges } from "../coordinator/pending-changes.ts";

@@ -1,15 +1,13 @@
 // What a group hears: the public face of actors/group. A group's key is that of its coordinator, a
 // slash and the group id; it lives where its coordinator lives. Clients' requests reach it through
 // the coordinator, which passes the calls on, and are answered straight to whoever asked.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { GroupSettings } from "../../config/group-config.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from "../../protocol/messages/68-consumer-group-heartbeat.ts";
+} from "../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { StoredRecord } from "../coordinator/records.ts";

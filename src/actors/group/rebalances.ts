@@ -1,6 +1,4 @@
 // Why a group has rebalanced: kept to be asked about, told to the history of the node, and one line of the log for each.
-//
-// Lives on: worker thread (part of the group actor).
 
 import { subscribedTopics } from "./consumer/consumer-group.ts";
 import { catalogOf } from "./consumer/topic-catalog.ts";

@@ -1,25 +1,23 @@
 // Between a group's state and its records in the offsets topic, in Kafka's own formats
 // (`GroupCoordinatorRecordHelpers`): the type of a record is the version of its key.
-//
-// Lives on: worker thread (part of the group actor).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
-import { ZERO_UUID } from "../../base/uuid.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import {
   LegacyOffsetCommitKey,
   LegacyOffsetCommitValue,
-} from "../../protocol/records/group/00-legacy-offset-commit.ts";
+} from "../../../protocol/src/kafka/records/group/00-legacy-offset-commit.ts";
 import {
   OffsetCommitKey,
   OffsetCommitValue,
-} from "../../protocol/records/group/01-offset-commit.ts";
+} from "../../../protocol/src/kafka/records/group/01-offset-commit.ts";
 import {
   GroupMetadataKey,
   GroupMetadataValue,
-} from "../../protocol/records/group/02-group-metadata.ts";
-import type { Draft } from "../../protocol/schema.ts";
-import { Reader, WireError, Writer } from "../../protocol/wire.ts";
+} from "../../../protocol/src/kafka/records/group/02-group-metadata.ts";
+import type { Draft } from "../../../protocol/src/kafka/schema.ts";
+import { Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
 import type { CoordinatorRecord, StoredRecord } from "../coordinator/records.ts";
 import type { ConsumerGroupRecord } from "./consumer/records.ts";
 import { decodeConsumerGroupRecord } from "./consumer/records.ts";

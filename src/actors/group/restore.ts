@@ -1,6 +1,4 @@
 // A group as its records in the offsets topic tell.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { StoredRecord } from "../coordinator/records.ts";
 import { watchSession } from "./classic/sessions.ts";

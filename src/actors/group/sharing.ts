@@ -1,9 +1,7 @@
 // One rebalance from its beginning to its end: who came and went meanwhile, and whom the others waited for. It is told to
 // the history of the node when the group reads on, or has nobody left.
-//
-// Lives on: worker thread (part of the group actor).
 
-import type { LateMember, MemberChange } from "../../protocol/history-event.ts";
+import type { LateMember, MemberChange } from "../../../protocol/src/kafka/history-event.ts";
 import { historyRef } from "../history/messages.ts";
 import { stateOf } from "./consumer/consumer-group.ts";
 import type { RebalanceCause } from "./messages.ts";

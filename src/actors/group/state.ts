@@ -1,10 +1,8 @@
 // What the rooms of a group actor share.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { GroupSettings } from "../../config/group-config.ts";
 import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Cast, Outbox, ReplyTo, Environment } from "../../runtime/actor.ts";
 import type { Journal, JournalCasts } from "../coordinator/journal.ts";
 import type { PendingChanges } from "../coordinator/pending-changes.ts";

@@ -1,18 +1,16 @@
 // The files of the history: record batches as in any log, compressed, in segments of at most 1 MiB. The oldest segment
 // goes when all together would be too large. Nothing is synced: after a power cut the end may be missing.
-//
-// Lives on: the metadata worker (part of the history).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import {
   batchSizeAt,
   BatchBuilder,
   isCrcRight,
   nextOffsetOf,
   recordsOf,
-} from "../../protocol/record-batch.ts";
-import type { HistoryEvent } from "../../protocol/history-event.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { disk, recycle, tryDisk } from "../../runtime/routine.ts";
 import { writeAll } from "../../storage/disk-steps.ts";

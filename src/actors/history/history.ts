@@ -1,12 +1,10 @@
 // The history of a node: what has changed and why, for whoever asks later. What is noted is written a few events at a
 // time. A disk that is full, or fails, costs older history and never the node: the newest events stay in memory until
 // they can be written.
-//
-// Lives on: the metadata worker, one per node.
 
-import type { Outcome } from "../../base/outcome.ts";
-import type { HistoryEvent } from "../../protocol/history-event.ts";
-import type { HistoryFound, HistoryQuery } from "../../protocol/history-query.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import type {
   ActorKind,
   Cast,
@@ -17,8 +15,8 @@ import type {
 } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { askAll, askEffect, attempt } from "../../runtime/routine.ts";
-import type { Curves } from "../../protocol/curves.ts";
-import { sumOfCurves } from "../../protocol/curves.ts";
+import type { Curves } from "../../../protocol/src/kafka/curves.ts";
+import { sumOfCurves } from "../../../protocol/src/kafka/curves.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import { seriesRef } from "../series/messages.ts";
 import type { HistoryBounds } from "./history-file.ts";

@@ -1,10 +1,8 @@
 // What the history of a node hears: the public face of actors/history. One per node, on the metadata worker: it keeps
 // what has changed and why in files of at most 64 MiB, and finds it again.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { HistoryEvent } from "../../protocol/history-event.ts";
-import type { HistoryFound, HistoryQuery } from "../../protocol/history-query.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 

@@ -1,12 +1,15 @@
 // Finds events in the files of the history, from the newest segment back until there are enough. Batches outside the
 // time asked for are passed over by their headers; a record is parsed when it has the names asked for in it.
-//
-// Lives on: the metadata worker (part of the history).
 
-import type { HistoryEvent } from "../../protocol/history-event.ts";
-import { happenings } from "../../protocol/history-event.ts";
-import type { HistoryFound, HistoryQuery } from "../../protocol/history-query.ts";
-import { batchSizeAt, isCrcRight, maxTimestampOf, recordsOf } from "../../protocol/record-batch.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import { happenings } from "../../../protocol/src/kafka/history-event.ts";
+import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
+import {
+  batchSizeAt,
+  isCrcRight,
+  maxTimestampOf,
+  recordsOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay, recycle, tryDisk } from "../../runtime/routine.ts";
 import type { Segment } from "./history-file.ts";

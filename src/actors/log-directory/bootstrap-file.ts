@@ -1,9 +1,7 @@
 // `bootstrap.checkpoint`: what `kafka-storage format` says to a cluster that has not begun yet, which is the
 // level that its metadata is to have (`BootstrapDirectory` of Kafka, KIP-778).
-//
-// Lives on: worker 0 (over the Disk port).
 
-import { need } from "../../base/outcome.ts";
+import { need } from "../../../protocol/src/base/outcome.ts";
 import { Replay } from "../../metadata/replay.ts";
 import { decodeSnapshot } from "../../metadata/snapshot-file.ts";
 import type { Outbox } from "../../runtime/actor.ts";

@@ -1,7 +1,5 @@
 // Which partitions lie in a data directory, told from the names of its folders and the small files in
 // them, so that a directory written by another Kafka opens here.
-//
-// Lives on: worker 0 (pure, over the Disk port).
 
 import type { DirectoryEntry } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -5,11 +5,9 @@
 //
 // What is torn off at the end was never finished. Bytes that went bad with whole batches behind them
 // are another matter: what these build on is not known, and the whole log is refused.
-//
-// Lives on: worker 0 (over the Disk port).
 
-import type { FaultCode } from "../../base/outcome.ts";
-import { failure, need } from "../../base/outcome.ts";
+import type { FaultCode } from "../../../protocol/src/base/outcome.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import { Replay } from "../../metadata/replay.ts";
 import type { SnapshotId } from "../../metadata/snapshot-file.ts";
 import {

@@ -1,11 +1,9 @@
 // The log-directory actor reads what the data directories say of themselves before anything else is
 // opened, refuses what is not ours to touch (preparation.ts), and leaves the mark of a clean stop in each
 // when all is closed.
-//
-// Lives on: worker 0.
 
-import type { Outcome } from "../../base/outcome.ts";
-import { randomUuid } from "../../base/uuid.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { randomUuid } from "../../../protocol/src/base/uuid.ts";
 import type {
   ActorKind,
   Cast,

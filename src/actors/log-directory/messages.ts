@@ -1,15 +1,13 @@
 // What the log-directory actor hears: the public face of actors/log-directory. It lives on worker 0 and
 // keeps what the data directories tell of themselves: whose they are, whether the last stop was clean, and
 // what a node before this one has left in it.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ConfigValues } from "../../metadata/image.ts";
-import type { DelegationTokenRecord } from "../../protocol/records/metadata/10-delegation-token-record.ts";
-import type { UserScramCredentialRecord } from "../../protocol/records/metadata/11-user-scram-credential-record.ts";
-import type { ClientQuotaRecord } from "../../protocol/records/metadata/14-client-quota-record.ts";
-import type { AccessControlEntryRecord } from "../../protocol/records/metadata/18-access-control-entry-record.ts";
+import type { DelegationTokenRecord } from "../../../protocol/src/kafka/records/metadata/10-delegation-token-record.ts";
+import type { UserScramCredentialRecord } from "../../../protocol/src/kafka/records/metadata/11-user-scram-credential-record.ts";
+import type { ClientQuotaRecord } from "../../../protocol/src/kafka/records/metadata/14-client-quota-record.ts";
+import type { AccessControlEntryRecord } from "../../../protocol/src/kafka/records/metadata/18-access-control-entry-record.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 

@@ -1,9 +1,7 @@
 // Walks the segments of a metadata log from its first batch to its last whole one and replays what
 // lies behind a snapshot. Offsets of a Raft log have no gaps, so a batch is in its place or it is not.
-//
-// Lives on: worker 0 (over the Disk port).
 
-import { failure, need } from "../../base/outcome.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { Replay } from "../../metadata/replay.ts";
 import {
   baseOffsetOf,
@@ -17,7 +15,7 @@ import {
   nextOffsetOf,
   recordsAt,
   recordsOf,
-} from "../../protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
 import { findBatch } from "../../storage/batch-scan.ts";

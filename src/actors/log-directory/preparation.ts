@@ -3,11 +3,9 @@
 //
 // The first keeps the node's own identity, and one of them may keep the metadata log: without these there
 // is no node. Any other that cannot be read is left out: its partitions are offline, the rest goes on.
-//
-// Lives on: worker 0 (over the Disk port).
 
-import type { Fault } from "../../base/outcome.ts";
-import { failure, FaultRaised } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { isOnlyVoter } from "../../config/quorum.ts";
 import type { Outbox } from "../../runtime/actor.ts";

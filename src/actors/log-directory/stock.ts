@@ -1,8 +1,6 @@
 // What lies in a data directory for a new cluster to take over: the topics of Kafka's own metadata log
 // with all that it says of them, those that only their directories tell of, and what the directory was
 // formatted with.
-//
-// Lives on: worker 0 (over the Disk port).
 
 import type { ConfigValues, TopicState } from "../../metadata/image.ts";
 import { MetadataImage, ResourceType } from "../../metadata/image.ts";

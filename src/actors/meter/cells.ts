@@ -1,6 +1,4 @@
 // The numbers that are read of a partition, and of a group's progress in one: each has a place in a row.
-//
-// Lives on: anywhere (data).
 
 export const partitionCell = {
   /** Its place in `topics`. */

@@ -1,7 +1,5 @@
 // Where partitions start and end that other nodes lead: asked of the meters there, on the bulk lane. If a node
 // doesn't answer in time, its partitions' ends stay unknown.
-//
-// Lives on: worker thread (part of the meter).
 
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isInt32, listOf, tuple } from "../../base/message-checks.ts";

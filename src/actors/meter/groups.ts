@@ -1,10 +1,8 @@
 // Reads how far the groups of this worker's coordinators are: what they have committed, and where the partitions
 // start and end, whichever node leads them.
-//
-// Lives on: worker thread (part of the meter).
 
-import { lagOf } from "../../base/lag.ts";
-import type { Outcome } from "../../base/outcome.ts";
+import { lagOf } from "../../../protocol/src/base/lag.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Effect, Routine } from "../../runtime/routine.ts";
 import { ask, askAll, askEffect, giveWay } from "../../runtime/routine.ts";
 import type { Inventory, PlaceOfPartition } from "../broker/messages.ts";

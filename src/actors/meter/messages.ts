@@ -2,8 +2,6 @@
 // the others on its worker know, for metrics and histories. Nobody pays for it but while somebody asks.
 //
 // Numbers of many things come as bytes of a Float64Array, row by row; rows.ts gives them names.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { ActorRef, Call } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";

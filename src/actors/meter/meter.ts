@@ -2,8 +2,6 @@
 // answers with all of it. Who asks while a reading is under way is answered by that one.
 //
 //   groups.ts    offsets and lag     far-ends.ts  where partitions of other nodes end
-//
-// Lives on: worker thread, one per worker that has partitions.
 
 import type {
   ActorKind,

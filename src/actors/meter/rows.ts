@@ -1,6 +1,4 @@
 // Names for what a meter has read.
-//
-// Lives on: anywhere (pure).
 
 import { GROUP_CELLS, groupCell, PARTITION_CELLS, partitionCell } from "./cells.ts";
 import type { GroupsReading, PartitionsReading } from "./messages.ts";

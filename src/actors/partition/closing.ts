@@ -1,11 +1,9 @@
 // The ends of a partition: closed in good order, or removed for ever. Both refuse what comes after
 // at once, and wait in the write queue for what came before.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { success } from "../../base/outcome.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt } from "../../runtime/routine.ts";
 import { removeTopicDirectory } from "../../storage/log.ts";

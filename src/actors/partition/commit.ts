@@ -8,11 +8,9 @@
 //
 // What counts on all that are in sync becomes visible to readers and is acknowledged. Under `group` and `each`
 // nobody ever sees a record that a power cut could take away.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt } from "../../runtime/routine.ts";
 import { markSuspectTail } from "../../storage/suspect-tail.ts";

@@ -4,12 +4,10 @@
 //
 // Nothing of a pass outlives the log being open: closing and removing wait for its end, and it ends
 // soon when the partition is not to be compacted any more.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault, Outcome } from "../../base/outcome.ts";
-import { failure, FaultRaised, need } from "../../base/outcome.ts";
-import { INFLATED_BYTES_MAX } from "../../protocol/record-batch.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised, need } from "../../../protocol/src/base/outcome.ts";
+import { INFLATED_BYTES_MAX } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, fire, newSignal, waitFor } from "../../runtime/routine.ts";
 import type { Compaction, CompactionLimits, CompactionReport } from "../../storage/log.ts";

@@ -1,9 +1,7 @@
 // A fault of the device is this partition's own, until the broker has found out whether the whole data
 // directory has failed (actors/broker/directories.ts).
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault, FaultCode } from "../../base/outcome.ts";
+import type { Fault, FaultCode } from "../../../protocol/src/base/outcome.ts";
 import { brokerRef } from "../broker/messages.ts";
 import type { PartitionOutbox, PartitionState } from "./state.ts";
 

@@ -2,8 +2,6 @@
 // counts serve `min.bytes` of parked fetches: how much more there is to read now than at some offset
 // a moment ago. They are exact for the recent past and too high beyond it, never too low, so that
 // nobody sleeps over bytes that are there.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
 /** Ends remembered with their byte counts: watchers are seldom further behind than this. */
 const REMEMBERED_MAX = 64;

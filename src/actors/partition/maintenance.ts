@@ -1,10 +1,8 @@
 // What a partition does now and then: retention, rolling by time, forgetting idle producers; and what
 // it is told to: other settings, records to delete.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault, Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt } from "../../runtime/routine.ts";
 import { brokerRef } from "../broker/messages.ts";

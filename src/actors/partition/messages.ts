@@ -1,18 +1,16 @@
 // What a partition actor hears: the public face of actors/partition. The key of a partition is
 // `<topic id>-<index>`, its place follows from it: worker = (hash(topic id) + index) mod workers.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { fnv1a32 } from "../../base/hash.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { fnv1a32 } from "../../../protocol/src/base/hash.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { FrontDoorProtocol } from "../front-door/messages.ts";
 import type { LogPosition, ReplicatorProtocol } from "../replication/messages.ts";
 import type { TransactionMarker } from "../transaction-link/messages.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
-import type { Timestamp } from "../../protocol/record-batch.ts";
+import type { Timestamp } from "../../../protocol/src/kafka/record-batch.ts";
 import type { CompactionLimits, CompactionReport } from "../../storage/log.ts";
 
 export const partitionKind = "partition";

@@ -3,11 +3,9 @@
 //
 // A directory of the partition's name that belongs to another topic id is a deleted topic's. The worker
 // on which that one lived gets it out of the way (actors/broker); until it has, we wait.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault } from "../../base/outcome.ts";
-import { failure, FaultRaised } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { failure, FaultRaised } from "../../../protocol/src/base/outcome.ts";
 import type { FlushPolicy } from "../../config/topic-config.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";

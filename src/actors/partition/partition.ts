@@ -10,8 +10,6 @@
 //   compaction.ts   compacting the log, beside all else
 //
 // Whatever changes the log passes the write queue, one at a time; reads run beside it.
-//
-// Lives on: worker thread; the worker follows from the topic id and the index.
 
 import type { ActorKind, Handlers, Environment } from "../../runtime/actor.ts";
 import { checkpointOf, close, remove } from "./closing.ts";
@@ -44,7 +42,7 @@ import { diskHangs, produce } from "./leader/produce.ts";
 import { readingOf } from "./reading.ts";
 import type { ArgsOf, PartitionOutbox, ReplyOf, Self } from "./state.ts";
 import { PartitionState } from "./state.ts";
-import { failure, success } from "../../base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 
 type Nothing = Record<string, never>;
 

@@ -1,6 +1,4 @@
 // What a partition tells its worker's meter of its log.
-//
-// Lives on: worker thread (part of the partition actor).
 
 import type { Leadership } from "./leader/leadership.ts";
 import type { PartitionReading } from "./messages.ts";

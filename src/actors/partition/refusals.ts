@@ -1,10 +1,8 @@
 // What each call hears when it gets nothing but an error: the code, and in every other field what
 // Kafka puts there.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
-import { failure } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { FetchReply, PartitionProtocol, ProduceReply } from "./messages.ts";
 
 const noRecords = new Uint8Array(0);

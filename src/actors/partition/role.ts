@@ -1,10 +1,8 @@
 // From one role to another. What the old role had promised ends at once: producers and parked fetches hear that
 // somebody else leads. The new one begins in the write queue, when the log has all that was under way: only
 // then is it known where an epoch begins, or from where on a follower has to fetch.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { brokerRef } from "../broker/messages.ts";
 import { replicatorRef } from "../replication/messages.ts";

@@ -6,12 +6,10 @@
 // `closed` and `removed` are ends.
 //
 // While it is open it leads (`leading`) or follows (role.ts). Clients are served by a leader alone.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault, Outcome } from "../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Cast, Outbox, ReplyTo, Environment } from "../../runtime/actor.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import { newSignal } from "../../runtime/routine.ts";

@@ -1,8 +1,6 @@
 // Written and synced are two different answers. This keeps, per file of a log, how far it has been
 // written and how far a sync is known to have reached, and tells up to which offset everything is on
 // disk. A log writes to one file at a time, so older files come first and end where the next begins.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
 type UnsyncedFile = {
   readonly path: string;

@@ -2,18 +2,16 @@
 // then every entry, from memory when it was appended in this life, else from disk. A snapshot that came
 // from the leader begins all of it anew. What must be told
 // after an entry (a proposal's answer, a change of leadership) waits in the same queue.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import { assert } from "../../base/assert.ts";
-import { failure, need } from "../../base/outcome.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import {
   baseOffsetOf,
   batchSizeAt,
   isControl,
   nextOffsetOf,
   recordsOf,
-} from "../../protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { Log } from "../../storage/log.ts";

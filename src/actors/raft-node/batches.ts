@@ -1,8 +1,6 @@
 // Entries of the metadata log between bytes and steps: what the steps have to know of a batch, and those
 // batches that are still at hand because they were appended a moment ago. What a peer has sent is
 // believed only as far as its checksum goes.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import { leaderChangeBatch, votersBatch, votersIn } from "../../metadata/control-records.ts";
 import {
@@ -13,8 +11,8 @@ import {
   isCrcRight,
   leaderEpochOf,
   nextOffsetOf,
-} from "../../protocol/record-batch.ts";
-import { WireError } from "../../protocol/wire.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import { WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { RaftBatch } from "./core/messages.ts";
 import type { RaftEffect, RaftState } from "./core/state.ts";
 import { votersOf } from "./core/state.ts";

@@ -1,10 +1,8 @@
 // The other Raft nodes: streams to those who vote are kept, as the voters change; what they say is
 // turned into messages, and the other way round. Pieces of a snapshot go on a lane of their own, whose stream
 // is opened when the first of them is sent: heartbeats do not wait behind megabytes.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import { writeUuid } from "../../base/uuid.ts";
+import { writeUuid } from "../../../protocol/src/base/uuid.ts";
 import type { VoterSet } from "../../metadata/control-records.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { PeerLaneName, SocketAddress } from "../../runtime/ports.ts";

@@ -1,6 +1,4 @@
 // What the Raft node hears besides its public messages.
-//
-// Lives on: the metadata worker (types only).
 
 import type { ArgsOf, BulkCasts, Cast, PeerCasts, ReplyTo } from "../../runtime/actor.ts";
 import type { RaftNodeProtocol } from "./messages.ts";

@@ -1,7 +1,5 @@
 // When each follower was last heard of, and last had all there was (`LeaderState.ReplicaState`): what
 // DescribeQuorum tells. Decides nothing.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { RaftEvent, RaftState } from "./core/state.ts";
 

@@ -1,10 +1,8 @@
 // A snapshot that comes from the leader: its pieces are gathered, looked at as a whole, and put in the
 // place of the log. Whatever is wrong with it, the log stays as it was.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, need, success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, need, success } from "../../../protocol/src/base/outcome.ts";
 import type { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, fire, newSignal, waitFor } from "../../runtime/routine.ts";

@@ -1,10 +1,8 @@
 // The one hand that writes the metadata log: appends what has gathered, cuts back first where the leader
 // says so, syncs once for all of it, and says how far the disk is. What arrives meanwhile makes the next
 // group.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import type { Fault } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";
 import type { Log } from "../../storage/log.ts";

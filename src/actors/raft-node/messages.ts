@@ -1,10 +1,8 @@
 // What a raft-node actor hears: the public face of actors/raft-node. It keeps one replicated log of
 // metadata records and tells the state machine on top (the controller) what has been committed.
 // A single node is a quorum of one: the same roles, the same steps.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";

@@ -2,11 +2,9 @@
 // the log from there on. A damaged snapshot gives way to the one before it and the log behind that, and
 // so does one that the disk does not give just now; when the two do not meet the node refuses to start,
 // rather than to go on with an image that has holes.
-//
-// Lives on: the metadata worker (over the Disk port).
 
-import type { Fault } from "../../base/outcome.ts";
-import { failure, need } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
 import { readSmallFile, unlinkIfThere } from "../../storage/disk-steps.ts";
@@ -21,7 +19,11 @@ import {
 import { replaceFile } from "../../storage/replace-file.ts";
 import type { VoterSet } from "../../metadata/control-records.ts";
 import { votersIn } from "../../metadata/control-records.ts";
-import { baseOffsetOf, batchSizeAt, nextOffsetOf } from "../../protocol/record-batch.ts";
+import {
+  baseOffsetOf,
+  batchSizeAt,
+  nextOffsetOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { VotersAt } from "./core/voters.ts";
 import { isVacant } from "./core/voters.ts";
 import type { RaftNodeSettings } from "./messages.ts";

@@ -2,8 +2,6 @@
 // finds other values there than the file has now knows that the log may be an older copy (core/doubt.ts).
 //
 // Without the file the log is trusted, as logs of earlier releases are.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";

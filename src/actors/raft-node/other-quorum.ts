@@ -3,8 +3,6 @@
 // Nodes with empty disks know only `controller.quorum.voters`. If they are a majority of it, they can elect a leader
 // and begin an empty cluster, whose log would replace that of the node that still has the data. So every message
 // says whether its sender's log has pinned the voters to their disks. Nodes of earlier releases don't say.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { RaftMessage } from "./core/messages.ts";

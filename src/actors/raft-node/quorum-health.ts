@@ -1,7 +1,5 @@
 // Health of the quorum in the log: since when there is this leader, and on the leader also which voters lag,
 // are silent or have no vote. One line each time that changes. Decides nothing.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { RaftState } from "./core/state.ts";

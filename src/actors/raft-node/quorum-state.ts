@@ -1,11 +1,9 @@
 // The vote file, `quorum-state`: the latest term this node has seen and whom it has voted for in it.
 // JSON with Kafka's field names (`FileQuorumStateStore`), replaced as a whole.
-//
-// Lives on: the metadata worker (over the Disk port).
 
 import type { VoterSet } from "../../metadata/control-records.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { readSmallFile } from "../../storage/disk-steps.ts";
 import { replaceFile } from "../../storage/replace-file.ts";

@@ -1,7 +1,5 @@
 // What the Raft node measures: records that it appends as a leader or gets from one, how long until they are
 // committed, and how long nobody led.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import type { Environment } from "../../runtime/actor.ts";

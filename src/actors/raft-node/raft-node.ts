@@ -1,10 +1,8 @@
 // The Raft node: carries out what the steps in core/ want done (append, sync, save the vote, send, set
 // the timers, tell the controller) and tells them what came of it. It decides nothing itself.
-//
-// Lives on: the metadata worker, one per node.
 
-import { assert } from "../../base/assert.ts";
-import type { Fault } from "../../base/outcome.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import type { ActorKind, Handlers, Outbox, Environment, ReplyTo } from "../../runtime/actor.ts";
 import { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Routine } from "../../runtime/routine.ts";

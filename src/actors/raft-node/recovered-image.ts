@@ -1,9 +1,7 @@
 // The metadata that a cluster continues with after it has lost a majority of its voters (recovery.ts).
-//
-// Lives on: anywhere (pure).
 
 import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
-import type { MetadataRecord } from "../../protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 
 // The lost voters may have committed changes that the survivor never got. Clients ignore metadata with epochs below
 // those they have seen, and two producers with one id would have their records taken for duplicates.

@@ -3,14 +3,12 @@
 //
 // The whole change is one snapshot, so a crash leaves the old state or the new one. The snapshot lies far beyond the
 // log's end and term: a node that turns up with its old log gets it in place of all that it has.
-//
-// Lives on: the thread of `gofka cluster quorum recover` (over the Disk port).
 
-import { failure, need } from "../../base/outcome.ts";
+import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 import { Replay } from "../../metadata/replay.ts";
 import { encodeSnapshot } from "../../metadata/snapshot-file.ts";
-import { encodeMetadataRecord } from "../../protocol/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
 import { readSmallFile } from "../../storage/disk-steps.ts";

@@ -1,9 +1,7 @@
 // What has been asked of the Raft node and is not answered yet: proposals, and whether it still leads.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import type { Fault, Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import type { Outbox, ReplyTo } from "../../runtime/actor.ts";
 import type { ChangeResult, RaftEffect } from "./core/state.ts";
 import type { RaftNodeProtocol } from "./messages.ts";

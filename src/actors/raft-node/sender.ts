@@ -1,8 +1,6 @@
 // Fills messages to other nodes with what they are to carry: batches, from memory or from disk, and
 // pieces of a snapshot's file. By the time a disk has answered the term may be over; then nothing is
 // sent.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk } from "../../runtime/routine.ts";

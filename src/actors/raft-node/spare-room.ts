@@ -1,10 +1,8 @@
 // A file beside the metadata log that is worth nothing but its size. When other programs have filled the disk
 // to its last byte it gives way, and there is room for what deletes something: a few entries of the metadata
 // log, a vote, checkpoints. Records do not take it (storage/disk-reserve.ts). It is made again when there is room.
-//
-// Lives on: the metadata worker (over the Disk port).
 
-import { need } from "../../base/outcome.ts";
+import { need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
 import { writeDerivedFile } from "../../storage/disk-steps.ts";

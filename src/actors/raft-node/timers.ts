@@ -1,8 +1,6 @@
 // The timers of a Raft node: how long each of them runs.
-//
-// Lives on: the metadata worker (part of the raft node).
 
-import { unreachable } from "../../base/assert.ts";
+import { unreachable } from "../../../protocol/src/base/assert.ts";
 import type { Outbox, Environment } from "../../runtime/actor.ts";
 import type { RaftEffect } from "./core/state.ts";
 import { HEARTBEATS_PER_TIMEOUT } from "./core/state.ts";

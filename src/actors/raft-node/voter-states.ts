@@ -1,6 +1,4 @@
 // State of each voter as the leader sees it: for the log, metrics and health checks. Decides nothing.
-//
-// Lives on: the metadata worker (part of the raft node).
 
 import type { RaftState } from "./core/state.ts";
 import { isVoter } from "./core/voters.ts";

@@ -1,10 +1,8 @@
 // Changes of in-sync sets that partitions of this worker propose, on their way to the controller: all that have
 // come up meanwhile in one request, and one request at a time (`AlterPartitionManager`). While nobody leads it
 // is asked again.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";

@@ -1,9 +1,13 @@
 // A run of whole batches as a partition's log has them: where it ends. Only headers are looked at.
 //
-// Lives on: worker thread (part of the replicator). Hot.
+// Hot.
 
-import { assert } from "../../base/assert.ts";
-import { batchSizeOf, leaderEpochOf, nextOffsetOf } from "../../protocol/record-batch.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import {
+  batchSizeOf,
+  leaderEpochOf,
+  nextOffsetOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { LogPosition } from "./messages.ts";
 
 /** `batches`: at least one, as a partition of this node has read them. */

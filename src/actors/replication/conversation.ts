@@ -5,8 +5,6 @@
 // `sub` is the follower's number for a partition in one epoch from one offset on, and is never used again. So
 // whatever comes late, or twice, names something that is over. A `session` is one stream of one run of the
 // follower's node, and ends the sessions before it, with all that they had followed.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isErrorCode, isInt32, listOf, tuple } from "../../base/message-checks.ts";

@@ -1,8 +1,6 @@
 // What a replicator hears beside its public messages: of the lane, and from itself.
-//
-// Lives on: worker thread (part of the replicator).
 
-import type { Outcome } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BulkCasts, Cast, Outbox } from "../../runtime/actor.ts";
 import type { FollowerReply, ReplicaFetchReply } from "../partition/messages.ts";
 import type { ReplicatorProtocol } from "./messages.ts";

@@ -1,10 +1,8 @@
 // What a replicator hears: the public face of actors/replication. One on each worker that has partitions.
 // For those that follow it fetches from the nodes that lead them, to replicators of other nodes it sends what
 // partitions of this node have, and changes of in-sync sets go to the controller through it.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplicationSettings } from "../../config/replication-config.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";

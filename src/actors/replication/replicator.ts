@@ -1,7 +1,5 @@
 // The replicator actor of a worker. It has two halves, which know nothing of each other and share the streams to
 // other nodes: leader/ serves their followers, follower/ follows for the partitions of this worker.
-//
-// Lives on: worker thread, one per worker that has partitions.
 
 import type { ActorKind, Environment, Handlers, ReplyTo } from "../../runtime/actor.ts";
 import type { ReplicationSettings } from "../../config/replication-config.ts";

@@ -1,9 +1,7 @@
 // What the series of a worker hear: the public face of actors/series. One on each worker that has partitions: it
 // keeps sizes, rates and lag of an hour and of a day in memory.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { Curves, Span } from "../../protocol/curves.ts";
+import type { Curves, Span } from "../../../protocol/src/kafka/curves.ts";
 import type { ActorRef, Call } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 

@@ -1,9 +1,7 @@
 // Sizes, rates and lag over time: every ten seconds it has the meter of its worker read off what there is, and notes it.
-//
-// Lives on: worker thread, one per worker that has partitions.
 
-import { spans, STEP_MS, sumOfCurves } from "../../protocol/curves.ts";
-import type { CurveName, Curves } from "../../protocol/curves.ts";
+import { spans, STEP_MS, sumOfCurves } from "../../../protocol/src/kafka/curves.ts";
+import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
 import type {
   ActorKind,
   Cast,

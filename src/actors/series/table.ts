@@ -1,10 +1,8 @@
 // Two numbers of each of many things, over an hour and over a day, in 2.6 KB for each thing. A number takes 16 bits: 11 of
 // them for its digits, 5 for how often they are doubled. So it is exact below 2048, and right to a thousandth up to 4 TB.
-//
-// Lives on: anywhere (pure).
 
-import type { Span } from "../../protocol/curves.ts";
-import { spans } from "../../protocol/curves.ts";
+import type { Span } from "../../../protocol/src/kafka/curves.ts";
+import { spans } from "../../../protocol/src/kafka/curves.ts";
 
 const NOTHING = 0xffff;
 const DIGITS_MAX = 2047;

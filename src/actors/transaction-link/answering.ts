@@ -1,9 +1,7 @@
 // Questions for coordinators and partitions of this node, whoever asks them.
-//
-// Lives on: worker thread (part of the transaction link).
 
-import type { Outcome } from "../../base/outcome.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Effect, Routine } from "../../runtime/routine.ts";
 import { ask, askAll, askEffect } from "../../runtime/routine.ts";
 import { groupCoordinatorRef } from "../group-coordinator/messages.ts";

@@ -1,12 +1,10 @@
 // What transaction links of two nodes say to each other on the bulk lane: questions, and the codes that answer them.
 // One message has all that a run of turns has brought for that node. What comes from another node is checked field by
 // field.
-//
-// Lives on: worker thread (part of the transaction link).
 
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isErrorCode, isInt32, listOf, tuple } from "../../base/message-checks.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 
 export const CHANNEL = "transactions";
 

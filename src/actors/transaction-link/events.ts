@@ -1,9 +1,7 @@
 // What the transaction link hears beside its public messages: of the lane, and from itself.
-//
-// Lives on: worker thread (part of the transaction link).
 
-import type { Outcome } from "../../base/outcome.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BulkCasts, Call, Cast, Outbox, ReplyTo } from "../../runtime/actor.ts";
 import type { PartitionsReply } from "../transaction/messages.ts";
 import type { Question } from "./conversation.ts";

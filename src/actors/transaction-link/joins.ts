@@ -1,9 +1,7 @@
 // Partitions that become part of a transaction within one run of turns are asked about together: its coordinator
 // writes them in one record.
-//
-// Lives on: worker thread (part of the transaction link).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";
 import type { TransactionLinkProtocol } from "./messages.ts";
 

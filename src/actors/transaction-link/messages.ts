@@ -1,10 +1,8 @@
 // What the transaction link hears: the public face of actors/transaction-link. One on each worker that has
 // partitions. Partitions ask transaction coordinators through it, and those write markers into partitions, on
 // whichever node they are.
-//
-// Lives on: anywhere (types and address helpers).
 
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { KnownBroker } from "../replication/messages.ts";

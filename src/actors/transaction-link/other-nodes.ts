@@ -1,10 +1,8 @@
 // The links of other nodes: what is to be said to each, and what they have still to answer. A node that cannot be
 // reached keeps nobody waiting who has business with another.
-//
-// Lives on: worker thread (part of the transaction link).
 
 import { firstQuestion } from "../../base/question-numbers.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Environment, PeerTarget, ReplyTo } from "../../runtime/actor.ts";
 import type { KnownBroker } from "../replication/messages.ts";
 import { ANSWER_WITHIN_MS, everywhere } from "./answering.ts";

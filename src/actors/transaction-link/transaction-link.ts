@@ -4,12 +4,10 @@
 //   joins.ts         partitions that become part of a transaction
 //   answering.ts     what is asked of actors of this node
 //   other-nodes.ts   what is asked of others
-//
-// Lives on: worker thread, one per worker that has partitions.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorKind, Environment, Handlers } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, askAll, askEffect } from "../../runtime/routine.ts";

@@ -1,9 +1,7 @@
 // Tells the partitions of a transaction how it has ended, until all of them know. The decision is durable: what
 // fails is tried again, here or by the next coordinator.
-//
-// Lives on: worker thread (part of the transaction actor).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import { transactionLinkRef } from "../transaction-link/messages.ts";
 import type { Args, TransactionSelf } from "./events.ts";

@@ -1,9 +1,7 @@
 // What a transaction hears beside its public messages: answers, and from itself.
-//
-// Lives on: worker thread (part of the transaction actor).
 
-import type { Outcome } from "../../base/outcome.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Cast, ReplyTo } from "../../runtime/actor.ts";
 import type { PartitionOfTransaction, PartitionsReply, TransactionProtocol } from "./messages.ts";
 

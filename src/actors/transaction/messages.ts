@@ -3,11 +3,9 @@
 // A coordinator has a partition of `__transaction_state`, and its key and worker. It has a transaction for each
 // transactional id with something under way; whose key is that of the coordinator, a slash and the id. Requests are
 // sent to the coordinator, which passes them on.
-//
-// Lives on: anywhere (types and address helpers).
 
 import type { TransactionSettings as Config } from "../../config/transaction-config.ts";
-import type { ErrorCode } from "../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import { placePartition } from "../partition/messages.ts";

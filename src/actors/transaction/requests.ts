@@ -1,8 +1,6 @@
 // What waits to be decided by a transaction: what it would do, and who hears of it.
-//
-// Lives on: worker thread (part of the transaction actor).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, ReplyOf } from "../../runtime/actor.ts";
 import type { ProducerIdReply, TransactionRequests, TransactionState } from "./messages.ts";
 import { completed, fenced } from "./rules/changes.ts";

@@ -1,6 +1,4 @@
 // What the state of a transactional id tells, and how its partitions are counted.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionOfTransaction, TopicOfTransaction, TransactionState } from "./messages.ts";
 

@@ -7,10 +7,8 @@
 // One change is being written at a time, and holds when it is durable; requests that come meanwhile wait for it.
 // Partitions that are added together are written together. When all partitions of an ended transaction have their
 // markers, the producer's next one may have begun to wait already: then that is all that is written.
-//
-// Lives on: worker thread, on the worker of its coordinator.
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorKind, Environment, Handlers, Outbox } from "../../runtime/actor.ts";
 import { placeTransaction, transactionCoordinatorRef, transactionKind } from "./messages.ts";
 import { Ending } from "./ending.ts";

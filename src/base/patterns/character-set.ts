@@ -1,7 +1,5 @@
 // Sets of characters: one mark for each of the 128 of ASCII, and one for all others together. Topics are named in ASCII
 // only. In other names, what stands for anything matches the others as well; one of them by itself matches nothing.
-//
-// Lives on: anywhere.
 
 export const ALPHABET_SIZE = 129;
 const OTHERS = ALPHABET_SIZE - 1;

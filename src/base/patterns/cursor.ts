@@ -1,6 +1,4 @@
 // A place in the text of a pattern, in whole characters.
-//
-// Lives on: anywhere.
 
 export class Cursor {
   readonly #characters: readonly string[];

@@ -1,6 +1,4 @@
 // The parts of RE2's syntax that begin with a backslash or stand in brackets.
-//
-// Lives on: anywhere.
 
 import type { CharacterSet } from "./character-set.ts";
 import {

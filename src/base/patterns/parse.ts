@@ -1,7 +1,5 @@
 // Parses a subscription pattern in RE2's syntax, which is what Kafka's coordinator speaks (KIP-848):
 // Perl's without look-around and references back, the two that need more than linear time.
-//
-// Lives on: anywhere.
 
 import { everything, folded, negated, single } from "./character-set.ts";
 import { Cursor } from "./cursor.ts";

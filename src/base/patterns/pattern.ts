@@ -1,8 +1,6 @@
 // A compiled subscription pattern. All ways of matching are followed side by side, one character at
 // a time (Thompson 1968), so the time is bounded by the program's length times the text's, whatever
 // a client sends. Only whole matches count, as Kafka's coordinator has it (TopicRegexResolver).
-//
-// Lives on: anywhere.
 
 import { placeIn, wordCharacters } from "./character-set.ts";
 import { parsePattern } from "./parse.ts";

@@ -1,9 +1,7 @@
 // A parsed pattern as a program for the matcher: Thompson's construction, in flat arrays. The length
 // of the program bounds both memory and, times the length of the text, the time of a match.
-//
-// Lives on: anywhere.
 
-import { assert } from "../assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 import type { CharacterSet } from "./character-set.ts";
 import type { Node, Place } from "./syntax.ts";
 import { PatternError } from "./syntax.ts";

@@ -1,6 +1,4 @@
 // What a parsed pattern is made of.
-//
-// Lives on: anywhere.
 
 import type { CharacterSet } from "./character-set.ts";
 

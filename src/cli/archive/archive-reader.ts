@@ -1,12 +1,10 @@
 // Finds the segments of an exported topic and reads their records. What is not whole is refused before anything is sent.
-//
-// Lives on: main thread.
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { FetchedRecord } from "../../client/fetched-records.ts";
-import { AbortedTransactions, readFetched } from "../../client/fetched-records.ts";
+import type { FetchedRecord } from "../../../clients/node/src/fetched-records.ts";
+import { AbortedTransactions, readFetched } from "../../../clients/node/src/fetched-records.ts";
 import { batchesIn } from "../dump/batch-file.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import type { SegmentFile, TopicFile } from "./layout.ts";

@@ -3,8 +3,6 @@
 //   <cluster id>/<topic>-<topic id>/topic.json
 //   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.log     batches as they were in the log
 //   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.json    written last: without it there is no segment
-//
-// Lives on: main thread (pure).
 
 export const LAYOUT_VERSION = 1;
 

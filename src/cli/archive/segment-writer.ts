@@ -1,6 +1,4 @@
 // Writes one exported partition: batches into files of a bounded size, each described when it is whole.
-//
-// Lives on: main thread.
 
 import type { Hash } from "node:crypto";
 import { createHash, randomUUID } from "node:crypto";
@@ -14,13 +12,13 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { AbortedTransaction } from "../../client/fetched-records.ts";
+import type { AbortedTransaction } from "../../../clients/node/src/fetched-records.ts";
 import {
   batchSizeAt,
   leaderEpochOf,
   maxTimestampOf,
   nextOffsetOf,
-} from "../../protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import type { SegmentFile } from "./layout.ts";
 import { LAYOUT_VERSION, segmentName } from "./layout.ts";
 

@@ -1,12 +1,10 @@
 // Whether a node could listen at an address, told from what the system shows of other sockets: nothing is
 // opened and nobody is called.
-//
-// Lives on: main thread.
 
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { bootstrapAddress } from "../../base/bootstrap-address.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import {
   EVERY_ADDRESS,
   EVERY_IPV4,

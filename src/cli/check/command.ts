@@ -1,13 +1,11 @@
 // `gofka start --check`: what a start would come to, for people to read. Nothing is started or written, and
 // no port is opened; the settings, directories and addresses are judged by what a start judges them by.
-//
-// Lives on: main thread.
 
 import { StartRefused } from "../../base/start-refused.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { machineName } from "../../net/machine-name.ts";
-import { bootstrapAddress } from "../../base/bootstrap-address.ts";
-import { listenerDoubts, nodeTlsOf } from "../../start-node.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
+import { listenerDoubts, nodeTlsOf } from "../../start/start-node.ts";
 import type { StartArguments } from "../arguments.ts";
 import type { StartSettings } from "../start-settings.ts";
 import { defaultWorkers } from "../threads-ahead.ts";

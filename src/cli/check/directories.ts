@@ -1,14 +1,12 @@
 // What a start would find in its data directories, and whether it would refuse them: the node's own
 // preparation, run over a disk that is looked at and never written to.
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { identityOf, Preparation } from "../../actors/log-directory/preparation.ts";
 import { faultOf } from "../../base/errno.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { FaultRaised, success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { FaultRaised, success } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { DirectoryEntry, DiskRequest, LogLevel } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -1,6 +1,4 @@
 // The settings of a node as lines for people: each with its value and where that comes from.
-//
-// Lives on: main thread (pure).
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerKeys } from "../../config/keys.ts";

@@ -1,6 +1,4 @@
 // What was typed after `gofka cluster`, made into plain data or one clear complaint.
-//
-// Lives on: main thread (pure).
 
 import type { OptionKinds } from "../options.ts";
 import { readWords, settingOf, wholeNumber } from "../options.ts";

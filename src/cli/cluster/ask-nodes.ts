@@ -1,14 +1,12 @@
 // Asks the nodes of a local cluster over Kafka's protocol, all at once: the first that can tell is enough.
-//
-// Lives on: main thread.
 
-import type { Outcome } from "../../base/outcome.ts";
-import { failure } from "../../base/outcome.ts";
-import { Cluster } from "../../client/cluster.ts";
-import type { ApiPair } from "../../client/connection.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
+import { Cluster } from "../../../clients/node/src/cluster.ts";
+import type { ApiPair } from "../../../clients/node/src/connection.ts";
 import { tcpSockets } from "../../net/sockets.ts";
-import type { Draft, Infer, Message, Shape } from "../../protocol/schema.ts";
-import { realClock } from "../../runtime/threads/clock.ts";
+import type { Draft, Infer, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import type { NodePlan } from "./plan.ts";
 import { HOST } from "./plan.ts";
 

@@ -1,7 +1,5 @@
 // Runs what was typed after `gofka cluster` and answers with the exit code. The cluster's folder says
 // which nodes there are; which of them run is looked up each time.
-//
-// Lives on: main thread.
 
 import { StartRefused } from "../../base/start-refused.ts";
 import type { ClusterArguments } from "./arguments.ts";

@@ -3,15 +3,13 @@
 //
 // Whose process it is, the lock of its data directory says: the node writes it, and it tells this
 // process from a later one of the same id. So there is no file of process ids that could be stale.
-//
-// Lives on: main thread.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { StartRefused } from "../../base/start-refused.ts";
-import { monotonicMs, pause } from "../../base/timers.ts";
+import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
 import { holderOf } from "../../storage/directory-lock/directory-lock.ts";
 import { statOf } from "../../storage/directory-lock/processes.ts";
 import type { ClusterPlan, NodePlan } from "./plan.ts";

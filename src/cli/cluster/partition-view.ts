@@ -1,11 +1,12 @@
 // The partitions of all topics, internal ones included, as a cluster's nodes tell them: who leads, who has a
 // replica, and whose is in sync.
-//
-// Lives on: main thread.
 
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
-import { MetadataRequest, MetadataResponse } from "../../protocol/messages/03-metadata.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import { ask, askNodes } from "./ask-nodes.ts";
 import type { NodePlan } from "./plan.ts";
 

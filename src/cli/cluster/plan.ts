@@ -1,12 +1,10 @@
 // What a local cluster is made of: for each node its number, its ports and its place in the cluster's
 // folder. Written down in that folder once, because the nodes know one another by these ports.
-//
-// Lives on: main thread.
 
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join, resolve } from "node:path";
-import { decodeText } from "../../base/decode-text.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import { StartRefused } from "../../base/start-refused.ts";
 
 export type NodePlan = {

@@ -1,27 +1,25 @@
 // How a cluster's quorum is, as its nodes tell it over Kafka's protocol: who leads, how far each of the
 // others is behind, and which brokers are fenced.
-//
-// Lives on: main thread.
 
 import { existsSync } from "node:fs";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
-import { monotonicMs, pause } from "../../base/timers.ts";
-import type { Cluster } from "../../client/cluster.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
+import type { Cluster } from "../../../clients/node/src/cluster.ts";
 import { GOFKA_VERSION } from "../../metadata/features.ts";
-import { describeError, ErrorCode } from "../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../protocol/messages/18-api-versions.ts";
+} from "../../../protocol/src/kafka/messages/18-api-versions.ts";
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from "../../protocol/messages/55-describe-quorum.ts";
+} from "../../../protocol/src/kafka/messages/55-describe-quorum.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../protocol/messages/60-describe-cluster.ts";
+} from "../../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import { ask, askNodes } from "./ask-nodes.ts";
 import { textFrom } from "./node-process.ts";
 import type { NodePlan } from "./plan.ts";

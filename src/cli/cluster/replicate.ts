@@ -1,16 +1,14 @@
 // `gofka cluster replicate N`: partitions that have fewer replicas get more, on the nodes that have the fewest,
 // and the command tells how far the copying is. The nodes copy by themselves: who ends the command stops nothing.
-//
-// Lives on: main thread.
 
 import { StartRefused } from "../../base/start-refused.ts";
-import { monotonicMs, pause } from "../../base/timers.ts";
+import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
 import { withMoreReplicas } from "../../metadata/more-replicas.ts";
-import { describeError, ErrorCode } from "../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from "../../protocol/messages/45-alter-partition-reassignments.ts";
+} from "../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
 import { ask, askNode } from "./ask-nodes.ts";
 import type { PartitionsView, PartitionView } from "./partition-view.ts";
 import { viewPartitions } from "./partition-view.ts";

@@ -1,7 +1,5 @@
 // A cluster inside another program: every node is a process of its own, a child of this one, so that it
 // can be killed, paused and started again as a real one can. No child outlives the program.
-//
-// Lives on: main thread.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -9,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StartRefused } from "../../base/start-refused.ts";
-import { clearTimeout, monotonicMs, pause, setTimeout } from "../../base/timers.ts";
+import { clearTimeout, monotonicMs, pause, setTimeout } from "../../../protocol/src/base/timers.ts";
 import { checkOptions, settingsOf } from "../program-options.ts";
 import type { Launched, NodeState } from "./node-process.ts";
 import { launch } from "./node-process.ts";

@@ -1,11 +1,9 @@
 // `gofka cluster status`: a table of the nodes, with what their processes show from outside beside what
 // the quorum says of them.
-//
-// Lives on: main thread.
 
-import { failure, success } from "../../base/outcome.ts";
-import { AdminRequests } from "../../client/admin/requests.ts";
-import { ClientError } from "../../client/client-error.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { GOFKA_VERSION, latestGofkaVersion } from "../../metadata/features.ts";
 import { lookAtCluster } from "../verbs/cluster/look.ts";
 import { askNodes } from "./ask-nodes.ts";

@@ -1,17 +1,15 @@
 // `gofka compat TOOL ...`: Kafka's own tools by their flags and with their output, for scripts that exist.
-//
-// Lives on: main thread.
 
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import type { KafkaOptions } from "../../client/api/kafka-options.ts";
-import { kafkaOptionsFrom } from "../../client/client-properties.ts";
-import { ClientError } from "../../client/client-error.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
+import { kafkaOptionsFrom } from "../../../clients/node/src/client-properties.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { connectWith, readProperties } from "../frame/connect.ts";
 import { Complaint, ExitCode, notUnderstood } from "../frame/exit-codes.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import { outliveLostOutput, processTerminal } from "../frame/terminal.ts";
 import { visibleLines } from "../frame/visible.ts";
-import { tokensFrom } from "../../net/oauth-tokens.ts";
+import { tokensFrom } from "../../../protocol/src/adapters/oauth-tokens.ts";
 import type { JavaOptions, JavaSpec } from "./java-options.ts";
 import type { Tool } from "./tool.ts";
 import { sentenceOf } from "./tool.ts";

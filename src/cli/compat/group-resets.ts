@@ -1,9 +1,7 @@
 // `--reset-offsets` of kafka-consumer-groups.sh.
-//
-// Lives on: main thread.
 
-import { describeGroups } from "../../client/admin/describe-groups.ts";
-import { setGroupOffsets } from "../../client/admin/group-offsets.ts";
+import { describeGroups } from "../../../clients/node/src/admin/describe-groups.ts";
+import { setGroupOffsets } from "../../../clients/node/src/admin/group-offsets.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import { partitionsOf } from "../verbs/choose.ts";
 import { planFor, planFromFile } from "../verbs/groups/reset.ts";

@@ -1,6 +1,4 @@
 // Words as Kafka's own tools read them: `--topic orders`, `--topic=orders`, `--top orders` where nothing else begins so.
-//
-// Lives on: main thread (pure).
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 

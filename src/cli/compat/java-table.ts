@@ -1,7 +1,5 @@
 // Tables as Kafka's tools print them: each column as wide as its longest cell, and at least as its format says. The
 // last one is not filled up.
-//
-// Lives on: anywhere (pure).
 
 export type Column = { readonly head: string; readonly least: number };
 

@@ -1,12 +1,10 @@
 // kafka-console-consumer.sh.
-//
-// Lives on: main thread.
 
-import { monotonicMs } from "../../base/timers.ts";
-import type { ConsumedRecord } from "../../client/consumer.ts";
-import { PromisingGroupConsumer } from "../../client/group/promising-group-consumer.ts";
-import { Consumer } from "../../client/consumer.ts";
-import { realRandom } from "../../runtime/threads/random.ts";
+import { monotonicMs } from "../../../protocol/src/base/timers.ts";
+import type { ConsumedRecord } from "../../../clients/node/src/consumer.ts";
+import { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
+import { Consumer } from "../../../clients/node/src/consumer.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import { placesToRead } from "../records/places-to-read.ts";
 import { Interruption } from "../records/interruption.ts";

@@ -1,8 +1,6 @@
 // kafka-console-producer.sh.
-//
-// Lives on: main thread.
 
-import { codecNames } from "../../codec/compression.ts";
+import { codecNames } from "../../../protocol/src/codec/compression.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import type { Header } from "../records/json-record.ts";
 import { linesOf } from "../records/lines.ts";

@@ -1,15 +1,13 @@
 // kafka-consumer-groups.sh.
-//
-// Lives on: main thread.
 
-import type { DescribedMember } from "../../client/admin/describe-groups.ts";
-import type { GroupProgress } from "../../client/admin/group-progress.ts";
-import { describeProgress } from "../../client/admin/group-progress.ts";
-import { deleteGroupOffsets } from "../../client/admin/group-offsets.ts";
-import type { ListedGroup } from "../../client/admin/groups.ts";
-import { deleteGroups, listGroups } from "../../client/admin/groups.ts";
-import { describeTopics } from "../../client/admin/topics.ts";
-import type { ClientError } from "../../client/client-error.ts";
+import type { DescribedMember } from "../../../clients/node/src/admin/describe-groups.ts";
+import type { GroupProgress } from "../../../clients/node/src/admin/group-progress.ts";
+import { describeProgress } from "../../../clients/node/src/admin/group-progress.ts";
+import { deleteGroupOffsets } from "../../../clients/node/src/admin/group-offsets.ts";
+import type { ListedGroup } from "../../../clients/node/src/admin/groups.ts";
+import { deleteGroups, listGroups } from "../../../clients/node/src/admin/groups.ts";
+import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { Complaint, ExitCode } from "../frame/exit-codes.ts";
 import { partitionsOf } from "../verbs/choose.ts";
 import type { Tool, ToolCall } from "./tool.ts";

@@ -1,23 +1,21 @@
 // kafka-topics.sh.
-//
-// Lives on: main thread.
 
-import type { DescribedConfig } from "../../client/admin/configs.ts";
-import { describeConfigs } from "../../client/admin/configs.ts";
-import { listPartitionReassignments } from "../../client/admin/partitions.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import type { DescribedTopic } from "../../client/admin/topics.ts";
+import type { DescribedConfig } from "../../../clients/node/src/admin/configs.ts";
+import { describeConfigs } from "../../../clients/node/src/admin/configs.ts";
+import { listPartitionReassignments } from "../../../clients/node/src/admin/partitions.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../clients/node/src/admin/topics.ts";
 import {
   createPartitions,
   createTopics,
   deleteTopics,
   describeTopics,
-} from "../../client/admin/topics.ts";
+} from "../../../clients/node/src/admin/topics.ts";
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from "../../protocol/messages/75-describe-topic-partitions.ts";
-import type { Infer } from "../../protocol/schema.ts";
+} from "../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
+import type { Infer } from "../../../protocol/src/kafka/schema.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import type { Tool, ToolCall } from "./tool.ts";
 import type { JavaOptions } from "./java-options.ts";

@@ -1,9 +1,7 @@
 // What one of Kafka's tools is made of.
-//
-// Lives on: main thread.
 
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import type { ClientError } from "../../client/client-error.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import type { JavaOptions, JavaSpec } from "./java-options.ts";
 

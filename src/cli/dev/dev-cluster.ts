@@ -1,6 +1,4 @@
 // What `gofka dev` starts: one node in this process, or several in processes of their own that end with it.
-//
-// Lives on: main thread.
 
 import { isStartRefused, StartRefused } from "../../base/start-refused.ts";
 import type { LogLevel } from "../../runtime/ports.ts";

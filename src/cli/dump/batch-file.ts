@@ -1,9 +1,12 @@
 // The batches of a segment or of a snapshot, one after another, however large the file is.
-//
-// Lives on: main thread.
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
-import { batchSizeOf, isOldMessage, recordsAt, magicOf } from "../../protocol/record-batch.ts";
+import {
+  batchSizeOf,
+  isOldMessage,
+  recordsAt,
+  magicOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 
 export type PlacedBatch = { readonly position: number; readonly batch: Uint8Array };

@@ -1,15 +1,13 @@
 // What is in the records that a cluster keeps for itself, by the topic that they lie in: metadata, groups, transactions.
-//
-// Lives on: main thread (pure).
 
 import { basename, dirname, resolve } from "node:path";
-import { exactJson } from "../../protocol/json/convert.ts";
-import type { Json } from "../../protocol/json/text.ts";
-import { isRawNumber, isWhole } from "../../protocol/json/text.ts";
-import type { RecordView } from "../../protocol/record-batch.ts";
-import { metadataRecordKindOf } from "../../protocol/records/metadata-record.ts";
-import { messagesByName } from "../../protocol/registry.ts";
-import { Reader, WireError } from "../../protocol/wire.ts";
+import { exactJson } from "../../../protocol/src/kafka/json/convert.ts";
+import type { Json } from "../../../protocol/src/kafka/json/text.ts";
+import { isRawNumber, isWhole } from "../../../protocol/src/kafka/json/text.ts";
+import type { RecordView } from "../../../protocol/src/kafka/record-batch.ts";
+import { metadataRecordKindOf } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { messagesByName } from "../../../protocol/src/kafka/registry.ts";
+import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { Value } from "../frame/verb.ts";
 import { textOf } from "../records/json-record.ts";
 

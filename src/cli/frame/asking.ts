@@ -1,6 +1,4 @@
 // One question on the terminal, and the line that is typed for an answer.
-//
-// Lives on: main thread.
 
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";

@@ -1,9 +1,7 @@
 // What a command is given when it runs, and how it answers. Answers go to stdout in the format that was asked for;
 // all else goes to stderr.
-//
-// Lives on: main thread.
 
-import type { AdminRequests } from "../../client/admin/requests.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { csvOf, jsonOf, yamlOf } from "./data-forms.ts";
 import type { Format, Given } from "./given.ts";
 import { Progress } from "./progress.ts";

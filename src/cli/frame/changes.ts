@@ -1,8 +1,6 @@
 // What came of several changes: a row for each, the reason beside those that were refused, and an exit code.
-//
-// Lives on: main thread.
 
-import type { ClientError } from "../../client/client-error.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import type { Call } from "./call.ts";
 import { ExitCode } from "./exit-codes.ts";
 import { hintFor } from "./explain-error.ts";

@@ -1,6 +1,4 @@
 // What a shell offers behind `gofka ...` when somebody presses Tab.
-//
-// Lives on: main thread.
 
 import type { OptionKinds } from "../options.ts";
 import { logLevels } from "../options.ts";
@@ -116,7 +114,7 @@ async function namesOf(
       const own = topics.filter(({ isInternal }) => !isInternal);
       return own.flatMap(({ name }) => name ?? []).sort();
     }
-    const { listGroups } = await import("../../client/admin/groups.ts");
+    const { listGroups } = await import("../../../clients/node/src/admin/groups.ts");
     return (await listGroups(requests)).groups.map(({ groupId }) => groupId);
   } catch {
     // Nobody wants to read of a broker that is away while he types.

@@ -1,6 +1,4 @@
 // Asks before something is done that cannot be taken back.
-//
-// Lives on: main thread.
 
 import { Complaint, notUnderstood } from "./exit-codes.ts";
 import type { Given } from "./given.ts";

@@ -1,18 +1,16 @@
 // From `--bootstrap-server` and `--command-config` to a cluster that can be asked.
-//
-// Lives on: main thread.
 
 import { readFileSync } from "node:fs";
-import { decodeText } from "../../base/decode-text.ts";
-import { AdminRequests } from "../../client/admin/requests.ts";
-import { settingsOf } from "../../client/api/client-settings.ts";
-import type { KafkaOptions } from "../../client/api/kafka-options.ts";
-import { Session } from "../../client/api/session.ts";
-import { ClientError } from "../../client/client-error.ts";
-import { parseProperties } from "../../config/server-properties.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
+import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { settingsOf } from "../../../clients/node/src/api/client-settings.ts";
+import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
+import { Session } from "../../../clients/node/src/api/session.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
+import { parseProperties } from "../../../protocol/src/properties/server-properties.ts";
 import { tcpSockets } from "../../net/sockets.ts";
-import { realClock } from "../../runtime/threads/clock.ts";
-import { realRandom } from "../../runtime/threads/random.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
 import type { Given } from "./given.ts";
 
@@ -33,8 +31,8 @@ export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
   const servers = given.text("--bootstrap-server");
   const file = given.text("--command-config");
   if (file === undefined) return { ...own, brokers: servers ?? DEFAULT_SERVER };
-  const { kafkaOptionsFrom } = await import("../../client/client-properties.ts");
-  const { tokensFrom } = await import("../../net/oauth-tokens.ts");
+  const { kafkaOptionsFrom } = await import("../../../clients/node/src/client-properties.ts");
+  const { tokensFrom } = await import("../../../protocol/src/adapters/oauth-tokens.ts");
   const properties = readProperties(file);
   // Who names a file means its brokers, whatever a variable says that was set long ago.
   const isWeaker = given.isTyped("--command-config") && !given.isTyped("--bootstrap-server");

@@ -1,6 +1,4 @@
 // Rows for programs: JSON, YAML and CSV. All fields are there, under the names that the command declares.
-//
-// Lives on: anywhere (pure).
 
 import type { Row } from "./text-form.ts";
 import type { Fields, Value } from "./verb.ts";

@@ -1,6 +1,4 @@
 // With what a command ends, and what it says where it does not do what it was asked to.
-//
-// Lives on: main thread (data).
 
 export const ExitCode = {
   DONE: 0,

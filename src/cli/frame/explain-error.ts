@@ -1,8 +1,6 @@
 // From an error of the client to a sentence that says what to type next.
-//
-// Lives on: main thread (pure).
 
-import type { ClientError } from "../../client/client-error.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { Complaint, ExitCode } from "./exit-codes.ts";
 
 /** By Kafka's name of the error. */

@@ -1,9 +1,7 @@
 // What was typed behind a command, checked against what the command declares.
-//
-// Lives on: main thread (pure).
 
-import type { TimeUnit } from "../../base/time-units.ts";
-import { unitsMs } from "../../base/time-units.ts";
+import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
+import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import type { OptionKinds, ReadWord } from "../options.ts";
 import { readWords } from "../options.ts";
 import { notUnderstood } from "./exit-codes.ts";

@@ -1,6 +1,4 @@
 // The help pages, made from what the commands declare.
-//
-// Lives on: main thread.
 
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles } from "../nouns.ts";

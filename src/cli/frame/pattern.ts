@@ -1,6 +1,4 @@
 // Names with `*` for any letters and `?` for one, as in a shell.
-//
-// Lives on: anywhere (pure).
 
 /** Whether a name is one of these or fits one of them; without any all do. */
 export function patternOf(words: readonly string[]): (name: string) => boolean {

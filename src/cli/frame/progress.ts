@@ -1,9 +1,7 @@
 // Tells what a command is at once that takes longer than a second: on a terminal in one line that goes again, elsewhere
 // in a line now and then.
-//
-// Lives on: main thread.
 
-import { clearInterval, monotonicMs, setInterval } from "../../base/timers.ts";
+import { clearInterval, monotonicMs, setInterval } from "../../../protocol/src/base/timers.ts";
 import type { Terminal } from "./terminal.ts";
 import { visible } from "./visible.ts";
 

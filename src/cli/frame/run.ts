@@ -1,9 +1,7 @@
 // Runs what was typed after `gofka`, where it is a command of the table in nouns.ts, and answers with the exit code.
-//
-// Lives on: main thread.
 
 import { isStartRefused } from "../../base/start-refused.ts";
-import { nearestName } from "../../base/nearest-name.ts";
+import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { startIsOver } from "../../runtime/threads/compile-cache.ts";
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
@@ -107,7 +105,7 @@ async function run({ called, command, typed }: Found, terminal: Terminal): Promi
 async function complaintOf(error: unknown): Promise<Complaint> {
   if (error instanceof Complaint) return error;
   if (isStartRefused(error)) return new Complaint(error.message);
-  const { ClientError } = await import("../../client/client-error.ts");
+  const { ClientError } = await import("../../../clients/node/src/client-error.ts");
   if (!(error instanceof ClientError)) throw error;
   const { explained } = await import("./explain-error.ts");
   return explained(error);

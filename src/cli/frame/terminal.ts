@@ -1,6 +1,4 @@
 // Where a command writes to and asks. The real one is the process's; tests have their own.
-//
-// Lives on: main thread.
 
 import { once } from "node:events";
 import { isatty } from "node:tty";

@@ -1,7 +1,5 @@
 // Rows for people: a table, or one line for each field where the terminal is too narrow for the table or
 // a row has rows of its own.
-//
-// Lives on: anywhere (pure).
 
 import type { Fields, FieldSpec, Value } from "./verb.ts";
 import { fieldOf } from "./verb.ts";

@@ -1,7 +1,5 @@
 // What a command of `gofka` is made of, as data: what it takes, what it gives, and what it runs. Help,
 // completion, the reference in docs/ and the checks of what was typed all follow from it.
-//
-// Lives on: main thread (types and data).
 
 import type { Call } from "./call.ts";
 

@@ -1,7 +1,5 @@
 // Text of others (names, messages, reasons) as it may be shown: a terminal obeys what it is sent, and anybody
 // who can name a group could send it something.
-//
-// Lives on: anywhere (pure).
 
 /** Control characters, and those that turn the direction of what follows. */
 const obeyed = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;

@@ -1,9 +1,7 @@
 // Puts changes of partitions that have one cause into one line. A node that stops changes every partition that it has.
-//
-// Lives on: anywhere (pure).
 
-import type { HistoryEvent, PartitionsChanged } from "../../protocol/history-event.ts";
-import { rangesOf } from "../../protocol/history-event.ts";
+import type { HistoryEvent, PartitionsChanged } from "../../../protocol/src/kafka/history-event.ts";
+import { rangesOf } from "../../../protocol/src/kafka/history-event.ts";
 import { counted } from "../frame/counted.ts";
 import { inSyncParts, nodesText, sentenceOf, subjectOf } from "./sentences.ts";
 import { numbersIn } from "./standing.ts";

@@ -1,9 +1,7 @@
 // How the lag of a group has gone over the last hour, in a sentence.
-//
-// Lives on: anywhere (pure).
 
-import type { Curves } from "../../protocol/curves.ts";
-import { spans } from "../../protocol/curves.ts";
+import type { Curves } from "../../../protocol/src/kafka/curves.ts";
+import { spans } from "../../../protocol/src/kafka/curves.ts";
 import { counted } from "../frame/counted.ts";
 import { spanText } from "../verbs/times.ts";
 

@@ -1,8 +1,6 @@
 // Moments as people name them: a time of day, a date, or how long ago; and back as text.
-//
-// Lives on: anywhere (pure).
 
-import type { HistoryQuery } from "../../protocol/history-query.ts";
+import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 import { durationOf, isoTime, timeOf } from "../verbs/times.ts";
 

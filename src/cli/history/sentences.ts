@@ -1,6 +1,4 @@
 // Events of the history in sentences for people who do not know the code.
-//
-// Lives on: anywhere (pure).
 
 import type {
   HistoryEvent,
@@ -8,7 +6,7 @@ import type {
   RebalanceBegan,
   RebalanceOver,
   SettingChanged,
-} from "../../protocol/history-event.ts";
+} from "../../../protocol/src/kafka/history-event.ts";
 import { counted } from "../frame/counted.ts";
 import { namesInLine } from "../verbs/choose.ts";
 import { spanText } from "../verbs/times.ts";

@@ -1,9 +1,7 @@
 // What held at a moment in the past, worked out from what changed before and after it.
-//
-// Lives on: anywhere (pure).
 
-import type { HistoryEvent, PartitionsChanged } from "../../protocol/history-event.ts";
-import { isInRanges } from "../../protocol/history-event.ts";
+import type { HistoryEvent, PartitionsChanged } from "../../../protocol/src/kafka/history-event.ts";
+import { isInRanges } from "../../../protocol/src/kafka/history-event.ts";
 
 export type PartitionStanding = {
   readonly partition: number;

@@ -1,6 +1,4 @@
 // The story of a group as people read it: paragraphs, no table.
-//
-// Lives on: anywhere (pure).
 
 import { visible } from "../frame/visible.ts";
 import { counted } from "../frame/counted.ts";

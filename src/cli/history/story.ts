@@ -1,14 +1,12 @@
 // The rebalances of a group as a story: those that follow each other closely are one episode, as a deploy makes them. It
 // says what happened, who held it up, and what to do.
-//
-// Lives on: anywhere (pure).
 
 import type {
   HistoryEvent,
   MemberChange,
   RebalanceBegan,
   RebalanceOver,
-} from "../../protocol/history-event.ts";
+} from "../../../protocol/src/kafka/history-event.ts";
 import { counted } from "../frame/counted.ts";
 import { namesInLine } from "../verbs/choose.ts";
 import { spanText } from "../verbs/times.ts";

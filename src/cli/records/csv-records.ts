@@ -1,9 +1,7 @@
 // Rows of CSV as records: the value is a JSON object with the names of the columns.
-//
-// Lives on: main thread.
 
 import { CsvReader, separatorIn } from "../../base/csv.ts";
-import { nearestName } from "../../base/nearest-name.ts";
+import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { counted } from "../frame/counted.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Line } from "./lines.ts";

@@ -1,6 +1,4 @@
 // Backslash escapes in delimiters and format strings, as kcat reads them, and `\uXXXX`.
-//
-// Lives on: main thread (pure).
 
 const letters: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "0": "\0" };
 

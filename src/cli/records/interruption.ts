@@ -1,6 +1,4 @@
 // Ctrl-C while a command has something to bring to an end. The second one ends it at once.
-//
-// Lives on: main thread.
 
 import { constants } from "node:os";
 

@@ -1,7 +1,5 @@
 // Splits JSON that isn't one value a line: the elements of arrays, and objects that spread over many lines. A file may be
 // larger than memory, so each element is passed on once it is whole.
-//
-// Lives on: main thread.
 
 import { Complaint } from "../frame/exit-codes.ts";
 import { LINE_BYTES_MAX } from "./lines.ts";

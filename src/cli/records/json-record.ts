@@ -3,11 +3,9 @@
 //   {"topic":"orders","partition":0,"offset":7,"timestamp":1767225600000,"key":"k","value":"v","headers":[]}
 //
 // Bytes that are no text stand as base64, in `keyBase64`, `valueBase64` and a header's `valueBase64`.
-//
-// Lives on: main thread (pure).
 
-import { isRawNumber, parseExactJson } from "../../base/exact-json.ts";
-import { nearestName } from "../../base/nearest-name.ts";
+import { isRawNumber, parseExactJson } from "../../../protocol/src/base/exact-json.ts";
+import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { exportedTimeOf } from "../verbs/times.ts";
 
 export type Header = { readonly key: string; readonly value: Uint8Array | null };

@@ -1,6 +1,4 @@
 // How long things took, by whole milliseconds as Kafka's performance tools tell it: memory does not grow with them.
-//
-// Lives on: main thread (pure).
 
 export class Latencies {
   private readonly counts = new Map<number, number>();

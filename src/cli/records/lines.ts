@@ -1,6 +1,4 @@
 // Splits a pipe or a file into lines. They stay bytes, because a record may hold anything.
-//
-// Lives on: main thread.
 
 import { Complaint } from "../frame/exit-codes.ts";
 

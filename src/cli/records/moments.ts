@@ -1,9 +1,7 @@
 // Where reading begins and ends, as people write it: `beginning`, `end`, an offset, a time, or how long ago.
-//
-// Lives on: main thread (pure).
 
-import type { TimeUnit } from "../../base/time-units.ts";
-import { unitsMs } from "../../base/time-units.ts";
+import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
+import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 import { dateOf } from "../verbs/times.ts";
 

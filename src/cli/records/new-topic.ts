@@ -1,9 +1,7 @@
 // Creates a topic for records that exist already, from a backup or another topic, and writes them to it.
-//
-// Lives on: main thread.
 
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import { createTopics } from "../../client/admin/topics.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { createTopics } from "../../../clients/node/src/admin/topics.ts";
 import type { Call } from "../frame/call.ts";
 import { counted } from "../frame/counted.ts";
 import { Complaint, ExitCode } from "../frame/exit-codes.ts";

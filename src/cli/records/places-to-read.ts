@@ -1,12 +1,10 @@
 // From "the last ten of each partition, until now" to offsets.
-//
-// Lives on: main thread.
 
-import type { Assignment } from "../../client/consumer.ts";
-import type { OffsetAt } from "../../client/admin/offsets.ts";
-import { listOffsets } from "../../client/admin/offsets.ts";
-import type { AdminRequests, TopicPartition } from "../../client/admin/requests.ts";
-import { describeTopics } from "../../client/admin/topics.ts";
+import type { Assignment } from "../../../clients/node/src/consumer.ts";
+import type { OffsetAt } from "../../../clients/node/src/admin/offsets.ts";
+import { listOffsets } from "../../../clients/node/src/admin/offsets.ts";
+import type { AdminRequests, TopicPartition } from "../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import type { Moment } from "./moments.ts";
 

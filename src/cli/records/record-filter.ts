@@ -1,8 +1,10 @@
 // Which records somebody wants to see: by key, by header, by what stands at a path in the value's JSON.
-//
-// Lives on: main thread (pure).
 
-import { isRawNumber, isSameNumber, parseExactJson } from "../../base/exact-json.ts";
+import {
+  isRawNumber,
+  isSameNumber,
+  parseExactJson,
+} from "../../../protocol/src/base/exact-json.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { ShownRecord } from "./json-record.ts";
 import { textOf } from "./json-record.ts";

@@ -1,6 +1,4 @@
 // kcat's format strings: `%t [%p] at %o: %k = %s\n`.
-//
-// Lives on: main thread (pure).
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import { unescaped } from "./escapes.ts";

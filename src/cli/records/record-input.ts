@@ -1,6 +1,4 @@
 // The input of `gofka produce` as records: lines of text, JSON in lines or arrays, or CSV.
-//
-// Lives on: main thread.
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";

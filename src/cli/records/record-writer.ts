@@ -1,6 +1,4 @@
 // Records as `gofka consume` writes them to stdout.
-//
-// Lives on: main thread (pure but for the terminal).
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Terminal } from "../frame/terminal.ts";

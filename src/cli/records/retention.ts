@@ -1,12 +1,10 @@
 // Protects old records that are written to a topic again. Retention goes by their timestamps, so without this the brokers
 // would delete a restored backup at their next check.
-//
-// Lives on: main thread.
 
-import { unitsMs } from "../../base/time-units.ts";
-import { alterConfigs, describeConfigs } from "../../client/admin/configs.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import { ClientError } from "../../client/client-error.ts";
+import { unitsMs } from "../../../protocol/src/base/time-units.ts";
+import { alterConfigs, describeConfigs } from "../../../clients/node/src/admin/configs.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import { withAdvice } from "../frame/explain-error.ts";
 import { spanText } from "../verbs/times.ts";

@@ -1,18 +1,19 @@
 // Sends the records of a command, and holds it back while too much is on its way.
-//
-// Lives on: main thread.
 
-import { accept } from "../../client/admin/answers.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import { deliveryFailure } from "../../client/api/delivery-failure.ts";
-import type { ClientError } from "../../client/client-error.ts";
-import type { Cluster } from "../../client/cluster.ts";
-import type { DeliveryReport } from "../../client/producer-batch.ts";
-import type { ProducerOptions } from "../../client/producer.ts";
-import { Producer } from "../../client/producer.ts";
-import { RecordRouter } from "../../client/record-router.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../protocol/messages/03-metadata.ts";
+import { accept } from "../../../clients/node/src/admin/answers.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { deliveryFailure } from "../../../clients/node/src/api/delivery-failure.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
+import type { Cluster } from "../../../clients/node/src/cluster.ts";
+import type { DeliveryReport } from "../../../clients/node/src/producer-batch.ts";
+import type { ProducerOptions } from "../../../clients/node/src/producer.ts";
+import { Producer } from "../../../clients/node/src/producer.ts";
+import { RecordRouter } from "../../../clients/node/src/record-router.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import type { TimerHandle } from "../../runtime/ports.ts";
 import type { RecordToSend } from "./json-record.ts";
 

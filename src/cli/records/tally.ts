@@ -1,9 +1,7 @@
 // Counts which lines of an input have been written, so that a command that fails can say where to continue.
-//
-// Lives on: main thread (pure).
 
-import type { ClientError } from "../../client/client-error.ts";
-import { ErrorCode, errorDescriptions } from "../../protocol/error-codes.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
+import { ErrorCode, errorDescriptions } from "../../../protocol/src/kafka/error-codes.ts";
 import { counted } from "../frame/counted.ts";
 import { ExitCode } from "../frame/exit-codes.ts";
 import { explained, hintFor, messageOf } from "../frame/explain-error.ts";

@@ -1,7 +1,5 @@
 // Input as UTF-8, whatever encoding editors and spreadsheets have saved it in. Bytes without a byte order mark pass
 // unchanged, because a record may hold anything.
-//
-// Lives on: main thread.
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 

@@ -1,8 +1,6 @@
 // What was typed after `gofka secure`.
-//
-// Lives on: main thread (pure).
 
-import { withoutBrackets } from "../../base/bootstrap-address.ts";
+import { withoutBrackets } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { OptionKinds } from "../options.ts";
 import { readWords, wholeNumber } from "../options.ts";
 

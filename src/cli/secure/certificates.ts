@@ -1,13 +1,18 @@
 // Makes certificates (X.509, RFC 5280) with nothing but what Node has: keys on the curve P-256, which every client
 // knows, and the few extensions that an authority, a node and a client need.
-//
-// Lives on: main thread.
 
 import type { KeyObject } from "node:crypto";
 import { createHash, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { isIP, SocketAddress } from "node:net";
-import { wallMs } from "../../base/timers.ts";
-import { integer, objectId, partOf, readDer, Tag, writeDer } from "../../base/der.ts";
+import { wallMs } from "../../../protocol/src/base/timers.ts";
+import {
+  integer,
+  objectId,
+  partOf,
+  readDer,
+  Tag,
+  writeDer,
+} from "../../../protocol/src/base/der.ts";
 
 export type Identity = {
   readonly key: KeyObject;

@@ -4,19 +4,17 @@
 //   DIR/authorities/   the keys that sign; they belong on no node
 //   DIR/node-1/        what node 1 needs
 //   DIR/client-*       what clients need
-//
-// Lives on: main thread.
 
 import { createPrivateKey, randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
-import { base64Of } from "../../base/base64.ts";
-import { nodeUri } from "../../base/node-certificate.ts";
+import { base64Of } from "../../../protocol/src/base/base64.ts";
+import { nodeUri } from "../../../protocol/src/base/node-certificate.ts";
 import { StartRefused } from "../../base/start-refused.ts";
 import type { InitialUser } from "../../config/initial-users.ts";
 import { machineName } from "../../net/machine-name.ts";
-import { credentialOf, saltedPassword } from "../../security/sasl/scram-keys.ts";
+import { credentialOf, saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 import { parseSecureArguments, secureUsage } from "./arguments.ts";
 import type { SecureArguments } from "./arguments.ts";
 import type { Identity, NamePart } from "./certificates.ts";

@@ -1,7 +1,5 @@
 // What `gofka secure` writes for those who do not read certificates: settings of a node, and of clients in the terms of
 // each.
-//
-// Lives on: main thread (pure).
 
 import type { InitialUser } from "../../config/initial-users.ts";
 import { initialUserText } from "../../config/initial-users.ts";

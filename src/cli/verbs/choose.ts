@@ -1,8 +1,6 @@
 // From what was typed to what there is: names, patterns, partitions.
-//
-// Lives on: anywhere (pure).
 
-import { nearestName } from "../../base/nearest-name.ts";
+import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import { wholeNumberOf } from "../frame/given.ts";
 import { isPattern, patternOf } from "../frame/pattern.ts";

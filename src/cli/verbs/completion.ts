@@ -1,6 +1,4 @@
 // `gofka completion`.
-//
-// Lives on: main thread.
 
 import { verb } from "../frame/verb.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";

@@ -1,15 +1,13 @@
 // `gofka consume`.
-//
-// Lives on: main thread.
 
-import type { ConsumedRecord } from "../../client/consumer.ts";
-import { Consumer } from "../../client/consumer.ts";
-import { fetchGroupOffsets } from "../../client/admin/group-offsets.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import { describeTopics } from "../../client/admin/topics.ts";
-import type { OffsetToCommit } from "../../client/group/group-offsets.ts";
-import { PromisingGroupConsumer } from "../../client/group/promising-group-consumer.ts";
-import { realClock } from "../../runtime/threads/clock.ts";
+import type { ConsumedRecord } from "../../../clients/node/src/consumer.ts";
+import { Consumer } from "../../../clients/node/src/consumer.ts";
+import { fetchGroupOffsets } from "../../../clients/node/src/admin/group-offsets.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
+import type { OffsetToCommit } from "../../../clients/node/src/group/group-offsets.ts";
+import { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import type { Given } from "../frame/given.ts";
 import { ExitCode, notUnderstood } from "../frame/exit-codes.ts";
 import { isPattern } from "../frame/pattern.ts";

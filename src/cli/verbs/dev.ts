@@ -1,10 +1,8 @@
 // gofka dev: a node, or a few, for a developer's day.
-//
-// Lives on: main thread.
 
 import { createRequire } from "node:module";
-import { monotonicMs, pause } from "../../base/timers.ts";
-import { createTopics, describeTopics } from "../../client/admin/topics.ts";
+import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
+import { createTopics, describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import { NODES_MAX } from "../cluster/plan.ts";
 import type { DevPlan } from "../dev/dev-cluster.ts";
 import { startDevCluster } from "../dev/dev-cluster.ts";

@@ -1,11 +1,9 @@
 // `gofka doctor`: connects as a client does, and follows every address that the brokers tell it.
-//
-// Lives on: main thread.
 
-import { bootstrapAddress } from "../../base/bootstrap-address.ts";
-import type { AdminRequests, Metadata } from "../../client/admin/requests.ts";
-import { addressesOf } from "../../client/api/client-settings.ts";
-import type { KafkaOptions } from "../../client/api/kafka-options.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
+import type { AdminRequests, Metadata } from "../../../clients/node/src/admin/requests.ts";
+import { addressesOf } from "../../../clients/node/src/api/client-settings.ts";
+import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
 import { connectWith, kafkaOptionsOf } from "../frame/connect.ts";
 import { Complaint, ExitCode } from "../frame/exit-codes.ts";
 import { verb } from "../frame/verb.ts";

@@ -1,15 +1,13 @@
 // `gofka history`.
-//
-// Lives on: main thread.
 
-import { wallMs } from "../../base/timers.ts";
-import { findHistory } from "../../client/admin/history.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
+import { wallMs } from "../../../protocol/src/base/timers.ts";
+import { findHistory } from "../../../clients/node/src/admin/history.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { isInternalTopic } from "../../metadata/topic-names.ts";
-import type { CurveName, Curves } from "../../protocol/curves.ts";
-import { spans } from "../../protocol/curves.ts";
-import type { HistoryEvent } from "../../protocol/history-event.ts";
-import type { HistoryQuery } from "../../protocol/history-query.ts";
+import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
+import { spans } from "../../../protocol/src/kafka/curves.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";

@@ -1,10 +1,8 @@
 // Files that people write or that spreadsheets save: any encoding that editors use, any end of line, `-` for stdin.
-//
-// Lives on: main thread.
 
 import { readFileSync } from "node:fs";
 import { CsvReader, separatorIn } from "../../base/csv.ts";
-import { decodeText } from "../../base/decode-text.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import type { Terminal } from "../frame/terminal.ts";
 

@@ -1,11 +1,9 @@
 // `gofka log-dirs`.
-//
-// Lives on: main thread.
 
-import { describeLogDirs } from "../../client/admin/log-dirs.ts";
-import type { AdminRequests } from "../../client/admin/requests.ts";
-import { describeTopics } from "../../client/admin/topics.ts";
-import { comparePartitions } from "../../client/group/topic-partition.ts";
+import { describeLogDirs } from "../../../clients/node/src/admin/log-dirs.ts";
+import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
+import { comparePartitions } from "../../../clients/node/src/group/topic-partition.ts";
 import { errorField, showChanges } from "../frame/changes.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import { verb } from "../frame/verb.ts";

@@ -1,10 +1,8 @@
 // `gofka produce`.
-//
-// Lives on: main thread.
 
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
-import { codecNames } from "../../codec/compression.ts";
+import { codecNames } from "../../../protocol/src/codec/compression.ts";
 import type { Given } from "../frame/given.ts";
 import { Complaint } from "../frame/exit-codes.ts";
 import { messageOf } from "../frame/explain-error.ts";

@@ -1,8 +1,6 @@
 // The options that change settings, which topics, brokers and groups have in common.
-//
-// Lives on: main thread (pure).
 
-import type { ConfigChange } from "../../client/admin/configs.ts";
+import type { ConfigChange } from "../../../clients/node/src/admin/configs.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
 import type { Options } from "../frame/verb.ts";

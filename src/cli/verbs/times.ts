@@ -1,9 +1,7 @@
 // Times and durations, as people and Kafka's tools write them.
-//
-// Lives on: anywhere (pure).
 
-import type { TimeUnit } from "../../base/time-units.ts";
-import { unitsMs } from "../../base/time-units.ts";
+import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
+import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 
 const DATE =

@@ -1,6 +1,4 @@
 // What was typed after `gofka wire`, made into plain data or one clear complaint.
-//
-// Lives on: main thread (pure).
 
 import type { OptionKinds } from "../options.ts";
 import { readWords } from "../options.ts";

@@ -1,11 +1,9 @@
 // The batches inside a field of records: in full, or what each is in a few words. A fetch may end in
 // a part of a batch.
-//
-// Lives on: main thread (pure).
 
-import { batchToJson } from "../../protocol/json/batch.ts";
-import type { Json, JsonObject } from "../../protocol/json/text.ts";
-import { integerJson } from "../../protocol/json/text.ts";
+import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
+import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { integerJson } from "../../../protocol/src/kafka/json/text.ts";
 import {
   batchSizeAt,
   codecNameOf,
@@ -16,7 +14,7 @@ import {
   isTransactional,
   lastOffsetDeltaOf,
   recordCountOf,
-} from "../../protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 
 export function batchesInFull(bytes: Uint8Array): Json {
   return eachBatch(bytes, (batch) => batchToJson(batch));

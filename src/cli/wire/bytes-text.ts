@@ -1,9 +1,7 @@
 // Bytes as people have them at hand: hex with or without anything between, the dumps of xxd, hexdump,
 // tcpdump and Wireshark, base64, or the bytes themselves.
-//
-// Lives on: main thread (pure).
 
-import { decodeText } from "../../base/decode-text.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import type { BytesForm } from "./arguments.ts";
 import { InputError } from "./input-error.ts";
 

@@ -1,11 +1,9 @@
 // Runs what was typed after `gofka wire` and answers with the exit code. Results go to stdout,
 // complaints to stderr.
-//
-// Lives on: main thread.
 
-import { decodeText } from "../../base/decode-text.ts";
-import type { Json } from "../../protocol/json/text.ts";
-import { printJson } from "../../protocol/json/text.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
+import type { Json } from "../../../protocol/src/kafka/json/text.ts";
+import { printJson } from "../../../protocol/src/kafka/json/text.ts";
 import type { BytesForm, ConvertArguments, FrameArguments } from "./arguments.ts";
 import { parseWireArguments, usage } from "./arguments.ts";
 import { bytesFromInput } from "./bytes-text.ts";

@@ -1,13 +1,11 @@
 // Bytes into JSON and JSON into bytes, of one message or of record batches.
-//
-// Lives on: main thread (pure).
 
-import { batchFromJson, batchToJson } from "../../protocol/json/batch.ts";
-import type { JsonObject } from "../../protocol/json/text.ts";
-import { parseJson } from "../../protocol/json/text.ts";
-import { batchSizeAt } from "../../protocol/record-batch.ts";
-import { Reader, Writer } from "../../protocol/wire.ts";
-import { JsonError } from "../../protocol/json/json-error.ts";
+import { batchFromJson, batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
+import type { JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { parseJson } from "../../../protocol/src/kafka/json/text.ts";
+import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
+import { Reader, Writer } from "../../../protocol/src/kafka/wire.ts";
+import { JsonError } from "../../../protocol/src/kafka/json/json-error.ts";
 import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";
 import { namedMessage } from "./named.ts";

@@ -1,15 +1,16 @@
 // Captured frames: which API and version they are of, their header and body as JSON. A frame may come
 // with its length in front or without, and several may follow one another.
-//
-// Lives on: main thread (pure).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
-import type { Api } from "../../protocol/api-keys.ts";
-import { apiOf, apis } from "../../protocol/api-keys.ts";
-import { FRAME_LENGTH_BYTES } from "../../protocol/frame.ts";
-import { requestHeaderVersion, responseHeaderVersion } from "../../protocol/header-versions.ts";
-import type { Json, JsonObject } from "../../protocol/json/text.ts";
-import { Reader, WireError } from "../../protocol/wire.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
+import { apiOf, apis } from "../../../protocol/src/kafka/api-keys.ts";
+import { FRAME_LENGTH_BYTES } from "../../../protocol/src/kafka/frame.ts";
+import {
+  requestHeaderVersion,
+  responseHeaderVersion,
+} from "../../../protocol/src/kafka/header-versions.ts";
+import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import { batchesInFull, batchSummaries } from "./batches.ts";
 import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";

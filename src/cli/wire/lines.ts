@@ -1,8 +1,6 @@
 // Lines out of a stream of bytes, however it is cut into chunks, and of any length.
-//
-// Lives on: main thread (pure).
 
-import { decodeText } from "../../base/decode-text.ts";
+import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 
 const NEWLINE = 0x0a;
 

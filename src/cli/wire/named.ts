@@ -1,11 +1,9 @@
 // What was asked for by name and version, found or refused in words that help.
-//
-// Lives on: main thread (pure).
 
-import type { JsonCodec, Value } from "../../protocol/json/convert.ts";
-import { exactJson } from "../../protocol/json/convert.ts";
-import { messagesByName } from "../../protocol/registry.ts";
-import type { Codec, Message, Shape } from "../../protocol/schema.ts";
+import type { JsonCodec, Value } from "../../../protocol/src/kafka/json/convert.ts";
+import { exactJson } from "../../../protocol/src/kafka/json/convert.ts";
+import { messagesByName } from "../../../protocol/src/kafka/registry.ts";
+import type { Codec, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
 import { InputError } from "./input-error.ts";
 
 /** One version of a message: its bytes and its JSON. */

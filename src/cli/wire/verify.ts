@@ -3,18 +3,16 @@
 //
 //   {"message":"FetchRequest","version":12,"json":{...},"hex":"..."}    other names are ignored
 //   {"json":{...},"hex":"..."}                                          a record batch
-//
-// Lives on: main thread (pure).
 
-import type { HeaderKeys } from "../../protocol/json/batch.ts";
-import { batchFromJson, batchToJson } from "../../protocol/json/batch.ts";
-import type { Value } from "../../protocol/json/convert.ts";
-import { firstDifference } from "../../protocol/json/differs.ts";
-import { JsonError } from "../../protocol/json/json-error.ts";
-import type { Json, JsonObject } from "../../protocol/json/text.ts";
-import { isJsonObject, parseJson } from "../../protocol/json/text.ts";
-import { codecNameOf, computeCrc, crcOf } from "../../protocol/record-batch.ts";
-import { DraftError, Reader, WireError, Writer } from "../../protocol/wire.ts";
+import type { HeaderKeys } from "../../../protocol/src/kafka/json/batch.ts";
+import { batchFromJson, batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
+import type { Value } from "../../../protocol/src/kafka/json/convert.ts";
+import { firstDifference } from "../../../protocol/src/kafka/json/differs.ts";
+import { JsonError } from "../../../protocol/src/kafka/json/json-error.ts";
+import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { isJsonObject, parseJson } from "../../../protocol/src/kafka/json/text.ts";
+import { codecNameOf, computeCrc, crcOf } from "../../../protocol/src/kafka/record-batch.ts";
+import { DraftError, Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
 import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";
 import { namedMessage } from "./named.ts";

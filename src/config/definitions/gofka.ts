@@ -1,6 +1,4 @@
 // Keys that Gofka has and Kafka has not.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, password, string } from "../definition.ts";

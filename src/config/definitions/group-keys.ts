@@ -1,7 +1,5 @@
 // What one consumer group may be configured to (`GroupConfig`). Each key falls back to the broker's of
 // the same name with `group.` before it.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int } from "../definition.ts";

@@ -1,6 +1,4 @@
 // Consumer and streams groups and their committed offsets.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int, intMax, list, long, short, string } from "../definition.ts";

@@ -1,6 +1,4 @@
 // The logs on disk: segments, retention, flushing, timestamps. Most are the default of a topic's key.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, longMax, string } from "../definition.ts";

@@ -1,6 +1,4 @@
 // Listeners, connections, and how much of clients' requests may be in memory.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int, intMax, list, long, string } from "../definition.ts";

@@ -1,6 +1,4 @@
 // Who the node is, where it keeps its data, and what it does beside serving clients.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, int, list, long, longMax, string } from "../definition.ts";

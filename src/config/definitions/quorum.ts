@@ -1,6 +1,4 @@
 // The metadata quorum and its log.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, list, long, string } from "../definition.ts";

@@ -1,7 +1,5 @@
 // Keys of older Kafka releases that Kafka 4 no longer has. A file that still holds one is accepted and
 // the line is named in a warning, as an upgrade should not fail over a setting that has no effect.
-//
-// Lives on: anywhere (data).
 
 const zookeeper = "ZooKeeper is no longer used";
 const formats = "the record format is always v2";

@@ -1,6 +1,4 @@
 // Copying partitions between nodes.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, int, long, longMax, string } from "../definition.ts";

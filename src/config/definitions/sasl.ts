@@ -1,6 +1,4 @@
 // SASL logins.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import {

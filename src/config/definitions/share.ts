@@ -1,6 +1,4 @@
 // Share groups and their coordinator.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int, list, short, string } from "../definition.ts";

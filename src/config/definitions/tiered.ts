@@ -1,6 +1,4 @@
 // Tiered storage. Accepted and described; no tier is served yet.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, long, longMax, string } from "../definition.ts";

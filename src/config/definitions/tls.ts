@@ -1,6 +1,4 @@
 // TLS and who may do what.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, list, long, password, string } from "../definition.ts";

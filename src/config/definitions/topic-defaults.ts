@@ -1,6 +1,4 @@
 // How topics come and go.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, long } from "../definition.ts";

@@ -1,6 +1,4 @@
 // The keys a topic may set for itself.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, longMax, string } from "../definition.ts";

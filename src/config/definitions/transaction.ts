@@ -1,6 +1,4 @@
 // Idempotent producers and transactions.
-//
-// Lives on: anywhere (data).
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, short } from "../definition.ts";

@@ -1,9 +1,7 @@
 // Whether a node is alive, so that it need not be started anew, and whether it is ready: clients can come, and another
 // node may be restarted. Each answer says why not.
-//
-// Lives on: HTTP thread.
 
-import type { NodeStanding } from "../../node-report.ts";
+import type { NodeStanding } from "../../node/node-report.ts";
 import type { Route } from "../route.ts";
 import { json } from "../route.ts";
 

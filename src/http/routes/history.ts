@@ -1,10 +1,8 @@
 // What this node remembers: changes with their causes, and numbers over time. For consoles; `gofka history` asks over
 // Kafka's protocol and puts the answers of all nodes together.
-//
-// Lives on: HTTP thread.
 
-import type { HistoryQuery } from "../../protocol/history-query.ts";
-import { historyQueryIn } from "../../protocol/history-query.ts";
+import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
+import { historyQueryIn } from "../../../protocol/src/kafka/history-query.ts";
 import type { Route } from "../route.ts";
 import { json, refusal } from "../route.ts";
 

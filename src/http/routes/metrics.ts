@@ -1,10 +1,13 @@
 // `/metrics`: the node is asked, and what it tells is written out on this thread. Whoever asks while that is under way,
 // or a moment after, gets the same reading, so that no number of scrapes costs clients more than one a second does.
-//
-// Lives on: HTTP thread.
 
-import type { Fault } from "../../base/outcome.ts";
-import { clearTimeout, monotonicMs, setTimeout, wallMs } from "../../base/timers.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import {
+  clearTimeout,
+  monotonicMs,
+  setTimeout,
+  wallMs,
+} from "../../../protocol/src/base/timers.ts";
 import type { HttpSettings } from "../../config/http-config.ts";
 import { Facts, Memory } from "../../metrics/facts.ts";
 import { metrics } from "../../metrics/index.ts";

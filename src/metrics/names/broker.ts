@@ -1,8 +1,6 @@
 // Of a broker as a whole: Kafka's `ReplicaManager`, `LogManager`, `LogCleaner`, `FetchSessionCache`, `KafkaServer`.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { Histogram } from "../../base/histogram.ts";
 import { numbersOf } from "../../actors/meter/rows.ts";
 import type { PartitionRow } from "../../actors/meter/rows.ts";

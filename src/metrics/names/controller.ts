@@ -1,10 +1,8 @@
 // Of the cluster, as the controllers have it: Kafka's `KafkaController`, `ControllerStats`, `MetadataLoader`; and what
 // kafka-exporter tells of brokers, which here the active controller does.
-//
-// Lives on: anywhere (pure).
 
 import type { ControllerReading } from "../../actors/controller/messages.ts";
-import { bootstrapAddress } from "../../base/bootstrap-address.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { Metric } from "../metric.ts";
 import { counter, gauge, labels } from "../metric.ts";
 import { idleShare } from "./sockets.ts";

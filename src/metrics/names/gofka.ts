@@ -1,11 +1,9 @@
 // What no Kafka tells: threads, mailboxes and what workers send to one another, syncs, disks, certificates.
-//
-// Lives on: anywhere (pure).
 
 import { numbersOf } from "../../actors/meter/rows.ts";
 import { Histogram } from "../../base/histogram.ts";
-import { gofkaVersion } from "../../base/version.ts";
-import type { RuntimeReport } from "../../node-report.ts";
+import { gofkaVersion } from "../../../protocol/src/base/version.ts";
+import type { RuntimeReport } from "../../node/node-report.ts";
 import type { ThreadVitals } from "../../runtime/vitals.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric, Put } from "../metric.ts";

@@ -1,8 +1,6 @@
 // How far consumer groups are, under kafka-exporter's names. The node tells of a group that coordinates it.
-//
-// Lives on: anywhere (pure).
 
-import { gofkaVersion } from "../../base/version.ts";
+import { gofkaVersion } from "../../../protocol/src/base/version.ts";
 import type { Metric } from "../metric.ts";
 import { gauge, labels } from "../metric.ts";
 

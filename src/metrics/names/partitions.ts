@@ -1,7 +1,5 @@
 // Of the replicas that a node has, one by one: names of Kafka's `kafka.cluster` and `kafka.log`, and of kafka-exporter,
 // which tells of each partition once. Here the node does that leads it.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionRow } from "../../actors/meter/rows.ts";
 import { OTHERS } from "../bounded-names.ts";

@@ -1,6 +1,4 @@
 // Of the metadata log and those who vote on it: Kafka's `raft-metrics`, `raft-channel-metrics`, `SnapshotEmitter`.
-//
-// Lives on: anywhere (pure).
 
 import type { RaftReading } from "../../actors/raft-node/messages.ts";
 import { Histogram } from "../../base/histogram.ts";

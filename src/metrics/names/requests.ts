@@ -1,11 +1,9 @@
 // Requests by API: Kafka's `RequestMetrics`. Times are of the last minute or two.
-//
-// Lives on: anywhere (pure).
 
 import type { ApiCounts } from "../../actors/front-door/counters/reading.ts";
 import type { Histogram } from "../../base/histogram.ts";
-import { apis as declared } from "../../protocol/api-keys.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { apis as declared } from "../../../protocol/src/kafka/api-keys.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric, Put } from "../metric.ts";
 import { counter, gauge, labels } from "../metric.ts";

@@ -1,11 +1,9 @@
 // Connections by listener and worker, which takes the place of Kafka's network processors: `socket-server-metrics`,
 // `SocketServer`, `Processor`, and how busy threads are.
-//
-// Lives on: anywhere (pure).
 
 import type { ListenerCounts } from "../../actors/front-door/counters/reading.ts";
 import { addUp } from "../../actors/front-door/counters/reading.ts";
-import type { RuntimeReport } from "../../node-report.ts";
+import type { RuntimeReport } from "../../node/node-report.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric, Put } from "../metric.ts";
 import { counter, gauge, labels } from "../metric.ts";

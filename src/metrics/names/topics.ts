@@ -1,9 +1,7 @@
 // What goes in and out, by topic and in all: Kafka's `BrokerTopicMetrics`.
-//
-// Lives on: anywhere (pure).
 
 import type { TopicCounts } from "../../actors/front-door/counters/reading.ts";
-import { ErrorCode } from "../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric } from "../metric.ts";
 import { counter } from "../metric.ts";

@@ -1,7 +1,7 @@
 // What V8 has compiled is kept for the next start, where the process has a folder for it
 // (`module.enableCompileCache`). A thread does not take that over by itself, so it is told.
 //
-// Lives on: worker thread, main thread.
+// Runs on: worker thread, main thread.
 
 import { channel } from "node:diagnostics_channel";
 import module from "node:module";

@@ -5,12 +5,12 @@
 // A worker that dies is replaced like any other; what lies outside its actors (an exception in the
 // embedding program, memory) is the embedding program's own.
 //
-// Lives on: main thread.
+// Runs on: main thread.
 
 import { MessageChannel } from "node:worker_threads";
-import { assert } from "../../base/assert.ts";
-import { failure, success } from "../../base/outcome.ts";
-import { setImmediate } from "../../base/timers.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { setImmediate } from "../../../protocol/src/base/timers.ts";
 import type {
   Clock,
   WorkerEnd,
@@ -21,12 +21,12 @@ import type {
   RunningWorker,
   Threads,
 } from "../ports.ts";
-import { realClock } from "./clock.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import type { CreateWorker } from "./worker-module.ts";
 import { noJobs } from "./jobs.ts";
 import type { LinkPort } from "./links.ts";
 import { PortLinks } from "./links.ts";
-import { realRandom } from "./random.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { threadVitals } from "./vitals.ts";
 
 export type InlineThreadsOptions = {

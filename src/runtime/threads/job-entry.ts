@@ -1,11 +1,11 @@
 // One job in a thread of the job pool.
 //
-// Lives on: job thread.
+// Runs on: job thread.
 
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { move } from "piscina";
-import type { Fault } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import type { Job } from "../ports.ts";
 import type { JobModule } from "./worker-module.ts";
 

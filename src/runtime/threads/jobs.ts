@@ -2,16 +2,16 @@
 // again when it has been idle. The pool lives beside the supervisor; a worker thread reaches it through
 // a port. A job's input is copied once on its way, its result moves.
 //
-// Lives on: main thread (JobPool), worker thread (PortJobs).
+// Runs on: main thread (JobPool), worker thread (PortJobs).
 
 import type { MessagePort } from "node:worker_threads";
 import type { Piscina } from "piscina";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
-import { setImmediate } from "../../base/timers.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { setImmediate } from "../../../protocol/src/base/timers.ts";
 import type { Job, Jobs } from "../ports.ts";
 import type { JobResult, JobTask } from "./job-entry.ts";
-import { siblingUrl } from "./sibling-url.ts";
+import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 
 /** Jobs that may wait for a thread before more are turned away. */
 const WAITING_MAX = 1_000;

@@ -2,11 +2,11 @@
 // of the two workers is, so nothing sent to or by an earlier incarnation can reach a later one, and a
 // port that closes says, after everything that came through it, that its worker is gone.
 //
-// Lives on: worker thread.
+// Runs on: worker thread.
 
 import type { MessagePort } from "node:worker_threads";
 import { receiveMessageOnPort } from "node:worker_threads";
-import { assert } from "../../base/assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 import type { Envelope, LinkEvents, Links } from "../ports.ts";
 
 /** An envelope on a port: its head, then its blobs. */

@@ -2,7 +2,7 @@
 // ready line alone. Every thread writes for itself and at once: what a dying thread has to say is
 // what one needs most, and nothing may wait for another thread to print it.
 //
-// Lives on: worker thread, main thread.
+// Runs on: worker thread, main thread.
 
 import { isatty } from "node:tty";
 import type { Logger, LogLevel } from "../ports.ts";

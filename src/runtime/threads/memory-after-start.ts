@@ -10,13 +10,13 @@
 //
 // Saves 8 MiB of an idle node; shown by the bench's row `memory`.
 //
-// Lives on: worker thread, main thread.
+// Runs on: worker thread, main thread.
 
 import module from "node:module";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
-import { clearInterval, setInterval, setTimeout } from "../../base/timers.ts";
+import { clearInterval, setInterval, setTimeout } from "../../../protocol/src/base/timers.ts";
 import { startIsOver } from "./compile-cache.ts";
 
 const LOOK_EVERY_MS = 500;

@@ -2,7 +2,7 @@
 // it is first used, by UV_THREADPOOL_SIZE as it is then. Node.js 22.15 to 22.17, 23, and 24.0 to 24.2 use it to
 // load the very first module, so there no program can make it larger from inside.
 //
-// Lives on: main thread.
+// Runs on: main thread.
 
 import { readdirSync, readFileSync } from "node:fs";
 

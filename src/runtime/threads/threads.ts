@@ -14,17 +14,17 @@
 // rest. The pool has a fresh thread ready by then. Running out of memory or a crash of native code
 // ends a thread without a word: `crashed`.
 //
-// Lives on: main thread.
+// Runs on: main thread.
 
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import * as comlink from "comlink";
 import type { Piscina } from "piscina";
-import { assert } from "../../base/assert.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
-import { clearTimeout, setImmediate, setTimeout } from "../../base/timers.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { clearTimeout, setImmediate, setTimeout } from "../../../protocol/src/base/timers.ts";
 import type { WorkerEnd, WorkerEvents, WorkerStats, WorkerThread, Threads } from "../ports.ts";
-import { controlEndpoint } from "./control-endpoint.ts";
+import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 import { beginWorkerPool } from "./worker-pool.ts";
 import type { JobPool } from "./jobs.ts";

@@ -1,11 +1,11 @@
 // How a thread is: how busy its event loop is and how late, and what memory it has. Measuring begins with the first
 // question, so that a node nobody asks does without.
 //
-// Lives on: worker thread (and the main thread inline).
+// Runs on: worker thread (and the main thread inline).
 
 import { monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import { monotonicMs } from "../../base/timers.ts";
+import { monotonicMs } from "../../../protocol/src/base/timers.ts";
 import type { ThreadVitals } from "../vitals.ts";
 
 const RESOLUTION_MS = 10;

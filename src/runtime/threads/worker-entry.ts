@@ -6,18 +6,18 @@
 // not to be trusted must not live on beside its successor, and a thread's end is the one broom that
 // forgets nothing. The pool then starts a fresh thread.
 //
-// Lives on: worker thread.
+// Runs on: worker thread.
 
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import type { MessagePort } from "node:worker_threads";
 import * as comlink from "comlink";
-import { AssertionFailed } from "../../base/assert.ts";
-import type { Outcome } from "../../base/outcome.ts";
+import { AssertionFailed } from "../../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { WorkerEnd, WorkerStats, Logger, RunningWorker } from "../ports.ts";
-import { realClock } from "./clock.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import { takeCompileCacheOver } from "./compile-cache.ts";
-import { controlEndpoint } from "./control-endpoint.ts";
+import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
 import type { WorkerModule } from "./worker-module.ts";
 import { noJobs, PortJobs } from "./jobs.ts";
 import type { LinkPort } from "./links.ts";
@@ -25,7 +25,7 @@ import { PortLinks } from "./links.ts";
 import { createLog } from "./log.ts";
 import type { LogOptions } from "./log.ts";
 import { giveMemoryBackAfterStart } from "./memory-after-start.ts";
-import { realRandom } from "./random.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { threadVitals } from "./vitals.ts";
 
 /** What a worker thread is given. Its ports are transferred. */

@@ -2,7 +2,7 @@
 // of a module, every thread imports it and calls its `createWorker`. The machinery here brings what it
 // can make by itself; the module adds the rest (disk, sockets, peers) and builds the worker.
 //
-// Lives on: anywhere (types only).
+// Runs on: anywhere (types only).
 
 import type { WorkerEvents, WorkerPorts, RunningWorker } from "../ports.ts";
 import type { RunJob } from "../jobs.ts";

@@ -1,11 +1,11 @@
 // The threads that workers will run in: a Piscina pool with exactly as many as there are workers. A thread
 // takes longest of all that a start needs, so a pool may be begun before anything else is known.
 //
-// Lives on: main thread.
+// Runs on: main thread.
 
 import { Piscina } from "piscina";
 import { passCompileCacheOn } from "./compile-cache.ts";
-import { siblingUrl } from "./sibling-url.ts";
+import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 
 export type WorkerPool = {
   readonly threadCount: number;

@@ -1,10 +1,8 @@
 // The rounds that SCRAM puts a password through, as a job: they take milliseconds.
-//
-// Lives on: job thread (pure).
 
-import { textOf } from "./exchange.ts";
-import { bytesFromBase64 } from "../../base/base64.ts";
-import { saltedPassword } from "./scram-keys.ts";
+import { textOf } from "../../../protocol/src/sasl/exchange.ts";
+import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
+import { saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 
 type JobOptions = Readonly<Record<string, number | string | boolean>>;
 

@@ -1,12 +1,10 @@
 // OAUTHBEARER (RFC 7628): the client shows a token. Who is refused is told so as a challenge, says that it has heard it,
 // and only then the login has failed.
-//
-// Lives on: anywhere.
 
 import type { TokenKey, TokenRules } from "../jwt.ts";
 import { lacksKey, readToken } from "../jwt.ts";
-import type { SaslExchange, SaslStep } from "./exchange.ts";
-import { bytesOf, textOf } from "./exchange.ts";
+import type { SaslExchange, SaslStep } from "../../../protocol/src/sasl/exchange.ts";
+import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
 
 const HEADER = /^n,(?:a=([^,]*))?,$/;
 const BEARER = /^auth=Bearer +([\w.~+/=-]+)$/i;

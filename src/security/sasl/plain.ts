@@ -1,11 +1,9 @@
 // PLAIN (RFC 4616) beside users and passwords of the settings: one message has all. Its answers are Kafka's
 // (`PlainSaslServer`).
-//
-// Lives on: anywhere.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Refused, SaslExchange, SaslStep } from "./exchange.ts";
-import { bytesOf, textOf } from "./exchange.ts";
+import type { Refused, SaslExchange, SaslStep } from "../../../protocol/src/sasl/exchange.ts";
+import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
 
 const INVALID = "Authentication failed: Invalid username or password";
 

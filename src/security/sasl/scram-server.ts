@@ -1,14 +1,12 @@
 // The node's side of SCRAM: two messages of the client, and nothing is believed that they do not prove. An unknown
 // user is spoken with to the end, with a credential that nobody can have the password of.
-//
-// Lives on: anywhere.
 
 import { timingSafeEqual } from "node:crypto";
-import { base64Of, bytesFromBase64 } from "../../base/base64.ts";
-import type { Refused, SaslExchange, SaslStep } from "./exchange.ts";
-import { bytesOf, textOf } from "./exchange.ts";
-import type { ScramCredential, ScramHash } from "./scram-keys.ts";
-import { digest, digestBytes, hmac, xor } from "./scram-keys.ts";
+import { base64Of, bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
+import type { Refused, SaslExchange, SaslStep } from "../../../protocol/src/sasl/exchange.ts";
+import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
+import type { ScramCredential, ScramHash } from "../../../protocol/src/sasl/scram-keys.ts";
+import { digest, digestBytes, hmac, xor } from "../../../protocol/src/sasl/scram-keys.ts";
 
 export type TokenLogin = {
   readonly owner: string;

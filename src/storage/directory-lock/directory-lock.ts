@@ -1,13 +1,11 @@
 // One node per data directory, and no Kafka beside it. The kernel's lock on `.lock` decides (kernel-lock.ts).
 // Where that says nothing of others, because they are under another kernel or have no such locks, the owner
 // named in `.lock.owner` does: by its process if we can see it, else by its lease (lease.ts).
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
 import { join, resolve } from "node:path";
-import type { Outcome } from "../../base/outcome.ts";
-import { failure, success } from "../../base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { codeOf } from "../../base/errno.ts";
 import type { KernelLock } from "./kernel-lock.ts";
 import { takeKernelLock } from "./kernel-lock.ts";

@@ -1,12 +1,10 @@
 // The Disk port over directories that are held by a lease: an operation waits while the lease is in doubt, and
 // fails when another node has taken the directory over. So a node that stood still for long does not write into
 // files that belong to somebody else by then.
-//
-// Lives on: worker thread.
 
-import { failure } from "../../base/outcome.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { setTimeout } from "../../base/timers.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { setTimeout } from "../../../protocol/src/base/timers.ts";
 import type { Disk, DiskRequest } from "../../runtime/ports.ts";
 import type { SharedLease } from "./lease.ts";
 import { LeaseView } from "./lease.ts";

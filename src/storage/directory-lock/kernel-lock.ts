@@ -4,12 +4,10 @@
 //
 // Such a lock is seen by every process of the machine, in whatever container. It falls as soon as this process
 // closes any descriptor of that file: nobody else here may open it.
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
 import type * as Sqlite from "node:sqlite";
-import { loadSqlite, sqliteCodeOf, sqliteCodes } from "../../base/sqlite.ts";
+import { loadSqlite, sqliteCodeOf, sqliteCodes } from "../../../protocol/src/base/sqlite.ts";
 
 export type KernelLock = {
   /** The file was not there before. */

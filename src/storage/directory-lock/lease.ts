@@ -7,8 +7,6 @@
 // An owner that stood still itself (SIGSTOP, a closed laptop) may have lost the directory without having heard
 // of it. So its hosts look before each operation whether the lease is still good (guarded-disk.ts), and who
 // takes over waits as long as one may be good before it opens a file.
-//
-// Lives on: main thread; LeaseView on worker threads too.
 
 import * as fs from "node:fs";
 import {
@@ -18,7 +16,7 @@ import {
   setTimeout,
   clearTimeout,
   wallMs,
-} from "../../base/timers.ts";
+} from "../../../protocol/src/base/timers.ts";
 import type { Owner } from "./owner.ts";
 import { isSameOwner, parseOwner, textOf } from "./owner.ts";
 

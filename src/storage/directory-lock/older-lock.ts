@@ -1,7 +1,5 @@
 // How Gofka 0.1 holds a data directory: its `.lock` says who it is, and it listens at two sockets, of which at
 // least one is seen by whoever runs on the same machine. For those who start a newer one beside it.
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
 import { connect } from "node:net";

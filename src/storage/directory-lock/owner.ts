@@ -1,11 +1,9 @@
 // Who has a data directory, as `.lock.owner` in it tells people, `gofka cluster`, and whoever would start
 // another node there. The file is no lock: it is believed only where the kernel's lock (kernel-lock.ts) says
 // nothing.
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
-import { wallMs } from "../../base/timers.ts";
+import { wallMs } from "../../../protocol/src/base/timers.ts";
 import type { ProcessIdentity } from "./processes.ts";
 import { thisProcess, UNKNOWN } from "./processes.ts";
 

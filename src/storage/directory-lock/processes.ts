@@ -1,7 +1,5 @@
 // What can be told of a process from outside, so that nobody takes a later one with the same id for it: the
 // kernel it runs on, the namespace its id counts in, and when it began. Without /proc only the id is known.
-//
-// Lives on: main thread.
 
 import * as fs from "node:fs";
 import { hostname } from "node:os";

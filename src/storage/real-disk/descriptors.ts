@@ -1,7 +1,5 @@
 // How the process's file descriptors are shared: connections may not take those that files need, or nothing
 // could be written until clients leave.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 

@@ -1,19 +1,17 @@
 // The real Disk port, over node:fs. Reads and small writes go to the page cache and are answered on the
 // spot: measured cheaper than any way around it. Large writes (writes.ts) and syncs, which wait for a device,
 // run in the system's thread pool and are answered later; a worker thread never stands still for one.
-//
-// Lives on: worker thread.
 
 import * as fs from "node:fs";
-import { BufferPool } from "../../base/buffer-pool.ts";
-import { uninitialized } from "../../base/bytes.ts";
+import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
+import { uninitialized } from "../../../protocol/src/base/bytes.ts";
 import { LentBuffers } from "../../base/lent-buffers.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
-import { setImmediate } from "../../base/timers.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { setImmediate } from "../../../protocol/src/base/timers.ts";
 import { PathOrder, pathsOf } from "../../runtime/path-order.ts";
 import type { DirectoryEntry, Disk, DiskArgs, DiskRequest } from "../../runtime/ports.ts";
-import { bootIdAt } from "./boot-id.ts";
+import { bootIdAt } from "../../../protocol/src/adapters/boot-id.ts";
 import { OPEN_FILES_MAX } from "./descriptors.ts";
 import { diskFault, syncFault } from "./faults.ts";
 import { DiskLanes } from "./lanes.ts";

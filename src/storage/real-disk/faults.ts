@@ -1,10 +1,8 @@
 // What the system says of an operation, as a fault that names the file and, where the disk is full, what to do.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import { faultOf } from "../../base/errno.ts";
-import type { Fault } from "../../base/outcome.ts";
-import { failure } from "../../base/outcome.ts";
+import type { Fault } from "../../../protocol/src/base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
 
 const REMEDY = "delete topics or records, shorten retention.ms, or enlarge the disk";
 

@@ -1,11 +1,9 @@
 // The lanes of the real disk: one for each directory that may be a disk of its own. What is slow is known
 // of each apart, and none may take all threads of the system's pool: when one disk stands still, those
 // who wait for it wait here, and the others go on.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import { innermostFirst, rootOf } from "../../base/roots.ts";
-import { monotonicMs } from "../../base/timers.ts";
+import { monotonicMs } from "../../../protocol/src/base/timers.ts";
 import type { PoolWork } from "./pool-share.ts";
 import { PoolShare } from "./pool-share.ts";
 import type { Reserve } from "./room.ts";

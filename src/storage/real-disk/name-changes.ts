@@ -1,15 +1,13 @@
 // Making, truncating, renaming and removing files and directories. Each takes some microseconds, and tens of
 // milliseconds while the file system's journal is being written. So it is done on the spot when the disk
 // has nothing else under way, and left to the thread pool when it has.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 import { dirname } from "node:path";
 import { codeOf } from "../../base/errno.ts";
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
-import { setImmediate } from "../../base/timers.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { setImmediate } from "../../../protocol/src/base/timers.ts";
 import type { DiskRequest } from "../../runtime/ports.ts";
 import { diskFault } from "./faults.ts";
 import type { DiskLanes } from "./lanes.ts";

@@ -1,11 +1,9 @@
 // Open descriptors of the real disk, a bounded number of them. Those with writes that no sync has covered
 // stay the longest: an error of writing back is told to descriptors that were open at the time.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 import { codeOf } from "../../base/errno.ts";
-import { assert } from "../../base/assert.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
 import type { DiskLanes } from "./lanes.ts";
 
 export type OpenFile = {

@@ -1,8 +1,6 @@
 // What one worker may have under way in the process's thread pool. All workers of a node share that pool, and
 // a disk that stands still keeps a thread for every operation it owes: without a bound the syncs of data
 // would leave none for those of the metadata log, which may be on another disk.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 /** Calls `ended` when the thread is free again. */
 export type PoolWork = (ended: () => void) => void;

@@ -2,8 +2,6 @@
 // subtraction, and only close to the end of the disk a question.
 //
 // What leaves the reserve to others (storage/disk-reserve.ts) is refused when that is all there is.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 import { dirname } from "node:path";

@@ -1,6 +1,4 @@
 // How large a disk is, and how much of it is free.
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
 

@@ -7,13 +7,11 @@
 //
 // A write on the spot to a disk that has just begun to hang stops the worker and all of its connections. Where other nodes could
 // take over, small writes go to the pool as well, unless they are so many that the hand-overs would cost throughput (ADR 0028).
-//
-// Lives on: worker thread (part of the Disk adapter).
 
 import * as fs from "node:fs";
-import type { Outcome } from "../../base/outcome.ts";
-import { success } from "../../base/outcome.ts";
-import { monotonicMs } from "../../base/timers.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { monotonicMs } from "../../../protocol/src/base/timers.ts";
 import type { DiskArgs } from "../../runtime/ports.ts";
 import { diskFault } from "./faults.ts";
 import type { DiskLane, DiskLanes } from "./lanes.ts";

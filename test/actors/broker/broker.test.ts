@@ -1,8 +1,8 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { brokerActor } from "../../../src/actors/broker/broker.ts";
-import { success } from "../../../src/base/outcome.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { failure, success } from "../../../src/base/outcome.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { BAR, FOO, partition, Stage, topic } from "./stage.ts";
 

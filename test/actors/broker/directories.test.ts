@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { DiskByHand } from "../../support/disk-by-hand.ts";
 import { BAR, broker, directories, directory, FOO, partition, Stage, topic } from "./stage.ts";

@@ -4,8 +4,8 @@ import { brokerRef } from "../../../src/actors/broker/messages.ts";
 import { PartitionRows } from "../../../src/actors/meter/rows.ts";
 import type { PartitionSettings, Role } from "../../../src/actors/partition/messages.ts";
 import { isUnderReplicated } from "../../../src/metrics/names/partitions.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { partition, Stage, topic } from "./stage.ts";
 
 const ORDERS = "OOOOOOOOOOOOOOOOOOOOOA";

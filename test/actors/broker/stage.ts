@@ -1,15 +1,13 @@
 // A broker actor whose partitions, controller and front door are puppets.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { brokerActor } from "../../../src/actors/broker/broker.ts";
 import { brokerRef } from "../../../src/actors/broker/messages.ts";
 import type { LogDirectoryFacts } from "../../../src/actors/log-directory/messages.ts";
-import { success } from "../../../src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerSettings } from "../../../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { Heard } from "../../support/actor-harness.ts";

@@ -6,7 +6,7 @@ import { aclRecords } from "../../../src/actors/controller/bootstrap.ts";
 import { planCreateAcls } from "../../../src/actors/controller/operations/create-acls.ts";
 import { planDeleteAcls } from "../../../src/actors/controller/operations/delete-acls.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Acl } from "../../../src/security/acl.ts";
 import { carryOut, contextOf, idOf } from "./plan-context.ts";
 

@@ -5,7 +5,7 @@ import { describe, test } from "node:test";
 import { planAlterPartition } from "../../../src/actors/controller/operations/alter-partition.ts";
 import { planCreateTopics } from "../../../src/actors/controller/operations/create-topics.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { fits } from "../../../src/actors/controller/shape.ts";
 import { operations } from "../../../src/actors/controller/operations/index.ts";
 import { carryOut, contextOf, idOf } from "./plan-context.ts";

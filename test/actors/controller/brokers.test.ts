@@ -14,8 +14,8 @@ import { planUnregisterBroker } from "../../../src/actors/controller/operations/
 import { planUpdateFeatures } from "../../../src/actors/controller/operations/update-features.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   carryOut,
   contextOf,

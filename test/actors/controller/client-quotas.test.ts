@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { quotaRecords } from "../../../src/actors/controller/bootstrap.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { MutationQuotas } from "../../../src/actors/controller/mutation-quotas.ts";
 import { planCreatePartitions } from "../../../src/actors/controller/operations/create-partitions.ts";
 import { planCreateTopics } from "../../../src/actors/controller/operations/create-topics.ts";
@@ -12,7 +12,7 @@ import { planAlterClientQuotas } from "../../../src/actors/controller/operations
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import type { QuotaEntity } from "../../../src/metadata/quota-book.ts";
 import { partsOf } from "../../../src/metadata/quota-book.ts";
-import { describeError } from "../../../src/protocol/error-codes.ts";
+import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import { carryOut, contextOf } from "./plan-context.ts";
 
 type Quotas = Readonly<Record<string, number | null>>;

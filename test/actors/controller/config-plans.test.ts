@@ -12,7 +12,7 @@ import type {
 } from "../../../src/actors/controller/operations/change-configs.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { ResourceType } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { carryOut, contextOf } from "./plan-context.ts";
 
 const { TOPIC, BROKER, GROUP } = ResourceType;

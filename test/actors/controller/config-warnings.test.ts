@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ConfigWarnings } from "../../../src/actors/controller/config-warnings.ts";
 import { planChangeConfigs } from "../../../src/actors/controller/operations/change-configs.ts";
 import { MetadataImage, ResourceType } from "../../../src/metadata/image.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { contextOf, settingsOf } from "./plan-context.ts";
 
 const { TOPIC, BROKER, GROUP } = ResourceType;

@@ -6,7 +6,7 @@ import { tokenRecords } from "../../../src/actors/controller/bootstrap.ts";
 import { operations } from "../../../src/actors/controller/operations/index.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import { describeError } from "../../../src/protocol/error-codes.ts";
+import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import { carryOut, contextOf } from "./plan-context.ts";
 
 const HOUR = 3_600_000;

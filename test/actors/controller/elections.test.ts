@@ -12,7 +12,7 @@ import { planStopBroker } from "../../../src/actors/controller/operations/stop-b
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import type { PartitionRegistration } from "../../../src/metadata/image.ts";
 import { minInSyncOf } from "../../../src/metadata/min-in-sync.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { carryOut, contextOf, killed, lostPower, wellStopped, withEpoch } from "./plan-context.ts";
 
 const SEEDS = 200;

@@ -11,16 +11,16 @@ import { controllerRef } from "../../../src/actors/controller/messages.ts";
 import { planUpdateFeatures } from "../../../src/actors/controller/operations/update-features.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { raftNodeKind } from "../../../src/actors/raft-node/messages.ts";
-import { success } from "../../../src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type { BrokerRegistration } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../../src/protocol/records/metadata-record.ts";
-import { RemoveTopicRecord } from "../../../src/protocol/records/metadata/09-remove-topic-record.ts";
-import { Reader } from "../../../src/protocol/wire.ts";
+} from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { RemoveTopicRecord } from "../../../protocol/src/kafka/records/metadata/09-remove-topic-record.ts";
+import { Reader } from "../../../protocol/src/kafka/wire.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { contextOf, idOf, settingsOf, wellStopped } from "./plan-context.ts";
 

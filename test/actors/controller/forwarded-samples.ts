@@ -1,8 +1,6 @@
 // A request of each kind that one controller may send to another, in an order in which most succeed.
-//
-// Lives on: tests.
 
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { directoryId, idOf } from "./plan-context.ts";
 
 const topic = { partitionCount: 1, replicationFactor: 1, assignments: [] };

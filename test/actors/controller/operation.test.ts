@@ -7,7 +7,7 @@ import { lostOverRequest, planned } from "../../../src/actors/controller/operati
 import type { OperationName } from "../../../src/actors/controller/operation-protocol.ts";
 import { operations } from "../../../src/actors/controller/operations/index.ts";
 import { refusal } from "../../../src/actors/controller/plan.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { samples } from "./forwarded-samples.ts";
 
 const whole = {

@@ -1,6 +1,4 @@
 // A context for plans: an image made of plans already carried out, and ids that are easy to read.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
 import { brokerOf, featureRecords } from "../../../src/actors/controller/bootstrap.ts";
@@ -10,11 +8,11 @@ import type { Start } from "../../../src/actors/controller/whole-replicas.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
 import { DirectoryChooser } from "../../../src/actors/controller/directory-chooser.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../../src/protocol/records/metadata-record.ts";
+} from "../../../protocol/src/kafka/records/metadata-record.ts";
 
 export const directoryId = "d".repeat(21) + "A";
 

@@ -4,7 +4,7 @@ import { Publisher } from "../../../src/actors/controller/publisher.ts";
 import type { Ready } from "../../../src/actors/controller/publisher.ts";
 import { Waiters } from "../../../src/actors/controller/waiters.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../src/runtime/actor.ts";
 
 /** A publisher of an empty image to a node of several workers, and what it tells them. */

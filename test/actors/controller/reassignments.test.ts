@@ -10,8 +10,8 @@ import { planCreateTopics } from "../../../src/actors/controller/operations/crea
 import { planReassignPartitions } from "../../../src/actors/controller/operations/reassign-partitions.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { missingElections, preferredElections } from "../../../src/actors/controller/upkeep.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { carryOut, contextOf } from "./plan-context.ts";
 
 function stage(

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { brokerOf } from "../../../src/actors/controller/bootstrap.ts";
-import { encodeMetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { idOf, settingsOf } from "./plan-context.ts";
 import { TwoControllers } from "./two-controllers.ts";
 

@@ -6,7 +6,7 @@ import { initialUsers, scramRecords } from "../../../src/actors/controller/boots
 import type { ScramChange } from "../../../src/actors/controller/operations/alter-scram-users.ts";
 import { planAlterScramUsers } from "../../../src/actors/controller/operations/alter-scram-users.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import { describeError } from "../../../src/protocol/error-codes.ts";
+import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import { carryOut, contextOf } from "./plan-context.ts";
 
 const keys = { iterations: 4096, salt: "AAAA", storedKey: "BBBB", serverKey: "CCCC" };

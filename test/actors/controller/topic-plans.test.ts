@@ -5,8 +5,8 @@ import { planCreateTopics } from "../../../src/actors/controller/operations/crea
 import { planDeleteTopics } from "../../../src/actors/controller/operations/delete-topics.ts";
 import type { NewTopic } from "../../../src/actors/controller/operations/create-topics.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { carryOut, contextOf, directoryId, idOf } from "./plan-context.ts";
 
 type Words = readonly [code: keyof typeof ErrorCode, message: string | null];

@@ -17,14 +17,14 @@ import type {
 } from "../../../src/actors/log-directory/messages.ts";
 import { logDirectoryKind } from "../../../src/actors/log-directory/messages.ts";
 import { raftNodeKind } from "../../../src/actors/raft-node/messages.ts";
-import { failure, success } from "../../../src/base/outcome.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
-} from "../../../src/protocol/records/metadata-record.ts";
+} from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Calls } from "../../../src/runtime/actor.ts";
 import type { Asked, Heard } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";

@@ -1,13 +1,11 @@
 // Two controllers and the messages between them, as the bytes that cross the stream. The first leads, on a
 // Raft node that commits at once; the second follows and is asked by clients.
-//
-// Lives on: tests.
 
-import { success } from "../../../src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import { featureRecords } from "../../../src/actors/controller/bootstrap.ts";
 import { controllerActor } from "../../../src/actors/controller/controller.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
-import { encodeMetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox, PeerCommand, Protocol, ReplyTo } from "../../../src/runtime/actor.ts";
 import { packWithBlobs, unpackWithBlobs } from "../../../src/runtime/envelope.ts";
 import { settingsOf } from "./plan-context.ts";

@@ -1,7 +1,5 @@
 // The smallest coordinator there is: it counts, by id. All that is its own is what a record looks like
 // (the id, and the count as a digit or more), whose it is, and what a request does to a count.
-//
-// Lives on: tests.
 
 import type { JournalCasts } from "../../../src/actors/coordinator/journal.ts";
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
@@ -9,7 +7,7 @@ import { PendingChanges } from "../../../src/actors/coordinator/pending-changes.
 import type { LoadingCasts } from "../../../src/actors/coordinator/serving.ts";
 import { Serving } from "../../../src/actors/coordinator/serving.ts";
 import type { PartitionProtocol } from "../../../src/actors/partition/messages.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ActorKind,
   ActorRef,

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
 import type { CoordinatorRecord } from "../../../src/actors/coordinator/records.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";
-import { failure, success } from "../../../src/base/outcome.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { recordsOf } from "../../../src/protocol/record-batch.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { recordsOf } from "../../../protocol/src/kafka/record-batch.ts";
 import { bytes, text } from "../group/stage.ts";
 
 const record = (name: string, size = 0): CoordinatorRecord => ({

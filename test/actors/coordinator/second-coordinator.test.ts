@@ -2,8 +2,8 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { success } from "../../../src/base/outcome.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { refTo } from "../../../src/runtime/actor.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";

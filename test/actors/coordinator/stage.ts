@@ -1,6 +1,4 @@
 // A worker with one real partition on a disk in memory, as a coordinator finds it.
-//
-// Lives on: tests.
 
 import { durabilityActor } from "../../../src/actors/durability/durability.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { durabilityActor, SYNCS_IN_FLIGHT } from "../../../src/actors/durability/durability.ts";
 import { durabilityRef } from "../../../src/actors/durability/messages.ts";
-import type { Outcome } from "../../../src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 

@@ -2,9 +2,12 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { TestClient } from "./test-door.ts";
 import { TestDoor, topicId, topicRecords } from "./test-door.ts";
 

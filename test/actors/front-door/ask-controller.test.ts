@@ -4,23 +4,23 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import { createTopics } from "../../../src/actors/front-door/handlers/19-create-topics.ts";
 import { lostOverRequest } from "../../../src/actors/controller/operation.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from "../../../src/protocol/messages/19-create-topics.ts";
+} from "../../../protocol/src/kafka/messages/19-create-topics.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../../src/protocol/messages/22-init-producer-id.ts";
+} from "../../../protocol/src/kafka/messages/22-init-producer-id.ts";
 import {
   AlterConfigsRequest,
   AlterConfigsResponse,
-} from "../../../src/protocol/messages/33-alter-configs.ts";
+} from "../../../protocol/src/kafka/messages/33-alter-configs.ts";
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from "../../../src/protocol/messages/43-elect-leaders.ts";
+} from "../../../protocol/src/kafka/messages/43-elect-leaders.ts";
 import { TestDoor, topicId } from "./test-door.ts";
 
 const [, version] = createTopics.versions;

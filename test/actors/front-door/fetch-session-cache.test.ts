@@ -7,7 +7,7 @@ import {
   EVICTION_AFTER_MS,
   FetchSessionCache,
 } from "../../../src/actors/front-door/fetch/fetch-session-cache.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 
 function cacheOf(options: Partial<FetchSessionCacheOptions> = {}) {
   let drawn = 1000;

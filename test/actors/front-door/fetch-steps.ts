@@ -1,11 +1,9 @@
 // What tests of fetches have in common: requests, and what puppets and clients saw of them.
-//
-// Lives on: tests.
 
-import { FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
-import type { FetchRequest } from "../../../src/protocol/messages/01-fetch.ts";
-import type { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { Draft } from "../../../src/protocol/schema.ts";
+import { FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { Draft } from "../../../protocol/src/kafka/schema.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";
 import type { TestClient } from "./test-door.ts";
 import { TestDoor, topicId, topicRecords } from "./test-door.ts";

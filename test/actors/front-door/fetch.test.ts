@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ProduceRequest } from "../../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
+import { ProduceRequest } from "../../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import { asked, door, fetchRequest, told } from "./fetch-steps.ts";
 import { batch, fetched, TestDoor, topicId, topicRecords } from "./test-door.ts";
 

@@ -2,25 +2,25 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../../src/protocol/messages/02-list-offsets.ts";
+} from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from "../../../src/protocol/messages/23-offset-for-leader-epoch.ts";
+} from "../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from "../../../src/protocol/messages/35-describe-log-dirs.ts";
+} from "../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from "../../../src/protocol/messages/61-describe-producers.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+} from "../../../protocol/src/kafka/messages/61-describe-producers.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { NODE_ID, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 const OTHER = 2;

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { BufferPool } from "../../../src/base/buffer-pool.ts";
+import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import type { Frame } from "../../../src/actors/front-door/frame-splitter.ts";
 import { FrameSplitter } from "../../../src/actors/front-door/frame-splitter.ts";
 

@@ -1,11 +1,17 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ProduceRequest, ProduceResponse } from "../../../src/protocol/messages/00-produce.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
+import {
+  ProduceRequest,
+  ProduceResponse,
+} from "../../../protocol/src/kafka/messages/00-produce.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../../src/protocol/messages/18-api-versions.ts";
+} from "../../../protocol/src/kafka/messages/18-api-versions.ts";
 import { batch, frameOf, produced, TestDoor, topicRecords } from "./test-door.ts";
 
 function door(properties: Record<string, string> = {}): TestDoor {

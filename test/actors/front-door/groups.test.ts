@@ -1,13 +1,13 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import * as produce from "../../../src/protocol/messages/00-produce.ts";
-import * as offsetCommit from "../../../src/protocol/messages/08-offset-commit.ts";
-import * as offsetFetch from "../../../src/protocol/messages/09-offset-fetch.ts";
-import * as findCoordinator from "../../../src/protocol/messages/10-find-coordinator.ts";
-import * as joinGroup from "../../../src/protocol/messages/11-join-group.ts";
-import * as syncGroup from "../../../src/protocol/messages/14-sync-group.ts";
-import * as describeGroups from "../../../src/protocol/messages/15-describe-groups.ts";
-import * as deleteGroups from "../../../src/protocol/messages/42-delete-groups.ts";
+import * as produce from "../../../protocol/src/kafka/messages/00-produce.ts";
+import * as offsetCommit from "../../../protocol/src/kafka/messages/08-offset-commit.ts";
+import * as offsetFetch from "../../../protocol/src/kafka/messages/09-offset-fetch.ts";
+import * as findCoordinator from "../../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import * as joinGroup from "../../../protocol/src/kafka/messages/11-join-group.ts";
+import * as syncGroup from "../../../protocol/src/kafka/messages/14-sync-group.ts";
+import * as describeGroups from "../../../protocol/src/kafka/messages/15-describe-groups.ts";
+import * as deleteGroups from "../../../protocol/src/kafka/messages/42-delete-groups.ts";
 import { batch, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 function door(): TestDoor {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { BufferPool } from "../../../src/base/buffer-pool.ts";
+import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import { AdmissionPool } from "../../../src/actors/front-door/admission.ts";
 import { AnswerMemory } from "../../../src/actors/front-door/answer-memory.ts";
 import type {

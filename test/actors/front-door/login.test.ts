@@ -2,20 +2,23 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { ApiVersionsRequest } from "../../../src/protocol/messages/18-api-versions.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
+import { ApiVersionsRequest } from "../../../protocol/src/kafka/messages/18-api-versions.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../../src/protocol/messages/17-sasl-handshake.ts";
+} from "../../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../../src/protocol/messages/36-sasl-authenticate.ts";
+} from "../../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import { Login } from "../../../src/actors/front-door/login/login.ts";
 import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
-import { ScramClient } from "../../../src/security/sasl/scram-client.ts";
-import { credentialOf, saltedPassword } from "../../../src/security/sasl/scram-keys.ts";
+import { ScramClient } from "../../../protocol/src/sasl/scram-client.ts";
+import { credentialOf, saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 import { TokenIssuer } from "../../support/token-issuer.ts";
 import type { TestClient } from "./test-door.ts";
 import { frameOf, TestDoor } from "./test-door.ts";

@@ -1,15 +1,18 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../../src/protocol/messages/60-describe-cluster.ts";
+} from "../../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from "../../../src/protocol/messages/75-describe-topic-partitions.ts";
+} from "../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
 import { brokerRecord, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 function door(properties: Record<string, string> = {}): TestDoor {

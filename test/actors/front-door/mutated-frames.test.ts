@@ -2,9 +2,9 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import { writeRequestHeader } from "../../../src/protocol/frame.ts";
-import type { AnyField, Shape, Spec } from "../../../src/protocol/schema.ts";
-import { Writer } from "../../../src/protocol/wire.ts";
+import { writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
+import type { AnyField, Shape, Spec } from "../../../protocol/src/kafka/schema.ts";
+import { Writer } from "../../../protocol/src/kafka/wire.ts";
 import { apiMessages, batch, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 const FRAMES = Number(process.env["FRAMES"] ?? 10_000);

@@ -1,6 +1,4 @@
 // What partitions, groups, the controller and the broker say behind a front door when all goes well.
-//
-// Lives on: tests.
 
 import { fetched, produced, topicId } from "./test-door.ts";
 import type { TestDoor } from "./test-door.ts";

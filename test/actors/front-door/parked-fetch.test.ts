@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { FetchRequest } from "../../../src/protocol/messages/01-fetch.ts";
-import { stampBaseOffset } from "../../../src/protocol/record-batch.ts";
+import { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import { stampBaseOffset } from "../../../protocol/src/kafka/record-batch.ts";
 import { asked, door, fetchRequest, readable, told, watches } from "./fetch-steps.ts";
 import { batch, fetched, topicId } from "./test-door.ts";
 

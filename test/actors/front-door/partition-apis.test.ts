@@ -3,16 +3,16 @@ import { describe, test } from "node:test";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../../src/protocol/messages/18-api-versions.ts";
+} from "../../../protocol/src/kafka/messages/18-api-versions.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../../src/protocol/messages/22-init-producer-id.ts";
-import * as listOffsets from "../../../src/protocol/messages/02-list-offsets.ts";
-import * as deleteRecords from "../../../src/protocol/messages/21-delete-records.ts";
-import * as epochs from "../../../src/protocol/messages/23-offset-for-leader-epoch.ts";
-import * as logDirs from "../../../src/protocol/messages/35-describe-log-dirs.ts";
-import * as producers from "../../../src/protocol/messages/61-describe-producers.ts";
+} from "../../../protocol/src/kafka/messages/22-init-producer-id.ts";
+import * as listOffsets from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
+import * as deleteRecords from "../../../protocol/src/kafka/messages/21-delete-records.ts";
+import * as epochs from "../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
+import * as logDirs from "../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
+import * as producers from "../../../protocol/src/kafka/messages/61-describe-producers.ts";
 import { TestDoor, topicRecords } from "./test-door.ts";
 
 function door(): TestDoor {

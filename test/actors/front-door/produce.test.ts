@@ -1,9 +1,12 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { ProduceRequest, ProduceResponse } from "../../../src/protocol/messages/00-produce.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
-import type { Draft } from "../../../src/protocol/schema.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import {
+  ProduceRequest,
+  ProduceResponse,
+} from "../../../protocol/src/kafka/messages/00-produce.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Draft } from "../../../protocol/src/kafka/schema.ts";
 import { batch, produced, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 type TopicData = Draft<typeof ProduceRequest>["topicData"][number];

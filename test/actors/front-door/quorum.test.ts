@@ -1,11 +1,11 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import type { VoterChangeResult } from "../../../src/actors/raft-node/messages.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import * as describeQuorum from "../../../src/protocol/messages/55-describe-quorum.ts";
-import * as addVoter from "../../../src/protocol/messages/80-add-raft-voter.ts";
-import * as removeVoter from "../../../src/protocol/messages/81-remove-raft-voter.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import * as describeQuorum from "../../../protocol/src/kafka/messages/55-describe-quorum.ts";
+import * as addVoter from "../../../protocol/src/kafka/messages/80-add-raft-voter.ts";
+import * as removeVoter from "../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import { TestDoor } from "./test-door.ts";
 
 const disk = "diskdiskdiskdiskdiskdA";

@@ -4,12 +4,18 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import type { QuotaEntity } from "../../../src/metadata/quota-book.ts";
 import { partsOf } from "../../../src/metadata/quota-book.ts";
-import { ProduceRequest, ProduceResponse } from "../../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
-import * as describing from "../../../src/protocol/messages/48-describe-client-quotas.ts";
-import * as altering from "../../../src/protocol/messages/49-alter-client-quotas.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import {
+  ProduceRequest,
+  ProduceResponse,
+} from "../../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+import * as describing from "../../../protocol/src/kafka/messages/48-describe-client-quotas.ts";
+import * as altering from "../../../protocol/src/kafka/messages/49-alter-client-quotas.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { fetchRequest } from "./fetch-steps.ts";
 import type { TestClient, TestDoorOptions } from "./test-door.ts";
 import { batch, fetched, produced, TestDoor, topicRecords } from "./test-door.ts";

@@ -2,16 +2,16 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from "../../../src/protocol/messages/45-alter-partition-reassignments.ts";
+} from "../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from "../../../src/protocol/messages/46-list-partition-reassignments.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+} from "../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { brokerRecord, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 const moving: MetadataRecord = {

@@ -3,13 +3,13 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ProduceRequest } from "../../../src/protocol/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ProduceRequest } from "../../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from "../../../src/protocol/messages/68-consumer-group-heartbeat.ts";
+} from "../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import type { Authorizer } from "../../../src/security/authorizer.ts";
 import { batch, fetched, produced, TestDoor, topicId, topicRecords } from "./test-door.ts";
 

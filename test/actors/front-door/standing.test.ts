@@ -4,12 +4,12 @@ import type { FrontDesk } from "../../../src/actors/front-door/front-desk.ts";
 import { findPartition } from "../../../src/actors/front-door/lookup.ts";
 import type { RequestContext } from "../../../src/actors/front-door/request-context.ts";
 import { Standing } from "../../../src/actors/front-door/standing.ts";
-import { failure, success } from "../../../src/base/outcome.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { GOFKA_VERSION } from "../../../src/metadata/features.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import type { TopicState } from "../../../src/metadata/image.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Effect, Routine } from "../../../src/runtime/routine.ts";
 
 function imageOf(level: number, brokers: number): MetadataImage {

@@ -1,20 +1,18 @@
 // A front door with puppets behind it and clients before it: the test plays partitions, the controller
 // and the broker, and speaks Kafka's protocol to the door's sockets.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { frontDoorWith } from "../../../src/actors/front-door/front-door.ts";
 import type { FrontDoorProtocol } from "../../../src/actors/front-door/messages.ts";
 import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
 import type { FetchReply, ProduceReply } from "../../../src/actors/partition/messages.ts";
-import { success } from "../../../src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
-import type { MetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
-import { apiOf } from "../../../src/protocol/api-keys.ts";
-import { readResponseHeader, writeRequestHeader } from "../../../src/protocol/frame.ts";
-import type { Draft, InferShape, Message, Shape } from "../../../src/protocol/schema.ts";
-import { Reader, Writer } from "../../../src/protocol/wire.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { apiOf } from "../../../protocol/src/kafka/api-keys.ts";
+import { readResponseHeader, writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
+import type { Draft, InferShape, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
+import { Reader, Writer } from "../../../protocol/src/kafka/wire.ts";
 import type { Connection, ConnectionEvents, ListenerEvents } from "../../../src/runtime/ports.ts";
 import type { Authorizer } from "../../../src/security/authorizer.ts";
 import type { Heard } from "../../support/actor-harness.ts";

@@ -7,7 +7,7 @@ import { test } from "node:test";
 import * as fc from "fast-check";
 import { HighWatermark } from "../../../src/actors/partition/high-watermark.ts";
 import { Watches } from "../../../src/actors/partition/leader/watches.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { Heard } from "../../support/actor-harness.ts";
 import { door, fetchRequest } from "./fetch-steps.ts";
 import type { TestClient, TestDoor } from "./test-door.ts";

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from "../../../src/protocol/messages/27-write-txn-markers.ts";
+} from "../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
 import { TestDoor, topicRecords } from "./test-door.ts";
 
 test("markers go to the partitions that are here, and each hears what became of its own", () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { partition, TOPIC_ID } from "../coordinator/stage.ts";
 import { coordinator, CoordinatorStage } from "./stage.ts";
 

@@ -1,12 +1,10 @@
 // A coordinator and its groups over a real partition on a disk in memory; everyone else is a puppet.
-//
-// Lives on: tests.
 
 import { groupActor } from "../../../src/actors/group/group.ts";
 import type { GroupRequests } from "../../../src/actors/group/messages.ts";
 import { groupCoordinatorActor } from "../../../src/actors/group-coordinator/coordinator.ts";
 import { groupCoordinatorRef } from "../../../src/actors/group-coordinator/messages.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { GroupSettings } from "../../../src/config/group-config.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";

@@ -3,8 +3,8 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { coordinator, CoordinatorStage } from "./stage.ts";
 
 class Transactions {

@@ -1,11 +1,13 @@
 // The log that a group writes to, and the drafts of what goes into it.
-//
-// Lives on: tests.
 
 import { idAfterType, Replay } from "../../../src/actors/coordinator/replay.ts";
 import type { StoredRecord } from "../../../src/actors/coordinator/records.ts";
 import type { CommitArgs } from "../../../src/actors/group/messages.ts";
-import { buildBatch, nextOffsetOf, stampBaseOffset } from "../../../src/protocol/record-batch.ts";
+import {
+  buildBatch,
+  nextOffsetOf,
+  stampBaseOffset,
+} from "../../../protocol/src/kafka/record-batch.ts";
 
 export class GroupLog {
   readonly #replay = new Replay(idAfterType);

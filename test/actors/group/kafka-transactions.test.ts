@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { batchSizeAt } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
 import { GroupLog } from "./group-log.ts";
 import { GroupStage } from "./stage.ts";
 

@@ -1,9 +1,7 @@
 // What members of a group say, as bytes.
-//
-// Lives on: tests.
 
-import { ConsumerProtocolSubscription } from "../../../src/protocol/records/consumer-protocol/consumer-protocol-subscription.ts";
-import { Writer } from "../../../src/protocol/wire.ts";
+import { ConsumerProtocolSubscription } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
+import { Writer } from "../../../protocol/src/kafka/wire.ts";
 
 const utf8 = new TextEncoder();
 

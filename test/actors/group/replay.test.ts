@@ -7,7 +7,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { isRefused } from "../../../src/actors/group/messages.ts";
 import type { JoinReply } from "../../../src/actors/group/messages.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { GroupStage } from "./stage.ts";
 

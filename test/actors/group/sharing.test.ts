@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { HistoryEvent, RebalanceOver } from "../../../src/protocol/history-event.ts";
+import type { HistoryEvent, RebalanceOver } from "../../../protocol/src/kafka/history-event.ts";
 import { GroupStage as ConsumerStage, Member } from "./consumer/stage.ts";
 import { GroupStage } from "./stage.ts";
 

@@ -1,7 +1,5 @@
 // A group actor between two puppets: its coordinator, and the partition that keeps its records. What it
 // writes is answered at once, or when the test says so, and can be replayed into a new group.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
@@ -25,10 +23,10 @@ import { groupRef, isRefused, noTopics } from "../../../src/actors/group/message
 import type { TransactionalAppend } from "../../../src/actors/group-coordinator/messages.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
 import type { GroupSettings } from "../../../src/config/group-config.ts";
-import type { HistoryEvent } from "../../../src/protocol/history-event.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 import { endMarker, GroupLog, toCommit } from "./group-log.ts";

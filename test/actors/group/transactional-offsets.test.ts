@@ -3,7 +3,7 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { answerOf, DELETED_TOPIC_ID, GroupStage, refusalOf } from "./stage.ts";
 
 const DAY_MS = 86_400_000;

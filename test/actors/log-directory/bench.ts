@@ -1,6 +1,4 @@
 // A log-directory actor over a disk in memory, and what others may have left on it.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { logDirectoryActor } from "../../../src/actors/log-directory/log-directory.ts";
@@ -10,7 +8,7 @@ import type {
   Stock,
 } from "../../../src/actors/log-directory/messages.ts";
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
-import type { Outcome } from "../../../src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";

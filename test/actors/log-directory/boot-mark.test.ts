@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { logDirectoryActor } from "../../../src/actors/log-directory/log-directory.ts";
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
-import { success } from "../../../src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { DOUBTFUL_EPOCH } from "../../../src/storage/clean-shutdown.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";

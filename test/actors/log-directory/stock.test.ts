@@ -2,8 +2,8 @@ import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
 import { encodeSnapshot } from "../../../src/metadata/snapshot-file.ts";
-import type { MetadataRecordDraft } from "../../../src/protocol/records/metadata-record.ts";
-import { encodeMetadataRecord } from "../../../src/protocol/records/metadata-record.ts";
+import type { MetadataRecordDraft } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   batchesOf,
   config,

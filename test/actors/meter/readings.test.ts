@@ -5,20 +5,20 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { PartitionsReading } from "../../../src/actors/meter/messages.ts";
 import { groupRows, PartitionRows } from "../../../src/actors/meter/rows.ts";
-import { Producer } from "../../../src/client/producer.ts";
-import type { NodeReport } from "../../../src/node-report.ts";
+import { Producer } from "../../../clients/node/src/producer.ts";
+import type { NodeReport } from "../../../src/node/node-report.ts";
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from "../../../src/protocol/messages/08-offset-commit.ts";
+} from "../../../protocol/src/kafka/messages/08-offset-commit.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../../src/protocol/messages/10-find-coordinator.ts";
+} from "../../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from "../../../src/protocol/messages/21-delete-records.ts";
+} from "../../../protocol/src/kafka/messages/21-delete-records.ts";
 import { SimCluster } from "../../support/sim-cluster.ts";
 
 const NODES = 3;

@@ -1,10 +1,10 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import type { Outcome } from "../../../src/base/outcome.ts";
-import { success } from "../../../src/base/outcome.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { buildBatch, lastOffsetOf, recordsOf } from "../../../src/protocol/record-batch.ts";
-import { batchSizeOf } from "../../../src/protocol/record-batch.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { buildBatch, lastOffsetOf, recordsOf } from "../../../protocol/src/kafka/record-batch.ts";
+import { batchSizeOf } from "../../../protocol/src/kafka/record-batch.ts";
 import type { CompactionReport } from "../../../src/storage/log.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ReplicaSet } from "../../support/replica-set.ts";
 import { batchOf, partition, Stage } from "./stage.ts";
 

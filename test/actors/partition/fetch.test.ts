@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { recordsFrom } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { recordsFrom } from "../../../protocol/src/kafka/record-batch.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, leader, LOG_FILE, partition, Stage } from "./stage.ts";
 

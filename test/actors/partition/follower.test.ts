@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { stampBaseOffset, stampLeaderEpoch } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { stampBaseOffset, stampLeaderEpoch } from "../../../protocol/src/kafka/record-batch.ts";
 import { ReplicaSet } from "../../support/replica-set.ts";
 import { batchOf, partition } from "./stage.ts";
 

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
 import { batchOf, DIRECTORY, partition, Stage } from "./stage.ts";
 

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { failure, success } from "../../../src/base/outcome.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, DIRECTORY, partition, Stage } from "./stage.ts";

@@ -3,7 +3,7 @@
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, DIRECTORY, Stage } from "./stage.ts";
 

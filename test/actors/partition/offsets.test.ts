@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { batchOf, leader, NOW_MS, partition, record, Stage } from "./stage.ts";
 
 const NONE = { errorCode: ErrorCode.NONE };

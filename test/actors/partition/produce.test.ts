@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import type { CodecName } from "../../../src/protocol/record-batch.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { CodecName } from "../../../protocol/src/kafka/record-batch.ts";
 import {
   buildBatch,
   codecNameOf,
@@ -12,7 +12,7 @@ import {
   stampCrc,
   writeInt32,
   writeInt64,
-} from "../../../src/protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import { batchOf, NOW_MS, record, Stage } from "./stage.ts";
 
 const noise = (length: number): string => {

@@ -1,6 +1,4 @@
 // A partition actor with a real durability actor over a disk in memory; everyone else is a puppet.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { durabilityActor } from "../../../src/actors/durability/durability.ts";
@@ -16,12 +14,12 @@ import { partitionActor } from "../../../src/actors/partition/partition.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
 import type { TopicSettings } from "../../../src/config/topic-config.ts";
 import { resolveTopicSettings } from "../../../src/config/topic-config.ts";
-import { recordBatchJobs } from "../../../src/protocol/record-batch/jobs.ts";
-import type { BatchOptions, RecordDraft } from "../../../src/protocol/record-batch.ts";
-import { baseOffsetOf, batchSizeOf, buildBatch } from "../../../src/protocol/record-batch.ts";
+import { recordBatchJobs } from "../../../protocol/src/kafka/record-batch/jobs.ts";
+import type { BatchOptions, RecordDraft } from "../../../protocol/src/kafka/record-batch.ts";
+import { baseOffsetOf, batchSizeOf, buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { jobRunner } from "../../../src/runtime/jobs.ts";
 import type { Disk, Job, Jobs } from "../../../src/runtime/ports.ts";
-import type { Outcome } from "../../../src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";

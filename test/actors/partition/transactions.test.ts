@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
 import type { FetchReply, ProduceReply } from "../../../src/actors/partition/messages.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Asked } from "../../support/actor-harness.ts";
 import { DiskByHand } from "../../support/disk-by-hand.ts";
 import { batchOf, LOG_FILE, partition, Stage } from "./stage.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Applier } from "../../../src/actors/raft-node/applier.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Log } from "../../../src/storage/log.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { driverOver } from "../../support/run-routine.ts";

@@ -3,7 +3,7 @@
 
 import { strict as nodeAssert } from "node:assert";
 import { describe, test } from "node:test";
-import { AssertionFailed } from "../../../src/base/assert.ts";
+import { AssertionFailed } from "../../../protocol/src/base/assert.ts";
 import { plantedBugs } from "./model/planted-bugs.ts";
 import type { Spoil } from "./model/world.ts";
 import { World } from "./model/world.ts";

@@ -1,25 +1,23 @@
 // Several whole Raft nodes (the actor, its log, its vote, its streams) on simulated machines: disks that
 // lose what was not synced, streams that break, wires that can be cut. Their controllers are played.
-//
-// Lives on: tests.
 
 import { controllerKind } from "../../../src/actors/controller/messages.ts";
 import type { RaftNodeProtocol, RaftNodeSettings } from "../../../src/actors/raft-node/messages.ts";
 import { raftNodeRef } from "../../../src/actors/raft-node/messages.ts";
 import { raftNodeActor } from "../../../src/actors/raft-node/raft-node.ts";
-import { assert } from "../../../src/base/assert.ts";
-import type { Outcome } from "../../../src/base/outcome.ts";
+import { assert } from "../../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { Calls } from "../../../src/runtime/actor.ts";
 import type { AnyKind } from "../../../src/runtime/cell.ts";
 import { Worker } from "../../../src/runtime/worker.ts";
-import { SimClock, SimWall } from "../../../src/sim/clock.ts";
-import { SimDisk } from "../../../src/sim/disk.ts";
-import { Life } from "../../../src/sim/life.ts";
-import { LifeDisk } from "../../../src/sim/life-disk.ts";
-import { calmNetwork, SimNetwork } from "../../../src/sim/network.ts";
-import { SimPeerNetwork, SimPeers } from "../../../src/sim/peers.ts";
-import { SimRandom } from "../../../src/sim/random.ts";
-import { Scheduler } from "../../../src/sim/scheduler.ts";
+import { SimClock, SimWall } from "../../../simulator/src/clock.ts";
+import { SimDisk } from "../../../simulator/src/disk.ts";
+import { Life } from "../../../simulator/src/life.ts";
+import { LifeDisk } from "../../../simulator/src/life-disk.ts";
+import { calmNetwork, SimNetwork } from "../../../simulator/src/network.ts";
+import { SimPeerNetwork, SimPeers } from "../../../simulator/src/peers.ts";
+import { SimRandom } from "../../../simulator/src/random.ts";
+import { Scheduler } from "../../../simulator/src/scheduler.ts";
 
 const PORT = 9093;
 export const TIMEOUT_MS = 1000;

@@ -1,7 +1,5 @@
 // A Raft node on a real worker with a controller that is played: what it was told, proposals to it, and
 // a disk that outlives its lives.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { controllerKind } from "../../../src/actors/controller/messages.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { raftNodeRef } from "../../../src/actors/raft-node/messages.ts";
 import { votersBatch } from "../../../src/metadata/control-records.ts";
-import { failure } from "../../../src/base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { directory, RaftLife, started } from "./raft-harness.ts";

@@ -6,7 +6,7 @@ import { controllerKind } from "../../../src/actors/controller/messages.ts";
 import type { IsrProposal } from "../../../src/actors/replication/messages.ts";
 import { replicatorRef } from "../../../src/actors/replication/messages.ts";
 import { replicatorActor } from "../../../src/actors/replication/replicator.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 const config = { fetchMaxBytes: 1000, fetchResponseMaxBytes: 1000, fetchBackoffMs: 100 };

@@ -1,7 +1,7 @@
 // A replica as its partition's messages promise it (src/actors/partition/messages.ts), in as few lines as it
 // takes: a list of batches, cut and compared by leader epoch as KIP-101 and KIP-279 say.
 
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf } from "../../../src/runtime/actor.ts";
 import {
   batchSizeOf,
@@ -13,8 +13,11 @@ import {
   stampBaseOffset,
   stampLeaderEpoch,
   writeInt32,
-} from "../../../src/protocol/record-batch.ts";
-import { batchLengthAt, lastOffsetDeltaAt } from "../../../src/protocol/record-batch/header.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import {
+  batchLengthAt,
+  lastOffsetDeltaAt,
+} from "../../../protocol/src/kafka/record-batch/header.ts";
 import type {
   FollowerReply,
   PartitionProtocol,

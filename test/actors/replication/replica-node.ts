@@ -1,8 +1,8 @@
 // A node of a replica world (replica-world.ts): a replicator, the model partitions under it, and what it asks
 // of its lane.
 
-import type { Outcome } from "../../../src/base/outcome.ts";
-import { failure, success } from "../../../src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import type { Environment, PeerCommand } from "../../../src/runtime/actor.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";
 import type { Self } from "../../../src/actors/replication/events.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readMessage } from "../../../src/actors/replication/conversation.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import { TOPIC } from "./replica-node.ts";
 import { ReplicaWorld } from "./replica-world.ts";

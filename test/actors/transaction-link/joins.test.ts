@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { transactionLinkRef } from "../../../src/actors/transaction-link/messages.ts";
 import { transactionLinkActor } from "../../../src/actors/transaction-link/transaction-link.ts";
 import { Histogram } from "../../../src/base/histogram.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
 test("how long coordinators took, and how often they said no", () => {

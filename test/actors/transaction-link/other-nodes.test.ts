@@ -5,7 +5,7 @@ import { describe, test } from "node:test";
 import type { Question } from "../../../src/actors/transaction-link/conversation.ts";
 import type { TransactionLinkOutbox } from "../../../src/actors/transaction-link/events.ts";
 import { OtherNodes } from "../../../src/actors/transaction-link/other-nodes.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { PeerCommand, ReplyTo } from "../../../src/runtime/actor.ts";
 
 type Sent = Extract<PeerCommand, { do: "send" }>;

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { p0, p1, TransactionStage } from "./stage.ts";
 

@@ -12,7 +12,7 @@ import {
   verify,
 } from "../../../src/actors/transaction/rules/index.ts";
 import type { Decision } from "../../../src/actors/transaction/rules/rule.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { p0, p1 } from "./stage.ts";
 
 const nowMs = 1_000;

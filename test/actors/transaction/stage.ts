@@ -1,7 +1,5 @@
 // A transaction coordinator and its transactions over a real partition on a disk in memory. The test plays the
 // transaction link: it says which partitions have taken their markers.
-//
-// Lives on: tests.
 
 import { transactionCoordinatorActor } from "../../../src/actors/transaction/coordinator/coordinator.ts";
 import type {
@@ -12,7 +10,7 @@ import type {
 import { transactionCoordinatorRef } from "../../../src/actors/transaction/messages.ts";
 import { transactionActor } from "../../../src/actors/transaction/transaction.ts";
 import type { TransactionSettings } from "../../../src/config/transaction-config.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import type { ActorHarness, Asked, Heard } from "../../support/actor-harness.ts";

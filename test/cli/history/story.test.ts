@@ -10,7 +10,7 @@ import { partitionsAt } from "../../../src/cli/history/standing.ts";
 import { storyText } from "../../../src/cli/history/story-text.ts";
 import type { Episode } from "../../../src/cli/history/story.ts";
 import { episodesOf } from "../../../src/cli/history/story.ts";
-import type { HistoryEvent, MemberChange } from "../../../src/protocol/history-event.ts";
+import type { HistoryEvent, MemberChange } from "../../../protocol/src/kafka/history-event.ts";
 
 const who = (number: number) => ({
   client: `billing-${number}`,

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Tally } from "../../../src/cli/records/tally.ts";
-import { ClientError } from "../../../src/client/client-error.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
 
 const tooLarge = new ClientError("refused", "MESSAGE_TOO_LARGE", "t");
 const late = new ClientError("unknown", "REQUEST_TIMED_OUT", "t");

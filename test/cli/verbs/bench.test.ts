@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { TestClient } from "../../support/kafka-client.ts";
 import { gofka } from "./stage.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 
 describe("gofka cluster, partitions, log-dirs, transactions", () => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { freePorts } from "../../support/node-cluster.ts";
 import { gofka } from "./stage.ts";
 

@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
-import { samples } from "../../protocol/old-records/samples.ts";
+import { Gofka } from "../../../src/library/index.ts";
+import { samples } from "../../../protocol/test/kafka/old-records/samples.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka } from "./stage.ts";
 

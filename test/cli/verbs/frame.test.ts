@@ -6,8 +6,8 @@ import { formOf } from "../../../src/cli/frame/call.ts";
 import { explained } from "../../../src/cli/frame/explain-error.ts";
 import type { Row } from "../../../src/cli/frame/text-form.ts";
 import type { Fields } from "../../../src/cli/frame/verb.ts";
-import { ClientError } from "../../../src/client/client-error.ts";
-import { Gofka } from "../../../src/index.ts";
+import { ClientError } from "../../../clients/node/src/client-error.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { gofka } from "./stage.ts";
 
 const fields = {

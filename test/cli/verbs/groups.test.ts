@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import type { Client } from "../../../src/client/promises.ts";
-import { Gofka } from "../../../src/index.ts";
+import type { Client } from "../../../clients/node/src/promises.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { clientOf, producing, reading } from "./records.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 

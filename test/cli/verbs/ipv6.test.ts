@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { parseSecureArguments } from "../../../src/cli/secure/arguments.ts";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { hasIpv6 } from "../../support/ipv6.ts";
 import { freePorts } from "../../support/node-cluster.ts";
 import { gofka, gofkaAt, rowsOf } from "./stage.ts";

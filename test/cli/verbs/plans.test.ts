@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { inParts } from "../../../src/client/admin/parts.ts";
+import { inParts } from "../../../clients/node/src/admin/parts.ts";
 import { patternOf } from "../../../src/cli/frame/pattern.ts";
 import { csvLines } from "../../../src/cli/verbs/input-file.ts";
 import { offsetsInFile } from "../../../src/cli/verbs/groups/reset-plan.ts";

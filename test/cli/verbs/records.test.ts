@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { TestClient } from "../../support/kafka-client.ts";
 import { freePorts } from "../../support/node-cluster.ts";
 import { runGofka } from "../../support/node-process.ts";

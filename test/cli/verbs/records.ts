@@ -1,14 +1,12 @@
 // Records in a topic, and groups that have read some of them.
-//
-// Lives on: tests.
 
-import type { GroupConsumerOptions } from "../../../src/client/group/group-consumer-options.ts";
-import type { PromisingGroupConsumer } from "../../../src/client/group/promising-group-consumer.ts";
-import { Client } from "../../../src/client/promises.ts";
-import type { Gofka } from "../../../src/index.ts";
+import type { GroupConsumerOptions } from "../../../clients/node/src/group/group-consumer-options.ts";
+import type { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
+import { Client } from "../../../clients/node/src/promises.ts";
+import type { Gofka } from "../../../src/library/index.ts";
 import { tcpSockets } from "../../../src/net/sockets.ts";
-import { realClock } from "../../../src/runtime/threads/clock.ts";
-import { realRandom } from "../../../src/runtime/threads/random.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 
 export function clientOf({ host, port }: Pick<Gofka, "host" | "port">): Client {
   const ports = { sockets: tcpSockets, clock: realClock, random: realRandom };

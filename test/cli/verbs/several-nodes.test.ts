@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { until } from "../../support/kafka-client.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 

@@ -1,6 +1,4 @@
 // Commands as people type them, run in this process, so that a test can ask a node that it has started.
-//
-// Lives on: tests.
 
 import assert from "node:assert/strict";
 import { runTyped } from "../../../src/cli/frame/run.ts";

@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
-import { Streams, StreamsBuilder, text } from "../../../src/streams.ts";
-import { Bench } from "../../streams/app/bench.ts";
+import { Gofka } from "../../../src/library/index.ts";
+import { Streams, StreamsBuilder, text } from "../../../clients/streams/src/index.ts";
+import { Bench } from "../../../clients/streams/test/app/bench.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 
 describe("gofka streams", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { Gofka } from "../../../src/index.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { clientOf } from "./records.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 

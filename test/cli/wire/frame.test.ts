@@ -5,15 +5,15 @@ import { describe, it } from "node:test";
 import type { FrameOptions } from "../../../src/cli/wire/frame.ts";
 import { framesToJson } from "../../../src/cli/wire/frame.ts";
 import { InputError } from "../../../src/cli/wire/input-error.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { beginFrame, endFrame, writeResponseHeader } from "../../../src/protocol/frame.ts";
-import { writeRequestHeader } from "../../../src/protocol/frame.ts";
-import type { Json, JsonObject } from "../../../src/protocol/json/text.ts";
-import { ProduceRequest } from "../../../src/protocol/messages/00-produce.ts";
-import { FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
-import { ApiVersionsResponse } from "../../../src/protocol/messages/18-api-versions.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
-import { WireError } from "../../../src/protocol/wire.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { beginFrame, endFrame, writeResponseHeader } from "../../../protocol/src/kafka/frame.ts";
+import { writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
+import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { ProduceRequest } from "../../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import { ApiVersionsResponse } from "../../../protocol/src/kafka/messages/18-api-versions.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
+import { WireError } from "../../../protocol/src/kafka/wire.ts";
 
 const request: FrameOptions = { answered: null, records: false };
 const answerTo = (api: string, version: number): FrameOptions => ({

@@ -21,7 +21,8 @@ function wire(input: string | Buffer, ...words: string[]) {
   return { status, stdout, stderr };
 }
 
-const vectorsOf = (path: string) => gunzipSync(readFileSync(join(root, "test/protocol", path)));
+const vectorsOf = (path: string) =>
+  gunzipSync(readFileSync(join(root, "protocol/test/kafka", path)));
 
 describe("gofka wire", () => {
   it("decodes and encodes", () => {

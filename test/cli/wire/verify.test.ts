@@ -2,9 +2,9 @@ import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { linesOf } from "../../../src/cli/wire/lines.ts";
 import { verifyLine } from "../../../src/cli/wire/verify.ts";
-import { batchToJson } from "../../../src/protocol/json/batch.ts";
-import { printJson } from "../../../src/protocol/json/text.ts";
-import { buildBatch, stampCrc } from "../../../src/protocol/record-batch.ts";
+import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
+import { printJson } from "../../../protocol/src/kafka/json/text.ts";
+import { buildBatch, stampCrc } from "../../../protocol/src/kafka/record-batch.ts";
 
 const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 

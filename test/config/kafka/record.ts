@@ -5,8 +5,6 @@
 //   node test/config/kafka/record.ts      [starts] [together] [changes]
 //
 // Needs Java and Maven's artifacts.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -18,7 +16,7 @@ import { ResourceType } from "../../../src/metadata/image.ts";
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from "../../../src/protocol/messages/44-incremental-alter-configs.ts";
+} from "../../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
 import { TestClient } from "../../support/kafka-client.ts";
 import { valuesFor } from "../values.ts";
 import { relatedSettings } from "./related.ts";

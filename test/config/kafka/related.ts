@@ -1,7 +1,5 @@
 // Settings that Kafka holds against one another: of each family a set that goes together, and others
 // with one to three of them changed at random, so that every rule is met from both sides.
-//
-// Lives on: tests.
 
 import { Prng } from "../../../src/base/prng.ts";
 

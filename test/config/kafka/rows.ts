@@ -1,7 +1,5 @@
 // The files of verdicts beside this one: a line for each key and reason, with all values that it holds
 // for.
-//
-// Lives on: tests.
 
 import { readFileSync, writeFileSync } from "node:fs";
 

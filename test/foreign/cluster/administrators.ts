@@ -1,23 +1,24 @@
 // Clients of the metadata that keep account of what they were told: topics of which each has its own name,
 // and names that all of them create and delete. In the end what is there must agree with all of it.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Admin } from "../../../src/client/admin.ts";
-import { Cluster } from "../../../src/client/cluster.ts";
+import { Admin } from "../../../clients/node/src/admin.ts";
+import { Cluster } from "../../../clients/node/src/cluster.ts";
 import { tcpSockets } from "../../../src/net/sockets.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from "../../../src/protocol/messages/55-describe-quorum.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
-import type { ApiPair } from "../../../src/client/connection.ts";
-import type { Draft, Infer, Message, Shape } from "../../../src/protocol/schema.ts";
-import { realClock } from "../../../src/runtime/threads/clock.ts";
-import type { TopicOperation } from "../../../src/sim/checkers/topic-register.ts";
-import { withoutOrder } from "../../../src/sim/checkers/topic-register.ts";
+} from "../../../protocol/src/kafka/messages/55-describe-quorum.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+import type { ApiPair } from "../../../clients/node/src/connection.ts";
+import type { Draft, Infer, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
+import type { TopicOperation } from "../../../simulator/src/checkers/topic-register.ts";
+import { withoutOrder } from "../../../simulator/src/checkers/topic-register.ts";
 
 const REQUEST_TIMEOUT_MS = 5_000;
 /** A history is looked through for an order, which takes long where much is unknown. */

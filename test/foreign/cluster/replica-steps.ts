@@ -1,7 +1,5 @@
 // What Apache's tools are asked about topics with several replicas: with all nodes there, with the third
 // stopped, and when it is back.
-//
-// Lives on: the developer's machine.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,5 @@
 // What Apache's tools for clusters are asked, in order: `before` with all nodes there, `after` with the
 // third stopped and forgotten.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ThreeNodes } from "./three.ts";

@@ -1,7 +1,5 @@
 // Three nodes as processes of their own, Gofka's or real Kafka's, each broker and controller. Ports stay
 // as they are, so that a node can be killed and started again.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";

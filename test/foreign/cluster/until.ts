@@ -1,6 +1,4 @@
 // Waiting for what is going to be so.
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
 

@@ -1,7 +1,5 @@
 // Wires between nodes that can be cut in one direction: a proxy for each node and each voter that it
 // dials. What is sent meanwhile arrives when the wire is whole again, as TCP has it.
-//
-// Lives on: the developer's machine.
 
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";

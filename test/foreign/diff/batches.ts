@@ -1,12 +1,12 @@
 // Record batches for scenarios: good ones by default, and what may be wrong with them.
 
-import type { BatchOptions, RecordDraft } from "../../../src/protocol/record-batch.ts";
+import type { BatchOptions, RecordDraft } from "../../../protocol/src/kafka/record-batch.ts";
 import {
   buildBatch,
   stampCrc,
   writeInt16,
   writeInt32,
-} from "../../../src/protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 
 const text = new TextEncoder();
 

@@ -1,8 +1,8 @@
 // From a scenario's body to a message of one version: placeholders replaced, fields that the version
 // lacks left out, every int64 a bigint, so that no value is out of reach.
 
-import type { AnyField, Message, Shape, Spec } from "../../../src/protocol/schema.ts";
-import { isField } from "../../../src/protocol/schema/target.ts";
+import type { AnyField, Message, Shape, Spec } from "../../../protocol/src/kafka/schema.ts";
+import { isField } from "../../../protocol/src/kafka/schema/target.ts";
 import type { Body, Make } from "./scenario.ts";
 import { Kept, unknownId } from "./scenario.ts";
 

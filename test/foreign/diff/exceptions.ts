@@ -2,7 +2,7 @@
 // users of it. Whatever differs and is not named here fails the run.
 
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
-import { apis } from "../../../src/protocol/api-keys.ts";
+import { apis } from "../../../protocol/src/kafka/api-keys.ts";
 import { acls } from "./acl-exceptions.ts";
 import type { Difference } from "./compare.ts";
 import { quotas } from "./quota-exceptions.ts";

@@ -16,7 +16,7 @@ import {
   producerIdOf,
   recordCountOf,
   recordsOf,
-} from "../../../src/protocol/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import { zeroId } from "./scenario.ts";
 
 export type Facts = {

@@ -1,6 +1,6 @@
 // Counts per API and version, and what differed.
 
-import { apis } from "../../../src/protocol/api-keys.ts";
+import { apis } from "../../../protocol/src/kafka/api-keys.ts";
 import type { Difference } from "./compare.ts";
 import type { Exception, Place } from "./exceptions.ts";
 import { exceptionFor, exceptions } from "./exceptions.ts";

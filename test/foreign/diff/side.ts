@@ -2,16 +2,16 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Broker } from "../../../bench/broker.ts";
-import { apis } from "../../../src/protocol/api-keys.ts";
-import type { Api } from "../../../src/protocol/api-keys.ts";
+import { apis } from "../../../protocol/src/kafka/api-keys.ts";
+import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
 import {
   beginFrame,
   checkAllRead,
   endFrame,
   readResponseHeader,
   writeRequestHeader,
-} from "../../../src/protocol/frame.ts";
-import { Reader } from "../../../src/protocol/wire.ts";
+} from "../../../protocol/src/kafka/frame.ts";
+import { Reader } from "../../../protocol/src/kafka/wire.ts";
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
 import { openAs } from "../logged-in.ts";
 import { RawConnection } from "../raw-connection.ts";

@@ -1,7 +1,5 @@
 // A small file system of its own for one data directory: an ext4 image on a loop device. It can be filled, frozen,
 // made to fail, copied and emptied without touching the machine's disks. Needs root and Linux.
-//
-// Lives on: the developer's machine.
 
 import { execFileSync } from "node:child_process";
 import {

@@ -1,7 +1,5 @@
 // Members of groups with other people's clients: each reads a whole topic as the only member of its group,
 // commits as it does by default, and must miss nothing while nodes fail.
-//
-// Lives on: the developer's machine.
 
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";

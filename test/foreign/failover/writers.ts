@@ -1,7 +1,5 @@
 // Writers of numbers with other people's clients and our Python client, each as its users get it: idempotent,
 // `acks=all`, and little else that is not the default.
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";

@@ -1,8 +1,6 @@
 // One kafkajs consumer that commits each record before it reads the next. What it tells: readers.ts.
 //
 //   node test/foreign/groups/kafkajs-reader.ts BOOTSTRAP TOPIC GROUP
-//
-// Lives on: the developer's machine.
 
 import { Kafka, logLevel } from "kafkajs";
 import type { Told } from "./readers.ts";

@@ -1,8 +1,6 @@
 // One node-rdkafka consumer that commits each record before it reads the next. What it tells: readers.ts.
 //
 //   node test/foreign/groups/rdkafka-reader.ts BOOTSTRAP TOPIC GROUP classic|consumer
-//
-// Lives on: the developer's machine.
 
 import { rdkafkaLibrary } from "../rdkafka-library.ts";
 import type { Told } from "./readers.ts";

@@ -1,7 +1,5 @@
 // Members of a group as processes of their own, so that they can be killed: each reads one topic, commits
 // what it has read before it reads on, and tells of it in lines of JSON.
-//
-// Lives on: the developer's machine.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";

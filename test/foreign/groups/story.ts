@@ -2,8 +2,6 @@
 // leaves. Every record must be read, none of them again once its commit was acknowledged, and what is
 // committed at the end must be the ends of the logs. A reader whose commit was refused in a rebalance and
 // that makes it good only when it has read more gets one more record, as it would in life.
-//
-// Lives on: the developer's machine.
 
 import { strict as assert } from "node:assert";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,4 @@
 // A hundred records through franz-go, sent and read back.
-//
-// Lives on: the developer's machine.
 
 import assert from "node:assert/strict";
 import type { Verified } from "../../../bench/load.ts";

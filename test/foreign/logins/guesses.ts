@@ -2,18 +2,16 @@
 // watches how others fare.
 //
 //   node test/foreign/logins/guesses.ts PORT SECONDS GUESSES_PER_SECOND
-//
-// Lives on: the developer's machine.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../../src/protocol/messages/17-sasl-handshake.ts";
+} from "../../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../../src/protocol/messages/36-sasl-authenticate.ts";
+} from "../../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import { RawConnection } from "../raw-connection.ts";
 
 export type Guessed = {

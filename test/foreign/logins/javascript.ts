@@ -1,14 +1,12 @@
 // One record through a client written in JavaScript, sent and read back.
-//
-// Lives on: the developer's machine.
 
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { SASLOptions } from "kafkajs";
 import { Kafka as Kafkajs, logLevel } from "kafkajs";
 import { platformaticLibrary } from "../../../bench/codec/platformatic-library.ts";
-import { Kafka } from "../../../src/client.ts";
-import type { SaslOptions } from "../../../src/client.ts";
+import { Kafka } from "../../../clients/node/src/index.ts";
+import type { SaslOptions } from "../../../clients/node/src/index.ts";
 import type { Login } from "./login.ts";
 
 const WITHIN_MS = 15_000;

@@ -1,6 +1,4 @@
 // What a client is told: whom to reach, and how to get in.
-//
-// Lives on: the developer's machine (types).
 
 export type Login = {
   readonly bootstrap: string;

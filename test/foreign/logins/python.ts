@@ -1,6 +1,4 @@
 // One record through a client written in Python, sent and read back.
-//
-// Lives on: the developer's machine.
 
 import { join } from "node:path";
 import { findPython } from "../../../tools/python.ts";

@@ -4,13 +4,16 @@
 //   node test/foreign/overload/ask.ts <bootstrap> <topic> <rounds>
 
 import { committed } from "../../../bench/groups/commits.ts";
-import { ErrorCode } from "../../../src/protocol/error-codes.ts";
-import { FetchRequest, FetchResponse } from "../../../src/protocol/messages/01-fetch.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   HeartbeatRequest,
   HeartbeatResponse,
-} from "../../../src/protocol/messages/12-heartbeat.ts";
+} from "../../../protocol/src/kafka/messages/12-heartbeat.ts";
 import { RawConnection } from "../raw-connection.ts";
 import type { Question } from "./probe.ts";
 import { FETCH_VERSION, fetchOf } from "./probe.ts";

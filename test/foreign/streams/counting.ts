@@ -1,8 +1,6 @@
 // A process that counts words until it is killed: `node counting.ts BROKERS STATE-DIRECTORY`.
-//
-// Lives on: the developer's machine, as a child of streams-kills.ts.
 
-import { Streams, StreamsBuilder, text } from "../../../src/streams.ts";
+import { Streams, StreamsBuilder, text } from "../../../clients/streams/src/index.ts";
 
 const [, , brokers = "", stateDirectory = ""] = process.argv;
 const builder = new StreamsBuilder();

@@ -1,7 +1,5 @@
 // A thread that has made a heap of garbage and says what became of it: when it has shrunk, or when that
 // should have been long ago. `busy`: it works all the while, but makes no garbage.
-//
-// Lives on: tests.
 
 import { getHeapStatistics } from "node:v8";
 import { parentPort, workerData } from "node:worker_threads";

@@ -1,8 +1,6 @@
 // Records what Kafka's own StandardAuthorizer answers to random questions: node test/security/kafka/record.ts
 // [SCENARIOS [SEED]]. Needs Java and Kafka's jars (bench/peer); writes verdicts.tsv, or where only a check is
 // wanted (`--check`) tells how many answers differ.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";

@@ -1,8 +1,6 @@
 // The recorded answers of Kafka: for each kind of request and ACLs, what came of it in which versions.
 //
 //   Heartbeat {}  all but READ GROUP  0-4 errorCode=30
-//
-// Lives on: tests.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -5,13 +5,11 @@
 //   all             all that is needed
 //   all but         one need is missing, and everything else on its resource is allowed
 //   DENY            one need is denied beside all that is allowed
-//
-// Lives on: tests.
 
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
 import type { Handler } from "../../../src/actors/front-door/handlers/handler.ts";
-import { apiOf } from "../../../src/protocol/api-keys.ts";
-import { buildBatch } from "../../../src/protocol/record-batch.ts";
+import { apiOf } from "../../../protocol/src/kafka/api-keys.ts";
+import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Acl } from "../../../src/security/acl.ts";
 import { ResourceTypeCode } from "../../../src/security/acl.ts";
 import type { ResourceType } from "../../../src/security/authorizer.ts";

@@ -2,38 +2,36 @@
 // (bench/peer). Each set of ACLs has a user of its own, so that all ACLs are there before the first question.
 //
 //   node test/security/matrix/record.ts [--api NAME,...]     the answers of other APIs stay
-//
-// Lives on: the developer's machine.
 
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { freePort } from "../../../bench/broker.ts";
 import { startKafka } from "../../../bench/peer/kafka.ts";
-import { apiOf } from "../../../src/protocol/api-keys.ts";
+import { apiOf } from "../../../protocol/src/kafka/api-keys.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../../src/protocol/messages/22-init-producer-id.ts";
+} from "../../../protocol/src/kafka/messages/22-init-producer-id.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../../src/protocol/messages/10-find-coordinator.ts";
+} from "../../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from "../../../src/protocol/messages/68-consumer-group-heartbeat.ts";
+} from "../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../../src/protocol/messages/17-sasl-handshake.ts";
+} from "../../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../../src/protocol/messages/36-sasl-authenticate.ts";
+} from "../../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import {
   CreateAclsRequest,
   CreateAclsResponse,
-} from "../../../src/protocol/messages/30-create-acls.ts";
+} from "../../../protocol/src/kafka/messages/30-create-acls.ts";
 import { RawConnection } from "../../foreign/raw-connection.ts";
 import { TestClient, until } from "../../support/kafka-client.ts";
 import { Answers, answersFile } from "./answers.ts";

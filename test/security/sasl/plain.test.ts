@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { bytesOf } from "../../../src/security/sasl/exchange.ts";
+import { bytesOf } from "../../../protocol/src/sasl/exchange.ts";
 import { PlainExchange } from "../../../src/security/sasl/plain.ts";
 
 const passwords = new Map([

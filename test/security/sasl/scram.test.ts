@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { base64Of, bytesFromBase64 } from "../../../src/base/base64.ts";
-import { bytesOf, textOf } from "../../../src/security/sasl/exchange.ts";
-import type { ScramHash } from "../../../src/security/sasl/scram-keys.ts";
+import { base64Of, bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
+import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
+import type { ScramHash } from "../../../protocol/src/sasl/scram-keys.ts";
 import {
   clientKeyOf,
   credentialOf,
@@ -12,8 +12,8 @@ import {
   hmac,
   saltedPassword,
   xor,
-} from "../../../src/security/sasl/scram-keys.ts";
-import { ScramClient } from "../../../src/security/sasl/scram-client.ts";
+} from "../../../protocol/src/sasl/scram-keys.ts";
+import { ScramClient } from "../../../protocol/src/sasl/scram-client.ts";
 import { ScramExchange } from "../../../src/security/sasl/scram-server.ts";
 
 const salt = bytesOf("0123456789abcdefghijklmno");

@@ -4,8 +4,6 @@
 //   node test/storage/kafka-transactions/record.ts [SEED] [STEPS] [FILE]
 //
 // Needs Java and Maven's artifacts.
-//
-// Lives on: the developer's machine.
 
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } fr
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import type { Outcome } from "../../../src/base/outcome.ts";
-import { success } from "../../../src/base/outcome.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { success } from "../../../protocol/src/base/outcome.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
 import { ON_THE_SPOT_BYTES_MAX } from "../../../src/storage/real-disk/writes.ts";
 import { realDisk } from "../../../src/storage/real-disk/disk.ts";

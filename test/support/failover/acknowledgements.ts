@@ -1,7 +1,5 @@
 // What a producer has heard while nodes fail: how many records were acknowledged, what was refused, and the
 // longest time in which nothing was.
-//
-// Lives on: tests.
 
 export class Acknowledgements {
   count = 0;

@@ -1,10 +1,8 @@
 // The only member of a group, which commits what each poll has brought before it polls again. Every record's
 // value is its offset, so that it sees at once what is missing, doubled or out of order.
-//
-// Lives on: tests.
 
-import type { Client } from "../../../src/client/promises.ts";
-import type { PromisingGroupConsumer } from "../../../src/client/group/promising-group-consumer.ts";
+import type { Client } from "../../../clients/node/src/promises.ts";
+import type { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
 
 const POLL_MS = 200;
 const text = new TextDecoder();

@@ -1,12 +1,13 @@
 // Who leads a topic's partitions and who is in sync, as every node tells it.
-//
-// Lives on: tests.
 
-import type { Outcome } from "../../../src/base/outcome.ts";
-import { Cluster } from "../../../src/client/cluster.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { Cluster } from "../../../clients/node/src/cluster.ts";
 import { tcpSockets } from "../../../src/net/sockets.ts";
-import { MetadataRequest, MetadataResponse } from "../../../src/protocol/messages/03-metadata.ts";
-import { realClock } from "../../../src/runtime/threads/clock.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 const ANSWERED_WITHIN_MS = 2_000;

@@ -1,9 +1,7 @@
 // A writer of numbers with the TypeScript client, in this process.
-//
-// Lives on: tests.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client } from "../../../src/client/promises.ts";
+import type { Client } from "../../../clients/node/src/promises.ts";
 import type { Writer } from "./acknowledgements.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 

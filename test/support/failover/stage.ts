@@ -1,12 +1,10 @@
 // Three nodes as processes of their own, a topic with three replicas, and all who work on it.
-//
-// Lives on: tests.
 
-import { Client } from "../../../src/client/promises.ts";
-import { Gofka } from "../../../src/index.ts";
+import { Client } from "../../../clients/node/src/promises.ts";
+import { Gofka } from "../../../src/library/index.ts";
 import { tcpSockets } from "../../../src/net/sockets.ts";
-import { realClock } from "../../../src/runtime/threads/clock.ts";
-import { realRandom } from "../../../src/runtime/threads/random.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { GroupReader } from "./group-reader.ts";
 import { ownWriter } from "./own-writer.ts";
 import { FailoverStory } from "./story.ts";

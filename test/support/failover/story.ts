@@ -2,12 +2,10 @@
 // that leads one of them is killed or paused; when every writer has been acknowledged again it comes back, and
 // the next round begins when all replicas are in sync. At the end each partition has every record, once and in
 // order, and the groups have read and committed all of them.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client } from "../../../src/client/promises.ts";
+import type { Client } from "../../../clients/node/src/promises.ts";
 import type { Writer } from "./acknowledgements.ts";
 import type { GroupReader } from "./group-reader.ts";
 import { isWhole, partitionsAt } from "./leader-view.ts";

@@ -1,7 +1,5 @@
 // How a test arms a fault in a node that runs in another process: by a file that the node's threads
 // look for (worker-module.ts) and that is gone once the fault has struck.
-//
-// Lives on: tests.
 
 import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

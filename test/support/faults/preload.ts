@@ -1,7 +1,5 @@
 // Loaded before everything else in every thread of a node under test: worker threads that ask for
-// src/worker-main.ts get worker-module.ts instead.
-//
-// Lives on: tests (all threads of the node's process).
+// src/start/worker-main.ts get worker-module.ts instead.
 
 import { registerHooks } from "node:module";
 

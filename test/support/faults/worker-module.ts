@@ -1,14 +1,12 @@
 // The worker module of the product on a disk that fails in one way no disk does: an operation throws,
-// which is as good as a bug in the actor that asked for it. Stands in for src/worker-main.ts in the
+// which is as good as a bug in the actor that asked for it. Stands in for src/start/worker-main.ts in the
 // threads of a node that was started with preload.ts.
-//
-// Lives on: tests (worker thread).
 
 import fs, { appendFileSync, readFileSync, unlinkSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
-import { AssertionFailed } from "../../../src/base/assert.ts";
-import type { RealWorkerSettings } from "../../../src/worker-main.ts";
-import { diskFor, workerOn } from "../../../src/worker-main.ts";
+import { AssertionFailed } from "../../../protocol/src/base/assert.ts";
+import type { RealWorkerSettings } from "../../../src/start/worker-main.ts";
+import { diskFor, workerOn } from "../../../src/start/worker-main.ts";
 import type { DiskRequest } from "../../../src/runtime/ports.ts";
 import type { CreateWorker } from "../../../src/runtime/threads/worker-module.ts";
 import type { Fault } from "./fault.ts";

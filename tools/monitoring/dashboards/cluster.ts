@@ -1,6 +1,4 @@
 // Of the cluster as a whole: whether anything is wrong, and how its nodes agree.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query, stat } from "../panels.ts";

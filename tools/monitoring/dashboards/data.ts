@@ -1,6 +1,4 @@
 // Of topics, and of the groups that read them.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query } from "../panels.ts";

@@ -1,6 +1,4 @@
 // Of single nodes: their clients, threads and disks.
-//
-// Lives on: the developer's machine and tests.
 
 import type { Dashboard } from "../description.ts";
 import { lines, query } from "../panels.ts";

@@ -13,7 +13,7 @@ from gofka.errors import CorruptBatchError, SerializationError
 from gofka.records import TopicPartition
 from test_partition import batch, drain, partition
 
-KAFKAS = Path(__file__).parents[4] / "test/protocol/old-records/records.jsonl.gz"
+KAFKAS = Path(__file__).parents[4] / "protocol/test/kafka/old-records/records.jsonl.gz"
 with gzip.open(KAFKAS, "rt") as _lines:
     SETS = [json.loads(_line) for _line in _lines]
 

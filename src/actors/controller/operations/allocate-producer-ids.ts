@@ -1,8 +1,6 @@
 // A block of producer ids that nobody else will ever get.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
 

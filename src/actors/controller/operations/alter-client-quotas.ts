@@ -1,12 +1,10 @@
 // AlterClientQuotas, with Kafka's checks and codes (`ClientQuotaControlManager`): each entity stands for itself, and
 // of one that is refused nothing changes.
-//
-// Lives on: anywhere (pure).
 
 import type { QuotaEntity } from "../../../metadata/quota-book.ts";
 import { addressQuota, isEntityType, userQuotas } from "../../../metadata/quota-book.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { isAddress } from "../../../security/host-bits.ts";
 import { requireLevel } from "../feature-levels.ts";
 import { planned } from "../operation.ts";

@@ -1,14 +1,12 @@
 // AlterPartition (`ReplicationControlManager.alterPartition`; KIP-497, 841, 903): a broker says of partitions
 // that it leads who is in sync with them, of many at once. A change is made only to the very state that the
 // leader knew, and only with brokers that are still those it means.
-//
-// Lives on: anywhere (pure).
 
 import { writesEpochs } from "../../../metadata/features.ts";
 import type { PartitionRegistration } from "../../../metadata/image.ts";
 import { changedPartition } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import { hasDisk, isBlocked, isUsable, PartitionPlanner } from "../partition-planner.ts";

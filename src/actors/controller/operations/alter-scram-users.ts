@@ -1,11 +1,9 @@
 // AlterUserScramCredentials, with Kafka's checks and words (`ScramControlManager`). Keys cross as base64; what they were
 // made from stays with the front door that was asked.
-//
-// Lives on: anywhere (pure).
 
-import { bytesFromBase64 } from "../../../base/base64.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { bytesFromBase64 } from "../../../../protocol/src/base/base64.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { requireLevel } from "../feature-levels.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";

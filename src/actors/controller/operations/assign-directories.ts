@@ -2,11 +2,9 @@
 // has moved them, or they are being copied again to a new disk.
 //
 // A partition without a leader is left alone. It may be waiting for the very disk that the metadata names.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import { NO_LEADER } from "../partition-change.ts";

@@ -1,8 +1,6 @@
 // AlterConfigs and IncrementalAlterConfigs: checks in Kafka's order, with Kafka's codes and words
 // (`ConfigAdminManager`, `ConfigurationControlManager`, `ControllerConfigurationValidator`). A resource
 // is changed as a whole or not at all.
-//
-// Lives on: anywhere (pure).
 
 import { brokerOverridesProblem } from "../../../config/broker-changes.ts";
 import { groupOverridesProblem } from "../../../config/group-overrides.ts";
@@ -13,8 +11,8 @@ import { brokerText, topicText } from "../../../config/sources.ts";
 import { topicOverridesProblem } from "../../../config/topic-config.ts";
 import { ResourceType } from "../../../metadata/image.ts";
 import { topicNameProblem } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { eligibleForgotten } from "../eligible-leaders.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";

@@ -1,6 +1,4 @@
 // AddRaftVoter and RemoveRaftVoter: one voter more or less.
-//
-// Lives on: anywhere (pure).
 
 import { isWritableVoter } from "../../../metadata/control-records.ts";
 import { relayed } from "../operation.ts";

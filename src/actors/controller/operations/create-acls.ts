@@ -1,10 +1,8 @@
 // CreateAcls, with Kafka's checks and words (`AclControlManager.validateNewAcl`). An ACL that is there already
 // is not made twice.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Acl } from "../../../security/acl.ts";
 import { PatternType, Permission, ResourceTypeCode, textOf } from "../../../security/acl.ts";
 import { ANY } from "../../../security/acl-filter.ts";

@@ -1,10 +1,8 @@
 // CreatePartitions (`ReplicationControlManager.createPartitions`).
-//
-// Lives on: anywhere (pure).
 
 import type { TopicState } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { planned } from "../operation.ts";
 import type { Replicas } from "../placement.ts";
 import { newPartition, placementProblem, placePartitions } from "../placement.ts";

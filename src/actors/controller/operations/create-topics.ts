@@ -1,9 +1,7 @@
 // CreateTopics: checks in Kafka's order, with Kafka's codes and words (`ControllerApis.createTopics`,
 // `ReplicationControlManager.createTopics`).
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import type { Properties } from "../../../config/sources.ts";
 import { topicOverridesProblem } from "../../../config/topic-config.ts";
 import { ResourceType } from "../../../metadata/image.ts";
@@ -13,8 +11,8 @@ import {
   TRANSACTIONS_TOPIC,
   unifiedTopicName,
 } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { defaultFactor, wantMoreReplicas } from "../missing-replicas.ts";
 import { planned } from "../operation.ts";
 import type { Replicas } from "../placement.ts";

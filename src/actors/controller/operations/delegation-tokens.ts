@@ -1,11 +1,9 @@
 // Makes, renews and ends delegation tokens, with Kafka's checks (`DelegationTokenControlManager`). What clients show of a
 // token stays with the front door that was asked: here it goes by its id.
-//
-// Lives on: anywhere (pure).
 
 import type { Token } from "../../../metadata/token-book.ts";
 import { endOf } from "../../../metadata/token-book.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { requireLevel } from "../feature-levels.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";

@@ -1,9 +1,7 @@
 // DeleteAcls (`AclControlManager.deleteAcls`): what any of the filters means is removed, and each filter's answer
 // has all that it means.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Acl } from "../../../security/acl.ts";
 import { PatternType, Permission } from "../../../security/acl.ts";
 import type { AclFilter } from "../../../security/acl-filter.ts";

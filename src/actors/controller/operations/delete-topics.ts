@@ -1,10 +1,8 @@
 // DeleteTopics, by name or by id (`ControllerApis.deleteTopics`).
-//
-// Lives on: anywhere (pure).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import type { TopicState } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";
 import { accepted, duplicates, isRefusal, listed, refusal } from "../plan.ts";

@@ -1,6 +1,4 @@
 // DescribeQuorum: who leads the metadata log, who votes and who follows, as the Raft node that leads says.
-//
-// Lives on: anywhere (pure).
 
 import { relayed } from "../operation.ts";
 

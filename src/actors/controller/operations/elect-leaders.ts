@@ -1,11 +1,9 @@
 // ElectLeaders (`ReplicationControlManager.electLeaders`): the preferred replica is to lead, or any that is
 // there where none leads.
-//
-// Lives on: anywhere (pure).
 
 import type { MetadataImage } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { planned } from "../operation.ts";
 import type { PartitionChange } from "../partition-change.ts";
 import { NO_LEADER } from "../partition-change.ts";

@@ -1,9 +1,7 @@
 // A broker has lost one of its data directories (`handleDirectoriesOffline`, KIP-858): what it had there is led
 // by others from now on.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError, directoryFailure } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext } from "../plan.ts";

@@ -1,9 +1,7 @@
 // A replica cannot be written any more until its node starts anew: its disk has failed, or a part of it. Others
 // lead from then on, and nobody waits for it. The only replica of a partition stays what it is.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import { PartitionPlanner } from "../partition-planner.ts";

@@ -1,7 +1,5 @@
 // All operations of the controller. What is listed here is a message of the controller, and can be asked of
 // it from every node.
-//
-// Lives on: anywhere (pure).
 
 import { allocateProducerIds } from "./allocate-producer-ids.ts";
 import { alterClientQuotas } from "./alter-client-quotas.ts";

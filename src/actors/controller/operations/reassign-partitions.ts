@@ -1,11 +1,9 @@
 // AlterPartitionReassignments (`ReplicationControlManager.alterPartitionReassignments`, KIP-455, KIP-860):
 // partitions get other replicas, or what was begun is called off.
-//
-// Lives on: anywhere (pure).
 
 import type { PartitionRegistration, TopicState } from "../../../metadata/image.ts";
 import { changedPartition } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { wantNoMoreReplicas } from "../missing-replicas.ts";
 import { planned } from "../operation.ts";
 import type { PartitionChange } from "../partition-change.ts";

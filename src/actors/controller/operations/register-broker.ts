@@ -1,8 +1,6 @@
 // Registers a broker that has started. Its epoch is the offset of the registration.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { registrationRecords } from "../brokers.ts";
 import type { Registrar } from "../operation.ts";
 import { planned } from "../operation.ts";

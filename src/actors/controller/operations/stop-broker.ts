@@ -1,8 +1,6 @@
 // Controlled shutdown: a broker stops in good order, and nobody is to come to it any more.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError, fencing } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext } from "../plan.ts";

@@ -1,8 +1,6 @@
 // UnregisterBroker (`ClusterControlManager.unregisterBroker`): a broker that will not come back is forgotten.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { withoutBroker } from "../brokers.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";

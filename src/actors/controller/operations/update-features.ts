@@ -1,7 +1,5 @@
 // UpdateFeatures, with Kafka's checks in Kafka's order and words (`FeatureControlManager.updateFeatures`):
 // all of a request, or nothing.
-//
-// Lives on: anywhere (pure).
 
 import {
   GOFKA_VERSION,
@@ -11,8 +9,8 @@ import {
   supportedFeatures,
 } from "../../../metadata/features.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/records/metadata-record.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";
 import { accepted, refusal } from "../plan.ts";

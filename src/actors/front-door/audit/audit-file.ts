@@ -1,10 +1,8 @@
 // Lines of text at the end of a file, one write at a time. What comes meanwhile waits, up to a bound; a file that is full
 // makes room for the next one.
-//
-// Lives on: anywhere (part of the front door).
 
-import { lengthOf } from "../../../base/bytes.ts";
-import type { Outcome } from "../../../base/outcome.ts";
+import { lengthOf } from "../../../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { tryDisk } from "../../../runtime/routine.ts";
 import type { FrontDoorOutbox } from "../front-desk.ts";

@@ -1,11 +1,9 @@
 // Who has come in, who was refused, and who has changed what, each with the rule that decided it: a line of JSON each, in
 // files that hold nothing else. One user's refusals, failed logins, and what is read are written out a few at a time and
 // counted beyond that.
-//
-// Lives on: anywhere (part of the front door).
 
-import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Need } from "../../../security/need.ts";
 import { rulesFor } from "../../../security/need.ts";
 import { textOf } from "../../../security/principal.ts";

@@ -1,7 +1,5 @@
 // Which requests change something for others, and what they name. Values are left out: configs and credentials may be
 // secrets.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 type Fields = Readonly<Record<string, unknown>>;
 type Named = (request: Fields) => readonly unknown[];

@@ -1,6 +1,4 @@
 // Lines that would be alike: a few are written, the rest is counted, and the count is a line when their time is over.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Routine } from "../../../runtime/routine.ts";
 import { sleep } from "../../../runtime/routine.ts";

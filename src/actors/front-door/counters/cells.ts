@@ -1,9 +1,7 @@
 // What is counted of a topic, of an API on a listener, and of a user or client id: the name of each number
 // and its place in the row of a table.
-//
-// Lives on: anywhere (pure; part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { HISTOGRAM_CELLS } from "../../../base/histogram.ts";
 
 /** Requests are counted for each partition that they name, as Kafka does. */

@@ -1,7 +1,5 @@
 // Which clients are connected: libraries and their versions, by listener. They call themselves what they like, so
 // that only so many are told apart.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import { OTHERS } from "./count-table.ts";
 

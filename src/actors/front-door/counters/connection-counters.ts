@@ -1,9 +1,9 @@
 // Counts the requests of one connection. It remembers in which rows they are counted, since a client sends
 // the same few kinds of requests under the same client id.
 //
-// Lives on: anywhere (pure; part of the front door). Hot.
+// Hot.
 
-import type { ErrorCounter } from "../../../protocol/schema/error-counter.ts";
+import type { ErrorCounter } from "../../../../protocol/src/kafka/schema/error-counter.ts";
 import type { Principal } from "../../../security/principal.ts";
 import { apiCell, apiHistogram, userCell } from "./cells.ts";
 import { OTHERS } from "./count-table.ts";

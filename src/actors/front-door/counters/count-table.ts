@@ -2,7 +2,7 @@
 // is counted in one row for all such. Once an hour those that were not used since are given to other names, if
 // any ask, and what they had counted is gone, as Kafka forgets the sensors of clients that have left.
 //
-// Lives on: anywhere (pure; part of the front door). Hot.
+// Hot.
 
 /** The row of all that have none. No topic, listener or user can be called so, nor any JSON text. */
 export const OTHERS = "(others)";

@@ -2,9 +2,9 @@
 // listener, by user, and by client id. Quotas and metrics read it; who wants to know of the node adds up what
 // its workers have (reading.ts).
 //
-// Lives on: anywhere (pure; part of the front door). Hot.
+// Hot.
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   API_CELLS,
   LISTENER_CELLS,

@@ -1,6 +1,4 @@
 // Reads what the workers of a node have counted, and adds it up.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import { apiCell, apiHistogram, listenerCell, topicCell, userCell } from "./cells.ts";
 import type { TableReading } from "./count-table.ts";

@@ -8,8 +8,6 @@
 //
 // The limits of a fetch are soft (KIP-74): the first batch is returned whole whatever they are, so a
 // small budget slows a consumer down and never stops it.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Routine, Signal } from "../../../runtime/routine.ts";
 import { fire, newSignal, waitFor } from "../../../runtime/routine.ts";

@@ -1,7 +1,5 @@
 // Everything that fetches of one worker share: sessions, standing watches, parked fetches, and the
 // memory their answers may take.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Environment } from "../../../runtime/actor.ts";
 import type { AnswerMemory } from "../answer-memory.ts";

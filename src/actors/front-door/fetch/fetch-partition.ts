@@ -1,7 +1,5 @@
 // One partition of a fetch request or of a fetch session: where the client stands, what it was told
 // last, and how it hears of more.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Linked } from "../../../base/linked-list.ts";
 import type { ActorRef } from "../../../runtime/actor.ts";

@@ -1,12 +1,10 @@
 // The reads of one fetch request: which partitions are asked, within what, and whether what they gave
 // is enough to answer.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TopicState } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { FetchRequest } from "../../../protocol/messages/01-fetch.ts";
-import { batchSizeOf, nextOffsetOf } from "../../../protocol/record-batch.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { FetchRequest } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import { batchSizeOf, nextOffsetOf } from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Effect, Routine } from "../../../runtime/routine.ts";
 import { askEffect } from "../../../runtime/routine.ts";
 import type { FetchReply } from "../../partition/messages.ts";

@@ -7,10 +7,8 @@
 //
 // Sessions belong to no connection: a client may go on with one from another connection of the same
 // worker. Ids are random and tell the worker, so one worker never takes another's for its own.
-//
-// Lives on: anywhere (part of the front door).
 
-import { assert } from "../../../base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { FetchSet } from "./fetch-set.ts";
 
 /** `FetchSessionCache.MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS` of Kafka. */

@@ -10,12 +10,10 @@
 //
 // A full answer tells of every partition asked for. An incremental one tells only of those with
 // records, an error, a diverging epoch, or a high watermark or log start other than told before.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { FetchRequest } from "../../../protocol/messages/01-fetch.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { FetchRequest } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { FetchReply } from "../../partition/messages.ts";
 import type { FetchPartitions, TopicKey } from "./fetch-partition.ts";
 import { FetchPartition, fetchPartitionKey } from "./fetch-partition.ts";

@@ -1,8 +1,6 @@
 // Partitions that a client fetches together: those of its session, or of one request without one. Only
 // those that are due are looked at; the others have nothing to read, and a watch tells when they have. So
 // a fetch costs what has changed, not what there is.
-//
-// Lives on: anywhere (part of the front door).
 
 import { LinkedList } from "../../../base/linked-list.ts";
 import type { FetchPartition, FetchPartitions } from "./fetch-partition.ts";

@@ -6,11 +6,9 @@
 // A watch ends with the partition's actor. One that is closed or removed says so; one whose worker has
 // died cannot, so a watch on another worker counts for some seconds only and is then set again. Those of
 // our own worker end when we do.
-//
-// Lives on: anywhere (part of the front door).
 
 import { Slots } from "../../../base/slots.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Outbox } from "../../../runtime/actor.ts";
 import type { FetchReply } from "../../partition/messages.ts";
 import { placePartition } from "../../partition/messages.ts";

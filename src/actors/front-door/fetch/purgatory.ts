@@ -1,8 +1,6 @@
 // Fetches that wait for more to read: parked until enough bytes have become visible, until something
 // needs an answer now (an error, a drain, the connection's end), or until their time is over, which
 // their own routine waits for (DelayedFetch of Kafka).
-//
-// Lives on: anywhere (part of the front door).
 
 import { Slots } from "../../../base/slots.ts";
 import type { Signal } from "../../../runtime/routine.ts";

@@ -5,11 +5,9 @@
 // Kafka reads one partition after another. Here as many are asked at once as the limits allow even if
 // each gives all it may; what they did not use is left for the next wave. With a single partition, or
 // with nothing to read, that is one round of questions.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { Outcome } from "../../../base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { Effect, Routine } from "../../../runtime/routine.ts";
 import { adopt, askAll } from "../../../runtime/routine.ts";
 import type { FetchReply } from "../../partition/messages.ts";

@@ -1,10 +1,8 @@
 // Requests that name a group go to the coordinator of the partition that keeps it.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Fault, Outcome } from "../../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef } from "../../../runtime/actor.ts";
 import type { Effect, Routine } from "../../../runtime/routine.ts";
 import { ask, askAll, askEffect } from "../../../runtime/routine.ts";

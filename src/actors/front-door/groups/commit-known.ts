@@ -1,9 +1,7 @@
 // Offsets to commit are asked of the group for those partitions that there are; the others are answered here.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { CommitArgs, PartitionErrors, Refused } from "../../group/messages.ts";
 import { isRefused } from "../../group/messages.ts";

@@ -1,6 +1,4 @@
 // Whether groups may speak the consumer protocol here (`KafkaApis.isConsumerGroupProtocolEnabled`).
-//
-// Lives on: anywhere (part of the front door).
 
 import type { RequestContext } from "../request-context.ts";
 

@@ -1,6 +1,4 @@
 // The topic in which groups keep their offsets and their state, made when it is first needed.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TopicState } from "../../../metadata/image.ts";
 import { OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";

@@ -1,13 +1,11 @@
 // What a node knows of its groups, for the program that it runs in: who is in them, how far they are
 // behind, and why they have rebalanced.
-//
-// Lives on: anywhere (part of the front door).
 
-import { lagOf } from "../../../base/lag.ts";
-import type { Outcome } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { decodeAssignment } from "../../../protocol/records/consumer-protocol/reading.ts";
-import { WireError } from "../../../protocol/wire.ts";
+import { lagOf } from "../../../../protocol/src/base/lag.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { decodeAssignment } from "../../../../protocol/src/kafka/records/consumer-protocol/reading.ts";
+import { WireError } from "../../../../protocol/src/kafka/wire.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
 import type { ReplyOf } from "../../../runtime/actor.ts";
 import type { Effect, Routine } from "../../../runtime/routine.ts";

@@ -13,12 +13,13 @@
 // - v10: where the leader is, beside error 6 (KIP-951)
 // - v12: the first batch of a transaction makes the partition part of it (KIP-890)
 // - v13: topics by id
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Outcome } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { ProduceRequest, ProduceResponse } from "../../../protocol/messages/00-produce.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  ProduceRequest,
+  ProduceResponse,
+} from "../../../../protocol/src/kafka/messages/00-produce.ts";
 import {
   batchSizeAt,
   batchSizeOf,
@@ -31,7 +32,7 @@ import {
   producerEpochOf,
   producerIdOf,
   recordCountOf,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Effect } from "../../../runtime/routine.ts";
 import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { noNeed, onTransactionalId } from "../../../security/need.ts";

@@ -16,11 +16,9 @@
 // - v11: rack and preferred read replica; there is one replica, so none is ever preferred
 // - v13: topics by id
 // - v15: who replicates says so in a tagged field; v16: where the leader is, beside errors 6 and 74
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { FetchRequest, FetchResponse } from "../../../protocol/messages/01-fetch.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { waitFor } from "../../../runtime/routine.ts";
 import { onCluster, onTopic } from "../../../security/need.ts";

@@ -5,15 +5,13 @@
 // - v4: leader epochs
 // - v7-v9, v11: the special timestamps -3 to -6; the partition says which version may ask for which
 // - v10: a timeout
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../../protocol/messages/02-list-offsets.ts";
-import { timestampOf } from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/messages/02-list-offsets.ts";
+import { timestampOf } from "../../../../protocol/src/kafka/record-batch.ts";
 import { onTopic } from "../../../security/need.ts";
 import { askEach } from "../ask-each.ts";
 import { deadlineOf } from "../deadlines.ts";

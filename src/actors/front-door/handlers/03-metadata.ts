@@ -10,14 +10,15 @@
 // - v8: authorized operations; those of the cluster until v10
 // - v10: topic ids in the response; v12: topics may be asked for by id
 // - v13: an error of the whole request
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import type { TopicState } from "../../../metadata/image.ts";
 import { isInternalTopic, topicNameProblem } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../../protocol/messages/03-metadata.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
 import { NOT_ASKED } from "../../../security/authorizer.ts";
 import type { Need } from "../../../security/need.ts";
 import { allOf, anyOf, noNeed, onCluster, onTopic } from "../../../security/need.ts";

@@ -5,14 +5,12 @@
 // - v6: leader epochs
 // - v7: static members (KIP-345)
 // - v10: topics by id
-//
-// Lives on: anywhere (part of the front door).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   OffsetCommitRequest,
   OffsetCommitResponse,
-} from "../../../protocol/messages/08-offset-commit.ts";
+} from "../../../../protocol/src/kafka/messages/08-offset-commit.ts";
 import { onGroup } from "../../../security/need.ts";
 import { askGroup } from "../groups/ask-group.ts";
 import { commitKnown } from "../groups/commit-known.ts";

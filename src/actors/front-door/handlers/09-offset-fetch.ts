@@ -5,15 +5,13 @@
 // - v7: offsets of transactions that are not over may be waited for (KIP-447)
 // - v8: several groups (KIP-709)
 // - v10: topics by id
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   OffsetFetchRequest,
   OffsetFetchResponse,
-} from "../../../protocol/messages/09-offset-fetch.ts";
+} from "../../../../protocol/src/kafka/messages/09-offset-fetch.ts";
 import type { Need } from "../../../security/need.ts";
 import { noNeed, onGroup } from "../../../security/need.ts";
 import type { FetchedPartition, FetchOffsetsReply, Refused } from "../../group/messages.ts";

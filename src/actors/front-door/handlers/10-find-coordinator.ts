@@ -5,15 +5,13 @@
 // - v1: kinds of keys; before, every key is a group
 // - v4: several keys, each with an error of its own (KIP-699)
 // - v6: share groups (KIP-932)
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TopicState } from "../../../metadata/image.ts";
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
-} from "../../../protocol/messages/10-find-coordinator.ts";
+} from "../../../../protocol/src/kafka/messages/10-find-coordinator.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { Need } from "../../../security/need.ts";
 import { noNeed, onGroup, onTransactionalId } from "../../../security/need.ts";

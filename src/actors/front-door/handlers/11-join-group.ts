@@ -6,11 +6,12 @@
 // - v5: static members (KIP-345)
 // - v7: without a protocol, null instead of ""
 // - v9: a leader may be told to leave the assignment as it is (KIP-814)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { JoinGroupRequest, JoinGroupResponse } from "../../../protocol/messages/11-join-group.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  JoinGroupRequest,
+  JoinGroupResponse,
+} from "../../../../protocol/src/kafka/messages/11-join-group.ts";
 import { onGroup } from "../../../security/need.ts";
 import type { JoinReply } from "../../group/messages.ts";
 import { isRefused, noJoin } from "../../group/messages.ts";

@@ -2,11 +2,12 @@
 //
 // Version notes:
 // - v3: static members (KIP-345)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { HeartbeatRequest, HeartbeatResponse } from "../../../protocol/messages/12-heartbeat.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  HeartbeatRequest,
+  HeartbeatResponse,
+} from "../../../../protocol/src/kafka/messages/12-heartbeat.ts";
 import { onGroup } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroup } from "../groups/ask-group.ts";

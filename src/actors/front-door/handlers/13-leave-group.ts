@@ -4,14 +4,12 @@
 // - v0-v2: one member, whose error is that of the request
 // - v3: several, by instance id as well (KIP-345)
 // - v5: reasons (KIP-800)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   LeaveGroupRequest,
   LeaveGroupResponse,
-} from "../../../protocol/messages/13-leave-group.ts";
+} from "../../../../protocol/src/kafka/messages/13-leave-group.ts";
 import { onGroup } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroup } from "../groups/ask-group.ts";

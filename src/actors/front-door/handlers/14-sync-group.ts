@@ -3,11 +3,12 @@
 // Version notes:
 // - v3: static members (KIP-345)
 // - v5: protocol type and name are compared (KIP-559)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { SyncGroupRequest, SyncGroupResponse } from "../../../protocol/messages/14-sync-group.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from "../../../../protocol/src/kafka/messages/14-sync-group.ts";
 import { onGroup } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroup } from "../groups/ask-group.ts";

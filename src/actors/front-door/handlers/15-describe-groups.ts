@@ -4,14 +4,12 @@
 // - v3: authorized operations
 // - v4: static members
 // - v6: GROUP_ID_NOT_FOUND (KIP-1043); before, a group that is not there is dead
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeGroupsRequest,
   DescribeGroupsResponse,
-} from "../../../protocol/messages/15-describe-groups.ts";
+} from "../../../../protocol/src/kafka/messages/15-describe-groups.ts";
 import { NOT_ASKED } from "../../../security/authorizer.ts";
 import { onGroup } from "../../../security/need.ts";
 import type { DescribedGroup, Refused } from "../../group/messages.ts";

@@ -3,14 +3,12 @@
 // Version notes:
 // - v4: by state (KIP-518)
 // - v5: by type (KIP-848)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ListGroupsRequest,
   ListGroupsResponse,
-} from "../../../protocol/messages/16-list-groups.ts";
+} from "../../../../protocol/src/kafka/messages/16-list-groups.ts";
 import type { ReplyOf } from "../../../runtime/actor.ts";
 import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { anyOf, onCluster, onGroup } from "../../../security/need.ts";

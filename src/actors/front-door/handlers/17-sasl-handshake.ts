@@ -2,14 +2,12 @@
 //
 // Version notes:
 // - v1: SaslAuthenticate comes next; after v0 tokens come bare (login/bare-token.ts)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   SaslHandshakeRequest,
   SaslHandshakeResponse,
-} from "../../../protocol/messages/17-sasl-handshake.ts";
+} from "../../../../protocol/src/kafka/messages/17-sasl-handshake.ts";
 import { nothingNeeded } from "../access.ts";
 import { handler } from "./handler.ts";
 

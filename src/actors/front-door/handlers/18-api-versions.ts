@@ -7,14 +7,12 @@
 // - v1: throttle time
 // - v3: flexible; the client tells its name and version; features as tagged fields
 // - v4: a supported feature may have 0 as its least level
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../../protocol/messages/18-api-versions.ts";
+} from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
 import { finalizedLevels, supportedFeatures } from "../../../metadata/features.ts";
 import type { RequestContext } from "../request-context.ts";
 import { nothingNeeded } from "../access.ts";

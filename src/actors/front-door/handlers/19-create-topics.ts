@@ -6,17 +6,15 @@
 // - v5: the configs in force, partitions and replicas in the response (KIP-525)
 // - v6: a quota may refuse it (KIP-599)
 // - v7: topic ids
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { describeTopicConfigs } from "../../../config/describe.ts";
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   CreateTopicsRequest,
   CreateTopicsResponse,
-} from "../../../protocol/messages/19-create-topics.ts";
-import type { Draft } from "../../../protocol/schema.ts";
+} from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
 import type { ReplyOf } from "../../../runtime/actor.ts";
 import { anyOf, noNeed, onCluster, onTopic } from "../../../security/need.ts";
 import type { ControllerProtocol } from "../../controller/messages.ts";

@@ -4,15 +4,13 @@
 // - v3: TOPIC_DELETION_DISABLED
 // - v5: messages beside errors; a quota may refuse it (KIP-599)
 // - v6: topics by name or id, one of the two
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DeleteTopicsRequest,
   DeleteTopicsResponse,
-} from "../../../protocol/messages/20-delete-topics.ts";
+} from "../../../../protocol/src/kafka/messages/20-delete-topics.ts";
 import { anyOf, onCluster, onTopic } from "../../../security/need.ts";
 import { errorText } from "../error-text.ts";
 import { needOfTopic } from "../lookup.ts";

@@ -2,14 +2,12 @@
 //
 // Version notes:
 // - v2: flexible
-//
-// Lives on: anywhere (part of the front door).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-} from "../../../protocol/messages/21-delete-records.ts";
+} from "../../../../protocol/src/kafka/messages/21-delete-records.ts";
 import { onTopic } from "../../../security/need.ts";
 import { askEach } from "../ask-each.ts";
 import { deadlineOf } from "../deadlines.ts";

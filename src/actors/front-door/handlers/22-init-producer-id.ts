@@ -7,14 +7,12 @@
 // - v4: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
 // - v5: TRANSACTION_ABORTABLE (KIP-890)
 // - v6 (two-phase commit) is unstable in Kafka and not served
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../../protocol/messages/22-init-producer-id.ts";
+} from "../../../../protocol/src/kafka/messages/22-init-producer-id.ts";
 import { anyOf, onAnyTopic, onCluster, onTransactionalId } from "../../../security/need.ts";
 import type { RequestContext } from "../request-context.ts";
 import {

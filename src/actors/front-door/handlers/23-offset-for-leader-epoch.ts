@@ -5,14 +5,12 @@
 // - v2: current leader epoch
 // - v3: who asks: -1 a consumer, -2 a tool
 // - v4: flexible
-//
-// Lives on: anywhere (part of the front door).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from "../../../protocol/messages/23-offset-for-leader-epoch.ts";
+} from "../../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
 import { anyOf, onCluster, onTopic } from "../../../security/need.ts";
 import { askEach } from "../ask-each.ts";
 import { handler } from "./handler.ts";

@@ -5,15 +5,13 @@
 // - v3: flexible
 // - v4: for brokers: several transactions at once, and partitions that are only to be verified (KIP-890)
 // - v5: TRANSACTION_ABORTABLE
-//
-// Lives on: anywhere (part of the front door).
 
 import { isInternalTopic } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   AddPartitionsToTxnRequest,
   AddPartitionsToTxnResponse,
-} from "../../../protocol/messages/24-add-partitions-to-txn.ts";
+} from "../../../../protocol/src/kafka/messages/24-add-partitions-to-txn.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { noNeed, onCluster, onTopic, onTransactionalId } from "../../../security/need.ts";
 import type { RequestContext } from "../request-context.ts";

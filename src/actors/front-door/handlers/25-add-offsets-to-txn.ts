@@ -5,15 +5,13 @@
 // - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
 // - v3: flexible
 // - v4: TRANSACTION_ABORTABLE (KIP-890)
-//
-// Lives on: anywhere (part of the front door).
 
 import { OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-} from "../../../protocol/messages/25-add-offsets-to-txn.ts";
+} from "../../../../protocol/src/kafka/messages/25-add-offsets-to-txn.ts";
 import { allOf, onGroup, onTransactionalId } from "../../../security/need.ts";
 import { partitionOfId } from "../../coordinator/partition-of-id.ts";
 import { offsetsTopic } from "../groups/offsets-topic.ts";

@@ -6,11 +6,12 @@
 // - v3: flexible
 // - v4: TRANSACTION_ABORTABLE
 // - v5: the producer goes on with another epoch, or another id, which it is told (KIP-890)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { EndTxnRequest, EndTxnResponse } from "../../../protocol/messages/26-end-txn.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  EndTxnRequest,
+  EndTxnResponse,
+} from "../../../../protocol/src/kafka/messages/26-end-txn.ts";
 import { onTransactionalId } from "../../../security/need.ts";
 import { askForProducer, fencedAs, nobody } from "../transactions/ask-coordinator.ts";
 import { handler } from "./handler.ts";

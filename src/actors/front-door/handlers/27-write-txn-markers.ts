@@ -3,15 +3,13 @@
 //
 // Version notes:
 // - v2: under which level of `transaction.version` the transaction ran (KIP-1228)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from "../../../protocol/messages/27-write-txn-markers.ts";
-import type { Draft } from "../../../protocol/schema.ts";
+} from "../../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
 import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { anyOf, onCluster } from "../../../security/need.ts";
 import type { PartitionOfTransaction } from "../../transaction/messages.ts";

@@ -6,14 +6,12 @@
 // - v4: TRANSACTION_ABORTABLE (KIP-890)
 // - v5: makes the group part of the transaction, without AddOffsetsToTxn
 // - v6 (topics by id) is unstable in Kafka and not served
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponse,
-} from "../../../protocol/messages/28-txn-offset-commit.ts";
+} from "../../../../protocol/src/kafka/messages/28-txn-offset-commit.ts";
 import { allOf, onGroup, onTopic, onTransactionalId } from "../../../security/need.ts";
 import { askGroup } from "../groups/ask-group.ts";
 import { commitKnown } from "../groups/commit-known.ts";

@@ -4,14 +4,12 @@
 // - v1: kinds of patterns
 // - v2: flexible
 // - v3: users as resources
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeAclsRequest,
   DescribeAclsResponse,
-} from "../../../protocol/messages/29-describe-acls.ts";
+} from "../../../../protocol/src/kafka/messages/29-describe-acls.ts";
 import type { Acl } from "../../../security/acl.ts";
 import { matches } from "../../../security/acl-filter.ts";
 import { onCluster } from "../../../security/need.ts";

@@ -4,14 +4,12 @@
 // - v1: kinds of patterns
 // - v2: flexible
 // - v3: users as resources
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   CreateAclsRequest,
   CreateAclsResponse,
-} from "../../../protocol/messages/30-create-acls.ts";
+} from "../../../../protocol/src/kafka/messages/30-create-acls.ts";
 import { onCluster } from "../../../security/need.ts";
 import { endForMissingCodes, WITHIN_MS, withoutAuthorizer } from "../acls.ts";
 import { answerOfController } from "../ask-controller.ts";

@@ -4,13 +4,11 @@
 // - v1: kinds of patterns
 // - v2: flexible
 // - v3: users as resources
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   DeleteAclsRequest,
   DeleteAclsResponse,
-} from "../../../protocol/messages/31-delete-acls.ts";
+} from "../../../../protocol/src/kafka/messages/31-delete-acls.ts";
 import { onCluster } from "../../../security/need.ts";
 import { codesOf, endForMissingCodes, filterOf, WITHIN_MS, withoutAuthorizer } from "../acls.ts";
 import { answerOfController } from "../ask-controller.ts";

@@ -4,8 +4,6 @@
 // Version notes:
 // - v1: sources and synonyms (KIP-226)
 // - v3: types and documentation (KIP-569)
-//
-// Lives on: anywhere (part of the front door).
 
 import type { DescribedConfig } from "../../../config/describe.ts";
 import {
@@ -16,11 +14,11 @@ import {
 } from "../../../config/describe.ts";
 import { ResourceType } from "../../../metadata/image.ts";
 import { topicNameProblem } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeConfigsRequest,
   DescribeConfigsResponse,
-} from "../../../protocol/messages/32-describe-configs.ts";
+} from "../../../../protocol/src/kafka/messages/32-describe-configs.ts";
 import { needOfConfigs, problemOfBrokerId, refusedConfigs } from "../config-resources.ts";
 import { errorText } from "../error-text.ts";
 import type { RequestContext } from "../request-context.ts";

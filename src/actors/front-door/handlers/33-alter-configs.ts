@@ -3,13 +3,11 @@
 //
 // Version notes:
 // - v2: flexible
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   AlterConfigsRequest,
   AlterConfigsResponse,
-} from "../../../protocol/messages/33-alter-configs.ts";
+} from "../../../../protocol/src/kafka/messages/33-alter-configs.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { askedBy } from "../asked-by.ts";
 import { alterResponses, needOfConfigs, refusedConfigs } from "../config-resources.ts";

@@ -6,14 +6,12 @@
 // - v3: an error of the whole request
 // - v4: space on the volume (KIP-827)
 // - v5: whether the directory takes no more partitions: here, while its disk is full or hangs
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from "../../../protocol/messages/35-describe-log-dirs.ts";
+} from "../../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
 import { ask, askAll, askEffect } from "../../../runtime/routine.ts";
 import { onCluster } from "../../../security/need.ts";
 import { brokerRef } from "../../broker/messages.ts";

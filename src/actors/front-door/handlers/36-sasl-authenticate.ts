@@ -4,14 +4,12 @@
 // Version notes:
 // - v1: how long the session lasts (KIP-368)
 // - v2: flexible
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   SaslAuthenticateRequest,
   SaslAuthenticateResponse,
-} from "../../../protocol/messages/36-sasl-authenticate.ts";
+} from "../../../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import { nothingNeeded } from "../access.ts";
 import { takeToken } from "../login/take-token.ts";
 import { handler } from "./handler.ts";

@@ -3,13 +3,11 @@
 // Version notes:
 // - v2: flexible
 // - v3: a quota may refuse it (KIP-599)
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   CreatePartitionsRequest,
   CreatePartitionsResponse,
-} from "../../../protocol/messages/37-create-partitions.ts";
+} from "../../../../protocol/src/kafka/messages/37-create-partitions.ts";
 import { onTopic } from "../../../security/need.ts";
 import { errorText } from "../error-text.ts";
 import { changeTopics } from "../quotas/topic-changes.ts";

@@ -3,15 +3,13 @@
 // Version notes:
 // - v2: flexible
 // - v3: for another user than the one who asks
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { CreateDelegationTokenRequest } from "../../../protocol/messages/38-create-delegation-token.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { CreateDelegationTokenRequest } from "../../../../protocol/src/kafka/messages/38-create-delegation-token.ts";
 import {
   CreateDelegationTokenRequest as Request,
   CreateDelegationTokenResponse,
-} from "../../../protocol/messages/38-create-delegation-token.ts";
+} from "../../../../protocol/src/kafka/messages/38-create-delegation-token.ts";
 import { noNeed, onUser } from "../../../security/need.ts";
 import type { Principal } from "../../../security/principal.ts";
 import { textOf } from "../../../security/principal.ts";

@@ -1,11 +1,9 @@
 // RenewDelegationToken: v1-2, flexible from v2 on.
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-} from "../../../protocol/messages/39-renew-delegation-token.ts";
+} from "../../../../protocol/src/kafka/messages/39-renew-delegation-token.ts";
 import { nothingNeeded } from "../access.ts";
 import { changeToken } from "../login/change-token.ts";
 import { handler } from "./handler.ts";

@@ -1,11 +1,9 @@
 // ExpireDelegationToken: v1-2, flexible from v2 on.
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-} from "../../../protocol/messages/40-expire-delegation-token.ts";
+} from "../../../../protocol/src/kafka/messages/40-expire-delegation-token.ts";
 import { nothingNeeded } from "../access.ts";
 import { changeToken } from "../login/change-token.ts";
 import { handler } from "./handler.ts";

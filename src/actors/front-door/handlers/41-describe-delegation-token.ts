@@ -4,15 +4,13 @@
 // Version notes:
 // - v2: flexible
 // - v3: who has asked for a token, beside its owner
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Token } from "../../../metadata/token-book.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponse,
-} from "../../../protocol/messages/41-describe-delegation-token.ts";
+} from "../../../../protocol/src/kafka/messages/41-describe-delegation-token.ts";
 import { anyOf, noNeed, onToken, onUser } from "../../../security/need.ts";
 import { principalIn, textOf } from "../../../security/principal.ts";
 import { mayAskForTokens } from "../login/may-ask-for-tokens.ts";

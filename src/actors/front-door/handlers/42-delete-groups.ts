@@ -1,11 +1,9 @@
 // DeleteGroups: v0-2. Removes groups that nobody is in, and their offsets.
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   DeleteGroupsRequest,
   DeleteGroupsResponse,
-} from "../../../protocol/messages/42-delete-groups.ts";
+} from "../../../../protocol/src/kafka/messages/42-delete-groups.ts";
 import { onGroup } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroups } from "../groups/ask-group.ts";

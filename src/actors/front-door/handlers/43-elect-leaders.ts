@@ -4,14 +4,12 @@
 // - v0: the preferred one only
 // - v1: the kind of election; an error of the whole request (KIP-460)
 // - v2: flexible
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ElectLeadersRequest,
   ElectLeadersResponse,
-} from "../../../protocol/messages/43-elect-leaders.ts";
+} from "../../../../protocol/src/kafka/messages/43-elect-leaders.ts";
 import type { ArgsOf, ReplyOf } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { onCluster } from "../../../security/need.ts";

@@ -3,13 +3,11 @@
 //
 // Version notes:
 // - v1: flexible
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-} from "../../../protocol/messages/44-incremental-alter-configs.ts";
+} from "../../../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { askedBy } from "../asked-by.ts";
 import { alterResponses, needOfConfigs, refusedConfigs } from "../config-resources.ts";

@@ -2,14 +2,12 @@
 //
 // Version notes:
 // - v1: whether the number of replicas may change (KIP-860)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from "../../../protocol/messages/45-alter-partition-reassignments.ts";
+} from "../../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
 import { onCluster } from "../../../security/need.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { askedBy } from "../asked-by.ts";

@@ -1,14 +1,12 @@
 // ListPartitionReassignments: v0. Partitions whose replicas are being changed; those that are not, or not there,
 // are left out.
-//
-// Lives on: anywhere (part of the front door).
 
 import { isReassigned } from "../../../metadata/reassignment.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from "../../../protocol/messages/46-list-partition-reassignments.ts";
+} from "../../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
 import { onCluster } from "../../../security/need.ts";
 import { handler } from "./handler.ts";
 

@@ -1,12 +1,10 @@
 // OffsetDelete: v0. Forgets offsets of a group, of topics that it does not read (KIP-496).
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   OffsetDeleteRequest,
   OffsetDeleteResponse,
-} from "../../../protocol/messages/47-offset-delete.ts";
+} from "../../../../protocol/src/kafka/messages/47-offset-delete.ts";
 import { onGroup, onTopic } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroup } from "../groups/ask-group.ts";

@@ -2,14 +2,12 @@
 //
 // Version notes:
 // - v1: flexible
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-} from "../../../protocol/messages/48-describe-client-quotas.ts";
+} from "../../../../protocol/src/kafka/messages/48-describe-client-quotas.ts";
 import type { EntityQuotas, QuotaEntity } from "../../../metadata/quota-book.ts";
 import { isEntityType, partsOf } from "../../../metadata/quota-book.ts";
 import { onCluster } from "../../../security/need.ts";

@@ -2,13 +2,11 @@
 //
 // Version notes:
 // - v1: flexible
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-} from "../../../protocol/messages/49-alter-client-quotas.ts";
+} from "../../../../protocol/src/kafka/messages/49-alter-client-quotas.ts";
 import { onCluster } from "../../../security/need.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { errorText } from "../error-text.ts";

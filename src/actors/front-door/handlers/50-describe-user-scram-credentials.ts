@@ -1,13 +1,11 @@
 // DescribeUserScramCredentials: v0. Who has credentials and of how many rounds, never their keys.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { ScramBook } from "../../../metadata/scram-book.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-} from "../../../protocol/messages/50-describe-user-scram-credentials.ts";
+} from "../../../../protocol/src/kafka/messages/50-describe-user-scram-credentials.ts";
 import { onCluster } from "../../../security/need.ts";
 import { handler } from "./handler.ts";
 

@@ -1,15 +1,13 @@
 // AlterUserScramCredentials: v0. What the client has made of a password goes no further than this: the metadata has
 // keys that nobody can log in with.
-//
-// Lives on: anywhere (part of the front door).
 
-import { base64Of } from "../../../base/base64.ts";
+import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-} from "../../../protocol/messages/51-alter-user-scram-credentials.ts";
+} from "../../../../protocol/src/kafka/messages/51-alter-user-scram-credentials.ts";
 import { onCluster } from "../../../security/need.ts";
-import { credentialOf } from "../../../security/sasl/scram-keys.ts";
+import { credentialOf } from "../../../../protocol/src/sasl/scram-keys.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { handler } from "./handler.ts";
 

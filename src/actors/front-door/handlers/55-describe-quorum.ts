@@ -4,15 +4,13 @@
 // Version notes:
 // - v1: when a replica was last heard of and last had everything, as the leader saw it
 // - v2: directory ids, error messages, and where the voters listen
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeQuorumRequest,
   DescribeQuorumResponse,
-} from "../../../protocol/messages/55-describe-quorum.ts";
+} from "../../../../protocol/src/kafka/messages/55-describe-quorum.ts";
 import { onCluster } from "../../../security/need.ts";
 import type { QuorumDescription, QuorumMember } from "../../raft-node/messages.ts";
 import { askController, errorOfController } from "../ask-controller.ts";

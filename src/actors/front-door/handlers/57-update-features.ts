@@ -4,14 +4,12 @@
 // - v0: a downgrade is allowed by a flag, which Kafka looks at no more: all are upgrades
 // - v1: kinds of upgrades; it may be only checked (KIP-778)
 // - v2: one error for the whole request
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   UpdateFeaturesRequest,
   UpdateFeaturesResponse,
-} from "../../../protocol/messages/57-update-features.ts";
+} from "../../../../protocol/src/kafka/messages/57-update-features.ts";
 import { onCluster } from "../../../security/need.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { handler } from "./handler.ts";

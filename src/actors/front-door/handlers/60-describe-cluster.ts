@@ -4,14 +4,12 @@
 // - v1: the kind of endpoint asked for (KIP-919); a broker's listener knows of brokers only
 // - v2: fenced brokers, when asked for
 // - with a tag of our own, what this node remembers
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../../protocol/messages/60-describe-cluster.ts";
+} from "../../../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import { NOT_ASKED } from "../../../security/authorizer.ts";
 import { aliveEndpoints, anyController, endpointOf } from "../endpoints.ts";
 import type { RequestContext } from "../request-context.ts";

@@ -1,14 +1,12 @@
 // DescribeProducers: v0. The idempotent producers whose state a partition holds (KIP-664).
-//
-// Lives on: anywhere (part of the front door).
 
 import { topicNameProblem } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from "../../../protocol/messages/61-describe-producers.ts";
-import type { Draft } from "../../../protocol/schema.ts";
+} from "../../../../protocol/src/kafka/messages/61-describe-producers.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
 import { onTopic } from "../../../security/need.ts";
 import { askEach } from "../ask-each.ts";
 import { errorText } from "../error-text.ts";

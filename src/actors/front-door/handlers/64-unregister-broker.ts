@@ -1,12 +1,10 @@
 // UnregisterBroker: v0. A broker that will not come back is forgotten (KIP-631). One that is there comes
 // back with its next start.
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-} from "../../../protocol/messages/64-unregister-broker.ts";
+} from "../../../../protocol/src/kafka/messages/64-unregister-broker.ts";
 import { onCluster } from "../../../security/need.ts";
 import { answerOfController } from "../ask-controller.ts";
 import { handler } from "./handler.ts";

@@ -1,12 +1,10 @@
 // DescribeTransactions: v0. What the coordinators of this node know of transactional ids (KIP-664).
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-} from "../../../protocol/messages/65-describe-transactions.ts";
+} from "../../../../protocol/src/kafka/messages/65-describe-transactions.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { onTopic, onTransactionalId } from "../../../security/need.ts";
 import type { RequestContext } from "../request-context.ts";

@@ -3,15 +3,13 @@
 // Version notes:
 // - v1: only those that run for longer (KIP-994)
 // - v2: ids by a pattern (KIP-1152)
-//
-// Lives on: anywhere (part of the front door).
 
 import { NamePattern } from "../../../base/patterns/pattern.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ListTransactionsRequest,
   ListTransactionsResponse,
-} from "../../../protocol/messages/66-list-transactions.ts";
+} from "../../../../protocol/src/kafka/messages/66-list-transactions.ts";
 import type { ReplyOf } from "../../../runtime/actor.ts";
 import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { onTransactionalId } from "../../../security/need.ts";

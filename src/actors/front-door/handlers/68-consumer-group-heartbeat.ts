@@ -2,14 +2,12 @@
 //
 // Version notes:
 // - v1: subscription by pattern; clients make their own member id
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
-} from "../../../protocol/messages/68-consumer-group-heartbeat.ts";
+} from "../../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import { allOf, onGroup, onTopic } from "../../../security/need.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroup } from "../groups/ask-group.ts";

@@ -2,17 +2,15 @@
 //
 // Version notes:
 // - v1: which protocol a member speaks (KIP-1099)
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,
-} from "../../../protocol/messages/69-consumer-group-describe.ts";
+} from "../../../../protocol/src/kafka/messages/69-consumer-group-describe.ts";
 import { NOT_ASKED } from "../../../security/authorizer.ts";
 import { allOf, onGroup, onTopic } from "../../../security/need.ts";
-import type { Draft } from "../../../protocol/schema.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
 import type { AssignedTopic, DescribedConsumerGroup, Refused } from "../../group/messages.ts";
 import { isRefused } from "../../group/messages.ts";
 import { askGroups } from "../groups/ask-group.ts";

@@ -3,15 +3,13 @@
 // Version notes:
 // - v0: client metrics subscriptions only
 // - v1: any kinds of resources; none named means all
-//
-// Lives on: anywhere (part of the front door).
 
 import { ResourceType } from "../../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   ListConfigResourcesRequest,
   ListConfigResourcesResponse,
-} from "../../../protocol/messages/74-list-config-resources.ts";
+} from "../../../../protocol/src/kafka/messages/74-list-config-resources.ts";
 import { onCluster } from "../../../security/need.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";

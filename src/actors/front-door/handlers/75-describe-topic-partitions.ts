@@ -1,16 +1,14 @@
 // DescribeTopicPartitions: v0 (KIP-966). Topics with their partitions in pages: a response holds a
 // bounded number of partitions, and a cursor says where the next one goes on. Topics come sorted by
 // name; a request that names none means all.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { topicNameProblem } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from "../../../protocol/messages/75-describe-topic-partitions.ts";
+} from "../../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
 import { onTopic } from "../../../security/need.ts";
 import type { Answer } from "../common-fields.ts";
 import { PartitionDescriber } from "../partition-describer.ts";

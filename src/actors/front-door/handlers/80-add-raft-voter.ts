@@ -2,13 +2,11 @@
 //
 // Version notes:
 // - v1: the answer may be had before the change is committed; here it always waits for that
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-} from "../../../protocol/messages/80-add-raft-voter.ts";
+} from "../../../../protocol/src/kafka/messages/80-add-raft-voter.ts";
 import { onCluster } from "../../../security/need.ts";
 import { changeVoters } from "../change-voters.ts";
 import { handler } from "./handler.ts";

@@ -1,11 +1,9 @@
 // RemoveRaftVoter: v0. A voter votes no more; it goes on following.
-//
-// Lives on: anywhere (part of the front door).
 
 import {
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-} from "../../../protocol/messages/81-remove-raft-voter.ts";
+} from "../../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
 import { onCluster } from "../../../security/need.ts";
 import { changeVoters } from "../change-voters.ts";
 import { handler } from "./handler.ts";

@@ -1,13 +1,11 @@
 // How an API is served, declared as data: its messages, the versions served and advertised, what a client
 // needs to be allowed, and a routine that reads from the request to the response. handlers/index.ts lists
 // them all; that listing is what ApiVersions tells.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { InferShape, Message, Shape } from "../../../protocol/schema.ts";
-import type { ErrorCounter } from "../../../protocol/schema/error-counter.ts";
-import { errorCounter } from "../../../protocol/schema/error-counter.ts";
-import type { Reader, Writer } from "../../../protocol/wire.ts";
+import type { InferShape, Message, Shape } from "../../../../protocol/src/kafka/schema.ts";
+import type { ErrorCounter } from "../../../../protocol/src/kafka/schema/error-counter.ts";
+import { errorCounter } from "../../../../protocol/src/kafka/schema/error-counter.ts";
+import type { Reader, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { Access } from "../access.ts";
 import type { AnyAccess, AnyRule } from "../access-rules.ts";

@@ -1,6 +1,4 @@
 // The support table: every API that a node serves. Only what stands here is told to clients.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { SupportedApi } from "../front-desk.ts";
 import { produce } from "./00-produce.ts";

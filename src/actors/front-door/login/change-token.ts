@@ -1,9 +1,7 @@
 // RenewDelegationToken and ExpireDelegationToken: what the client shows is found among the tokens of the metadata, and the
 // controller is asked by its id.
-//
-// Lives on: anywhere (part of the front door).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { textOf } from "../../../security/principal.ts";
 import { answerOfController } from "../ask-controller.ts";

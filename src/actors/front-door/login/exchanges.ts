@@ -1,9 +1,7 @@
 // The mechanisms that a client can choose, each beside what it is held against: users of the settings or of the
 // metadata.
-//
-// Lives on: anywhere (part of the front door).
 
-import { assert } from "../../../base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { LoginSettings, ScramMechanism } from "../../../config/login-config.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
 import { ScramCode } from "../../../metadata/scram-book.ts";
@@ -12,8 +10,8 @@ import { OauthBearerExchange } from "../../../security/sasl/oauthbearer.ts";
 import { PlainExchange } from "../../../security/sasl/plain.ts";
 import type { ScramUsers } from "../../../security/sasl/scram-server.ts";
 import { ScramExchange } from "../../../security/sasl/scram-server.ts";
-import { ITERATIONS_MIN } from "../../../security/sasl/scram-keys.ts";
-import { bytesOf } from "../../../security/sasl/exchange.ts";
+import { ITERATIONS_MIN } from "../../../../protocol/src/sasl/scram-keys.ts";
+import { bytesOf } from "../../../../protocol/src/sasl/exchange.ts";
 import type { NewExchange } from "./login.ts";
 import type { TokenDesk } from "./token-desk.ts";
 

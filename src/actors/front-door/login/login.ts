@@ -7,14 +7,12 @@
 //
 // It says what may come next and what came of it. Who waits, answers and closes is the router's and the handlers'
 // business.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import type { LoginSettings, Mechanism, ScramMechanism } from "../../../config/login-config.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Principal } from "../../../security/principal.ts";
 import { ANONYMOUS } from "../../../security/principal.ts";
-import type { Refused, SaslExchange, SaslStep } from "../../../security/sasl/exchange.ts";
+import type { Refused, SaslExchange, SaslStep } from "../../../../protocol/src/sasl/exchange.ts";
 
 /** From the first byte to the last answer. */
 export const LOGIN_WITHIN_MS = 10_000;

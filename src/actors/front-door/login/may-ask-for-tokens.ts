@@ -1,6 +1,4 @@
 // Who may ask for anything about delegation tokens: whoever has logged in, and not by one (`KafkaApis.allowTokenRequests`).
-//
-// Lives on: anywhere (pure; part of the front door).
 
 import type { Principal } from "../../../security/principal.ts";
 import { ANONYMOUS } from "../../../security/principal.ts";

@@ -1,10 +1,8 @@
 // One message of a login, whichever way it came.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { Routine } from "../../../runtime/routine.ts";
 import { sleep } from "../../../runtime/routine.ts";
-import type { SaslStep } from "../../../security/sasl/exchange.ts";
+import type { SaslStep } from "../../../../protocol/src/sasl/exchange.ts";
 import type { KafkaChannel, PendingRequest } from "../kafka-channel.ts";
 import type { Answer } from "../response-queue.ts";
 import type { FrontDesk } from "../front-desk.ts";

@@ -1,9 +1,7 @@
 // Delegation tokens as clients show them: found by their codes, and with the keys that a SCRAM login is held against. Keys
 // take thousands of rounds, which a job thread goes through once for each token.
-//
-// Lives on: anywhere (part of the front door).
 
-import { base64Of } from "../../../base/base64.ts";
+import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import type { ScramMechanism } from "../../../config/login-config.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
 import type { Token } from "../../../metadata/token-book.ts";
@@ -12,9 +10,14 @@ import type { Routine } from "../../../runtime/routine.ts";
 import { runJob } from "../../../runtime/routine.ts";
 import { tokenCodeOf } from "../../../security/delegation-token.ts";
 import { principalIn } from "../../../security/principal.ts";
-import { bytesOf } from "../../../security/sasl/exchange.ts";
-import type { ScramCredential } from "../../../security/sasl/scram-keys.ts";
-import { credentialOf, digest, hmac, ITERATIONS_MIN } from "../../../security/sasl/scram-keys.ts";
+import { bytesOf } from "../../../../protocol/src/sasl/exchange.ts";
+import type { ScramCredential } from "../../../../protocol/src/sasl/scram-keys.ts";
+import {
+  credentialOf,
+  digest,
+  hmac,
+  ITERATIONS_MIN,
+} from "../../../../protocol/src/sasl/scram-keys.ts";
 import type { TokenLogin } from "../../../security/sasl/scram-server.ts";
 
 /** What is worked out is kept for so many tokens. */

@@ -1,7 +1,5 @@
 // The keys that sign tokens, by listener, as the node's main thread reads them where they are published. A client whose token
 // is signed by another key waits while they are read anew: its issuer may have changed them, or nobody has had them yet.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";

@@ -1,7 +1,7 @@
 // What the client of one connection has to keep to. It is looked up again when the client has another name than with its
 // last request, or quotas have changed.
 //
-// Lives on: anywhere (part of the front door). Hot.
+// Hot.
 
 import type { QuotaBook, UserQuota } from "../../../metadata/quota-book.ts";
 import type { Principal } from "../../../security/principal.ts";

@@ -5,7 +5,7 @@
 // Names come from clients, so there is a bound. Whoever has saved up a whole burst need not be remembered; if there are
 // too many all the same, those who owe least are forgotten.
 //
-// Lives on: anywhere (part of the front door). Hot.
+// Hot.
 
 import type { Routine } from "../../../runtime/routine.ts";
 import { sleep } from "../../../runtime/routine.ts";

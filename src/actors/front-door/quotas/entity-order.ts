@@ -1,7 +1,5 @@
 // The order of an entity's parts in responses. Kafka's hash map puts `client-id` before `user`, and clients that
 // compare the lists depend on it.
-//
-// Lives on: anywhere (pure; part of the front door).
 
 export function inKafkasOrder<Part extends { readonly entityType: string }>(
   parts: readonly Part[],

@@ -4,7 +4,7 @@
 // A produce request is served and its bytes are owed. Records that a client may not have yet are not sent at all. The
 // time of a request is that which the front door spends on it, not what it waits for.
 //
-// Lives on: anywhere (part of the front door). Hot.
+// Hot.
 
 import type { MetadataImage } from "../../../metadata/image.ts";
 import { addressQuota, QuotaBook } from "../../../metadata/quota-book.ts";

@@ -1,7 +1,5 @@
 // Requests that change topics, for clients that may have a quota for that. The controller counts, and says for how long
 // the client has to pause.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { ArgsOf, ReplyOf } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";

@@ -1,7 +1,5 @@
 // What the attributes of spans are called: those of OpenTelemetry's conventions for messaging, which may still change, and our
 // own beside them. docs/HISTORY.md shows this table.
-//
-// Lives on: anywhere (data).
 
 export const attributes = {
   system: ["messaging.system", "always `kafka`"],

@@ -1,8 +1,6 @@
 // What a span of a Produce request tells: where its batches went, and where the time of the slowest one did.
-//
-// Lives on: anywhere (pure; part of the front door).
 
-import type { Outcome } from "../../../base/outcome.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { ProduceReply, ProduceTimes } from "../../partition/messages.ts";
 import type { Facts } from "./conventions.ts";
 

@@ -1,10 +1,8 @@
 // Traces that records are of already: their producers say so in the header `traceparent` (W3C Trace Context). Batches are looked
 // into before anybody has checked them, so nothing here relies on what they say.
-//
-// Lives on: anywhere (pure).
 
-import type { ProduceRequest } from "../../../protocol/messages/00-produce.ts";
-import { batchSizeAt, codecOf, recordsOf } from "../../../protocol/record-batch.ts";
+import type { ProduceRequest } from "../../../../protocol/src/kafka/messages/00-produce.ts";
+import { batchSizeAt, codecOf, recordsOf } from "../../../../protocol/src/kafka/record-batch.ts";
 import type { SpanPlace } from "../../../runtime/spans.ts";
 
 export type TraceParent = SpanPlace & { readonly isSampled: boolean };

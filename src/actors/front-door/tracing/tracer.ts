@@ -1,11 +1,9 @@
 // Makes a span of a request, if it is one of those that are traced: a producer that traces its records decides for them, and of
 // all others it is as many as `gofka.tracing.ratio` says.
-//
-// Lives on: anywhere (part of the front door).
 
 import type { TracingSettings } from "../../../config/tracing-config.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { ProduceRequest } from "../../../protocol/messages/00-produce.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { ProduceRequest } from "../../../../protocol/src/kafka/messages/00-produce.ts";
 import type { Environment, Outbox, Protocol } from "../../../runtime/actor.ts";
 import type { Handler } from "../handlers/handler.ts";
 import type { PendingRequest } from "../kafka-channel.ts";

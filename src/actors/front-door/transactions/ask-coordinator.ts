@@ -1,11 +1,9 @@
 // Requests that name a transactional id go to the coordinator of the partition that keeps it.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Fault } from "../../../base/outcome.ts";
+import type { Fault } from "../../../../protocol/src/base/outcome.ts";
 import { hasTransactions } from "../../../metadata/features.ts";
 import { TRANSACTIONS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, ArgsOf, Calls, ReplyOf } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { ask } from "../../../runtime/routine.ts";

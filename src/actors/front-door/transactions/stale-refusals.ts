@@ -2,14 +2,12 @@
 // is cut off, or whose metadata disk hangs, may not know that the producer has moved on at another coordinator. Its refusals
 // would end the producer, or make it retry there for ever. So they are passed on only after the controller has confirmed the
 // coordinator.
-//
-// Lives on: anywhere (part of the front door).
 
-import type { Outcome } from "../../../base/outcome.ts";
-import { success } from "../../../base/outcome.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { success } from "../../../../protocol/src/base/outcome.ts";
 import type { PartitionRegistration } from "../../../metadata/image.ts";
 import { TRANSACTIONS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { partitionOfId } from "../../coordinator/partition-of-id.ts";
 import type { ProduceReply } from "../../partition/messages.ts";

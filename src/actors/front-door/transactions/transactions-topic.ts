@@ -1,6 +1,4 @@
 // The topic in which transaction coordinators keep their transactional ids, made when it is first needed.
-//
-// Lives on: anywhere (part of the front door).
 
 import { hasTransactions } from "../../../metadata/features.ts";
 import type { TopicState } from "../../../metadata/image.ts";

@@ -1,7 +1,5 @@
 // What a server-side assignor is given and what it answers (KIP-848: the coordinator, not a leader
 // among the members, shares partitions out).
-//
-// Lives on: anywhere.
 
 /** Topic id -> partitions in ascending order. No topic has an empty list. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;

@@ -1,6 +1,4 @@
 // The assignors by the names that members ask for them (`group.consumer.assignors`).
-//
-// Lives on: anywhere.
 
 import type { Assignor } from "./assignor.ts";
 import { assignRange, RANGE } from "./range.ts";

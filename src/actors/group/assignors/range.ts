@@ -3,8 +3,6 @@
 // (KIP-848, RangeAssignor). The place of a member in the order decides what it gets; static members
 // come first, by instance id, so that their partitions stay when the process starts anew under
 // another member id.
-//
-// Lives on: anywhere.
 
 import type { Assignment, AssignorMember, GroupToAssign } from "./assignor.ts";
 import { byMemberId, compareText } from "./assignor.ts";

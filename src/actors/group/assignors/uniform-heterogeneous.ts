@@ -3,10 +3,8 @@
 // to a topic nobody else wants has all of it. So everyone keeps what it has, what is free goes to the
 // least loaded of those who may have it, and then partitions move from the most to the least loaded
 // subscriber of each topic until no move makes things more even.
-//
-// Lives on: anywhere.
 
-import { MinHeap } from "../../../base/heap.ts";
+import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 import type { Assignment, AssignorMember } from "./assignor.ts";
 import { compareText } from "./assignor.ts";
 

@@ -1,8 +1,6 @@
 // The uniform assignor, the default of consumer groups: balance first, then stickiness (KIP-848,
 // UniformAssignor). Where all members subscribe to the same topics, each gets its quota, and keeps
 // what it has up to it; where they do not, see uniform-heterogeneous.ts.
-//
-// Lives on: anywhere.
 
 import type { Assignment, AssignorMember, GroupToAssign } from "./assignor.ts";
 import { byMemberId, compareText, emptyAssignment, isHomogeneous } from "./assignor.ts";

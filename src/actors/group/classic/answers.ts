@@ -1,8 +1,6 @@
 // Answers to parked joins and syncs. A member's call is answered once, whatever ends its wait.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { JoinedMember, JoinReply } from "../messages.ts";
 import { noJoin } from "../messages.ts";
 import type { GroupState } from "../state.ts";

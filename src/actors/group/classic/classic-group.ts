@@ -4,11 +4,9 @@
 //   Empty -> PreparingRebalance -> CompletingRebalance -> Stable
 //              ^ any change of members     |                |
 //              +---------------------------+----------------+
-//
-// Lives on: worker thread (part of the group actor).
 
-import { assert } from "../../../base/assert.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { JoinProtocol } from "../messages.ts";
 import type { ClassicMember } from "./member.ts";
 import { offersSame } from "./member.ts";

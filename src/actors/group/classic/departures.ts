@@ -1,8 +1,6 @@
 // Members that go: of their own will, or because nothing has been heard of them for too long.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { RebalanceCause } from "../messages.ts";
 import type { GroupState } from "../state.ts";
 import { dismiss } from "./answers.ts";

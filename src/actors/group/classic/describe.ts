@@ -1,6 +1,4 @@
 // What DescribeGroups tells of a classic group.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { DescribedGroup } from "../messages.ts";
 import type { ClassicGroup } from "./classic-group.ts";

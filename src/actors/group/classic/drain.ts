@@ -1,9 +1,7 @@
 // The node is going down: nobody is left waiting. Members look for their coordinator anew, and find the
 // group as it is in the log.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { GroupState } from "../state.ts";
 import { answerJoin, answerSync } from "./answers.ts";
 import { noJoin } from "../messages.ts";

@@ -1,8 +1,6 @@
 // Heartbeat: a member is alive, and hears whether it has to join again.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Args, GroupState } from "../state.ts";
 import { restartSession } from "./sessions.ts";
 

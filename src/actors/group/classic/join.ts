@@ -1,10 +1,8 @@
 // JoinGroup (`GroupMetadataManager.classicGroupJoin`): who may come in, and what that means for the
 // others. A join is parked until the next generation begins, or answered at once if nothing changes.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { fitsString } from "../../../protocol/wire.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { fitsString } from "../../../../protocol/src/kafka/wire.ts";
 import type { JoinArgs, RebalanceCause } from "../messages.ts";
 import type { GroupState } from "../state.ts";
 import { joined, parkJoin } from "./answers.ts";

@@ -1,9 +1,7 @@
 // LeaveGroup (`GroupMetadataManager.classicGroupLeaveToClassicGroup`): one rebalance for all that leave
 // together. A static member is named by its instance id, and its member id may be left out.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { LeavingMember, LeftMember } from "../messages.ts";
 import type { GroupState } from "../state.ts";
 import { dismiss } from "./answers.ts";

@@ -1,8 +1,6 @@
 // A member of a classic group.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { isSame } from "../../../base/bytes.ts";
+import { isSame } from "../../../../protocol/src/base/bytes.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { GroupRequests, JoinProtocol } from "../messages.ts";
 

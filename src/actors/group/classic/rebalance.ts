@@ -6,10 +6,8 @@
 //         -> the next generation; everybody hears of it, the leader of all others too
 //
 // A group that was empty waits a while for more members first (KIP-134).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { RebalanceCause } from "../messages.ts";
 import type { Causer } from "../rebalances.ts";
 import { noteRebalance, noteTopics } from "../rebalances.ts";

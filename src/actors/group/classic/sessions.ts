@@ -3,8 +3,6 @@
 //
 // A member whose join or sync is parked cannot send heartbeats and does not expire, unless it is new:
 // it may have gone away without a trace, so it is answered after some minutes and asked to come again.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { GroupState } from "../state.ts";
 import type { ClassicMember } from "./member.ts";

@@ -1,10 +1,8 @@
 // A static member that comes back under its instance id gets a new member id, and whoever used the old
 // one is fenced (KIP-345). In a stable group whose protocol does not change that is all: the others do
 // not notice. The leader is told to leave the assignment as it is, if it can be told so (KIP-814).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { sizeUntold } from "../../coordinator/journal.ts";
 import type { JoinArgs } from "../messages.ts";
 import type { GroupState } from "../state.ts";

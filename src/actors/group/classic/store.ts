@@ -1,9 +1,7 @@
 // A classic group as a record, and back.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { GroupMetadataValue } from "../../../protocol/records/group/02-group-metadata.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { GroupMetadataValue } from "../../../../protocol/src/kafka/records/group/02-group-metadata.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 import { groupMetadataRecord } from "../records.ts";
 import type { GroupState } from "../state.ts";

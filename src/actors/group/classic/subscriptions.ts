@@ -1,7 +1,5 @@
 // Which topics a classic group of consumers is subscribed to, as far as the members' metadata can be
 // read.
-//
-// Lives on: worker thread (part of the group actor; pure).
 
 import { readSubscribedTopics } from "../embedded-protocol.ts";
 import type { ClassicMember } from "./member.ts";

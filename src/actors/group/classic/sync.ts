@@ -1,10 +1,8 @@
 // SyncGroup (`GroupMetadataManager.classicGroupSync`): the leader brings everybody's assignment, each
 // member fetches its own. It is in force when it is stored; until then all wait.
-//
-// Lives on: worker thread (part of the group actor).
 
 import { OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { sizeUntold } from "../../coordinator/journal.ts";
 import { tooLargeFor } from "../../coordinator/too-large.ts";
 import type { SyncArgs } from "../messages.ts";

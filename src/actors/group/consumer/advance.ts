@@ -3,8 +3,6 @@
 //   1. the member is made or changed, and with its subscription the group's epoch;
 //   2. the target assignment is brought up to the group's epoch;
 //   3. the member is taken one step towards its target.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { Change, EpochReason } from "./change.ts";
 import type { Member, Owned } from "./consumer-group.ts";

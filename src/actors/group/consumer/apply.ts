@@ -3,11 +3,9 @@
 // was.
 //
 // Each step tells how to take it back, for a change that could not be stored.
-//
-// Lives on: worker thread (part of the group actor).
 
-import type { ConsumerGroupCurrentMemberAssignmentValue } from "../../../protocol/records/group/08-consumer-group-current-member-assignment.ts";
-import type { ConsumerGroupMemberMetadataValue } from "../../../protocol/records/group/05-consumer-group-member-metadata.ts";
+import type { ConsumerGroupCurrentMemberAssignmentValue } from "../../../../protocol/src/kafka/records/group/08-consumer-group-current-member-assignment.ts";
+import type { ConsumerGroupMemberMetadataValue } from "../../../../protocol/src/kafka/records/group/05-consumer-group-member-metadata.ts";
 import type { Assignment } from "../assignors/assignor.ts";
 import type { ConsumerGroup, Member, Owned, ResolvedPattern } from "./consumer-group.ts";
 import {

@@ -1,10 +1,8 @@
 // A live group changes from one protocol to the other (KIP-848, "Upgrade" and "Downgrade"): to the
 // consumer protocol when the first member that speaks it joins, back to the classic one when the last
 // such member has gone. Whoever is in the group stays in it. The records of both forms are one batch.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { emptyAssignment } from "../assignors/assignor.ts";
 import { answerJoin, answerSync } from "../classic/answers.ts";
 import { noJoin } from "../messages.ts";

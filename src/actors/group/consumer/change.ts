@@ -1,12 +1,10 @@
 // One change of a consumer group: the records that make it, each applied as it is written, so that
 // what comes later in the same change sees what came before. The records are one batch of the log:
 // all of them are stored, or none and the change is taken back.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { Undo } from "./apply.ts";
 import { applyRecord } from "./apply.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { PendingChange } from "../../coordinator/pending-changes.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 import type { RebalanceCause } from "../messages.ts";

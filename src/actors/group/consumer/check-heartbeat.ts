@@ -1,9 +1,7 @@
 // What a ConsumerGroupHeartbeat must look like, whatever the group
 // (`GroupCoordinatorService.throwIfConsumerGroupHeartbeatRequestIsInvalid`).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from "./consumer-group.ts";
 import type { HeartbeatArgs } from "./heartbeat-args.ts";
 import type { Refusal } from "./refusal.ts";

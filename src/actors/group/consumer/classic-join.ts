@@ -1,12 +1,10 @@
 // JoinGroup of a member that speaks the classic protocol in a consumer group
 // (`GroupMetadataManager.classicGroupJoinToConsumerGroup`). Nobody waits for the others here, and
 // nobody leads: the coordinator assigns, and each member is a step further with each of its joins.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { compareText } from "../assignors/assignor.ts";
-import type { ConsumerProtocolSubscription } from "../../../protocol/records/consumer-protocol/consumer-protocol-subscription.ts";
+import type { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
 import { CONSUMER_PROTOCOL_TYPE } from "../classic/classic-group.ts";
 import { readSubscription } from "../embedded-protocol.ts";
 import type { JoinArgs, JoinReply } from "../messages.ts";

@@ -1,10 +1,8 @@
 // Members that still speak the classic protocol in a consumer group (KIP-848, "Upgrade"): heartbeat,
 // sync and leave. Their generation is their member epoch; whatever they have to do next, give up or
 // take over, they do by joining again, which heartbeats tell them to.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { noBytes } from "../classic/member.ts";
 import { writeAssignment } from "../embedded-protocol.ts";
 import type { LeavingMember, LeftMember, SyncReply } from "../messages.ts";

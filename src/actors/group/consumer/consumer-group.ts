@@ -1,10 +1,8 @@
 // The state of one consumer group (KIP-848). All of it that must outlive a restart is what the
 // group's records add up to, and only apply.ts changes it; the rest, marked so, is begun anew by
 // whoever loads the group.
-//
-// Lives on: worker thread (part of the group actor).
 
-import type { ConsumerGroupMemberMetadataValue } from "../../../protocol/records/group/05-consumer-group-member-metadata.ts";
+import type { ConsumerGroupMemberMetadataValue } from "../../../../protocol/src/kafka/records/group/05-consumer-group-member-metadata.ts";
 import type { Assignment } from "../assignors/assignor.ts";
 
 /** `MemberState`, as numbered in the records. */

@@ -1,8 +1,6 @@
 // When members are out of the group: a session that nothing was heard in, or partitions that were
 // not given up within the member's own rebalance timeout. The deadlines are not in the log; whoever
 // loads a group gives its members new ones (`GroupMetadataManager.onLoaded`).
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { ConsumerGroup, Member } from "./consumer-group.ts";
 import { MemberState } from "./consumer-group.ts";

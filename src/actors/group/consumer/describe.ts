@@ -1,6 +1,4 @@
 // What ConsumerGroupDescribe tells of a consumer group.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { AssignedTopic, DescribedConsumerGroup } from "../messages.ts";
 import type { ConsumerGroup, Owned } from "./consumer-group.ts";

@@ -1,8 +1,6 @@
 // What the machine of a consumer group sees of the world when it handles something.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { randomUuid } from "../../../base/uuid.ts";
+import { randomUuid } from "../../../../protocol/src/base/uuid.ts";
 import type { ConsumerGroupSettings } from "../../../config/group-config.ts";
 import type { GroupState } from "../state.ts";
 import type { TopicCatalog } from "./topic-catalog.ts";

@@ -1,6 +1,4 @@
 // What a heartbeat comes to.
-//
-// Lives on: anywhere (types).
 
 import type { ConsumerHeartbeatArgs, ConsumerHeartbeatReply } from "../messages.ts";
 

@@ -1,10 +1,8 @@
 // ConsumerGroupHeartbeat: how members of a consumer group join, learn what they own, tell what they
 // have given up, and leave (KIP-848, `GroupMetadataManager.consumerGroupHeartbeat`). One heartbeat
 // makes or changes the member and takes it one step towards what it is meant to own (advance.ts).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { compareText } from "../assignors/assignor.ts";
 import { advance, hasSameNames, hasSamePartitions } from "./advance.ts";
 import type { Change } from "./change.ts";

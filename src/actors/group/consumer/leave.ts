@@ -1,8 +1,6 @@
 // Members go: by their own will, for a while, or because their time is up.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { EpochReason } from "./change.ts";
 import { Change } from "./change.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";

@@ -1,7 +1,5 @@
 // The parts of a consumer group's state as records (`GroupCoordinatorRecordHelpers`). Lists are in
 // one order, always the same, so that the same state gives the same bytes.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { Assignment } from "../assignors/assignor.ts";
 import { compareText } from "../assignors/assignor.ts";

@@ -1,9 +1,7 @@
 // Which member a heartbeat comes from, and whether it may be that member
 // (`GroupMetadataManager.getOrMaybeSubscribe{Dynamic,Static}ConsumerGroupMember`).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ConsumerGroup, Member, Owned } from "./consumer-group.ts";
 import { JOIN_EPOCH, newMember, STATIC_LEAVE_EPOCH, staticMemberOf } from "./consumer-group.ts";
 import type { HeartbeatArgs, ListedPartitions } from "./heartbeat-args.ts";

@@ -1,7 +1,5 @@
 // Partitions by the names of their topics, as the classic protocol tells them. Topics that are gone are
 // left out.
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { NamedPartitions } from "../embedded-protocol.ts";
 import type { GroupContext } from "./group-context.ts";

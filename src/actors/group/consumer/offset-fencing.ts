@@ -1,9 +1,7 @@
 // Whether a member of a consumer group may commit and fetch offsets
 // (`ConsumerGroup.validateOffset{Commit,Fetch}`).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { CommitArgs, FetchOffsetsArgs } from "../messages.ts";
 import type { ConsumerGroup, Member } from "./consumer-group.ts";
 

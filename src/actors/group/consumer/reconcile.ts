@@ -6,8 +6,6 @@
 //   STABLE                  at the target, or on its way to a newer one
 //   UNREVOKED_PARTITIONS    has been told to give partitions up -> the next step once it has
 //   UNRELEASED_PARTITIONS   waits in the target's epoch for what others have not given up
-//
-// Lives on: worker thread (part of the group actor).
 
 import { emptyAssignment } from "../assignors/assignor.ts";
 import type { ConsumerGroup, Member, Owned } from "./consumer-group.ts";

@@ -1,34 +1,32 @@
 // The records of a consumer group in the offsets topic, in Kafka's formats: the type of a record is
 // the version of its key (`CoordinatorRecordType`).
-//
-// Lives on: worker thread (part of the group actor).
 
 import {
   ConsumerGroupMetadataKey,
   ConsumerGroupMetadataValue,
-} from "../../../protocol/records/group/03-consumer-group-metadata.ts";
-import { ConsumerGroupPartitionMetadataKey } from "../../../protocol/records/group/04-consumer-group-partition-metadata.ts";
+} from "../../../../protocol/src/kafka/records/group/03-consumer-group-metadata.ts";
+import { ConsumerGroupPartitionMetadataKey } from "../../../../protocol/src/kafka/records/group/04-consumer-group-partition-metadata.ts";
 import {
   ConsumerGroupMemberMetadataKey,
   ConsumerGroupMemberMetadataValue,
-} from "../../../protocol/records/group/05-consumer-group-member-metadata.ts";
+} from "../../../../protocol/src/kafka/records/group/05-consumer-group-member-metadata.ts";
 import {
   ConsumerGroupTargetAssignmentMetadataKey,
   ConsumerGroupTargetAssignmentMetadataValue,
-} from "../../../protocol/records/group/06-consumer-group-target-assignment-metadata.ts";
+} from "../../../../protocol/src/kafka/records/group/06-consumer-group-target-assignment-metadata.ts";
 import {
   ConsumerGroupTargetAssignmentMemberKey,
   ConsumerGroupTargetAssignmentMemberValue,
-} from "../../../protocol/records/group/07-consumer-group-target-assignment-member.ts";
+} from "../../../../protocol/src/kafka/records/group/07-consumer-group-target-assignment-member.ts";
 import {
   ConsumerGroupCurrentMemberAssignmentKey,
   ConsumerGroupCurrentMemberAssignmentValue,
-} from "../../../protocol/records/group/08-consumer-group-current-member-assignment.ts";
+} from "../../../../protocol/src/kafka/records/group/08-consumer-group-current-member-assignment.ts";
 import {
   ConsumerGroupRegularExpressionKey,
   ConsumerGroupRegularExpressionValue,
-} from "../../../protocol/records/group/16-consumer-group-regular-expression.ts";
-import { Reader, WireError, Writer } from "../../../protocol/wire.ts";
+} from "../../../../protocol/src/kafka/records/group/16-consumer-group-regular-expression.ts";
+import { Reader, WireError, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 
 /** A value of null is a tombstone. */

@@ -1,10 +1,8 @@
 // Subscriptions by pattern (KIP-848): the coordinator matches them against the names of all topics
 // and keeps what they matched, for all members that have the same pattern.
-//
-// Lives on: worker thread (part of the group actor).
 
 import { compareText } from "../assignors/assignor.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { NamePattern } from "../../../base/patterns/pattern.ts";
 import type { Change } from "./change.ts";
 import type { ConsumerGroup, ResolvedPattern } from "./consumer-group.ts";

@@ -1,7 +1,5 @@
 // The classic protocol as a consumer group serves it, for members that have not changed over yet. An
 // empty consumer group is a classic one as soon as somebody joins it so.
-//
-// Lives on: worker thread (part of the group actor).
 
 import { joinGroup } from "../classic/join.ts";
 import { watchSession } from "../classic/sessions.ts";

@@ -1,9 +1,7 @@
 // The consumer protocol as the group actor serves it: the machine beside it decides, and what it has
 // decided is answered when it is in the log (../../coordinator/pending-changes.ts).
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { watchSession } from "../classic/sessions.ts";
 import { isUnknown } from "../offsets/commit.ts";
 import { noteRebalance } from "../rebalances.ts";

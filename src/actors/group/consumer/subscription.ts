@@ -1,9 +1,7 @@
 // What the members of a group subscribe to, and what the catalog of topics has of it: any difference
 // makes a new group epoch, and that a new target assignment.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { fnv1a32 } from "../../../base/hash.ts";
+import { fnv1a32 } from "../../../../protocol/src/base/hash.ts";
 import { compareText } from "../assignors/assignor.ts";
 import type { Change, EpochReason } from "./change.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";

@@ -1,7 +1,5 @@
 // The target assignment: what each member is meant to own in the group's newest epoch, by a
 // server-side assignor (KIP-848, `TargetAssignmentBuilder`).
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { Assignment } from "../assignors/assignor.ts";
 import { compareText, emptyAssignment } from "../assignors/assignor.ts";

@@ -1,8 +1,6 @@
 // The topics of the cluster as a list, and how one is found in it. The list is the same for all groups
 // of a worker and never changes: another takes its place. So is what is looked up in it, and each list is
 // indexed once.
-//
-// Lives on: worker thread (part of the group actor; pure).
 
 import type { CatalogTopic, TopicList } from "../messages.ts";
 

@@ -1,11 +1,9 @@
 // TxnOffsetCommit: offsets that count when the producer's transaction commits. Who may put them
 // (`ClassicGroup` and `ConsumerGroup.validateOffsetCommit`, KIP-447) is decided here, who the producer is by
 // the coordinator's partition.
-//
-// Lives on: worker thread (part of the group actor).
 
-import type { Outcome } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Cast } from "../../../runtime/actor.ts";
 import { consumerCommitError, EPOCH_FROM_VERSION } from "../consumer/offset-fencing.ts";
 import type { TransactionalCommitArgs } from "../messages.ts";

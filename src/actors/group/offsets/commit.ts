@@ -1,9 +1,9 @@
 // OffsetCommit: who may commit (`ClassicGroup.validateOffsetCommit`), and the offsets as records. They
 // are answered, and seen by others, when they are durable.
 //
-// Lives on: worker thread (part of the group actor). Hot.
+// Hot.
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 import { restartSession } from "../classic/sessions.ts";
 import { consumerCommitError } from "../consumer/offset-fencing.ts";

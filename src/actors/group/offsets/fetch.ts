@@ -1,11 +1,9 @@
 // OffsetFetch: what the group has committed. What it has not is told as offset -1, which is no error,
 // and so is a group that nobody knows (`OffsetMetadataManager.fetchOffsets`). Who asks for stable offsets is
 // told to come again for partitions that a transaction has an offset for.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FetchedPartition, FetchOffsetsArgs, FetchOffsetsReply } from "../messages.ts";
 import type { StoredOffset } from "./offset-store.ts";
 import type { OffsetStore } from "./offset-store.ts";

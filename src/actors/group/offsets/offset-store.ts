@@ -1,7 +1,5 @@
 // The offsets that a group has committed, as they are known to be durable, and those that wait for the end
 // of a transaction.
-//
-// Lives on: worker thread (part of the group actor).
 
 import { OpenTransactions } from "./open-transactions.ts";
 

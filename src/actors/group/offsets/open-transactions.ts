@@ -4,8 +4,6 @@
 //
 // Answers may come in another order than the log has. So what is written is compared by offset, as when the
 // log is read anew (`OffsetMetadataManager.replay`).
-//
-// Lives on: worker thread (part of the group actor).
 
 import type { StoredOffset } from "./offset-store.ts";
 

@@ -1,11 +1,9 @@
 // Offsets that go: because somebody asks (OffsetDelete), with their topic, with their group
 // (DeleteGroups), or because they are too old. Each is a tombstone in the log. What is to go is worked
 // out when everything before it is settled, so that no commit on its way is overlooked.
-//
-// Lives on: worker thread (part of the group actor).
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 import { groupTombstones } from "../consumer/make-records.ts";
 import { encodeConsumerGroupRecord } from "../consumer/records.ts";

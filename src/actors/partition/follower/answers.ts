@@ -1,9 +1,7 @@
 // What a follower still owes its replicator: it says how far it has come when everything up to there counts by
 // the topic's flush policy. Written under `os` and `auto`, synced under `group` and `each`.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { FollowerReply } from "../messages.ts";
 

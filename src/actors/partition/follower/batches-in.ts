@@ -2,9 +2,9 @@
 // the one before and none of an earlier epoch. Between two there may be offsets without a record, for the
 // leader's log may have been compacted.
 //
-// Lives on: anywhere (pure; part of the partition actor). Hot.
+// Hot.
 
-import { batchSizeAt, isCrcRight } from "../../../protocol/record-batch.ts";
+import { batchSizeAt, isCrcRight } from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Batch } from "../../../storage/log.ts";
 import { batchInfoAt } from "../../../storage/log.ts";
 

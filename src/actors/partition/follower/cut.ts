@@ -1,9 +1,7 @@
 // What a follower cuts off: the end that its leader does not have, and what lies behind a damaged place or a hole,
 // as its leader has all of that. Nothing is appended before the cut has been kept (`keepCut`).
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";
 import type { EpochEnd } from "../../../storage/leader-epochs.ts";

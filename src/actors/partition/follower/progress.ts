@@ -1,8 +1,6 @@
 // What follows when more of a follower's log counts: its replicator hears how far it has come.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FollowerReply } from "../messages.ts";
 import type { PartitionState } from "../state.ts";
 

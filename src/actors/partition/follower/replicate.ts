@@ -3,10 +3,10 @@
 //
 // What belongs to an earlier epoch, or does not continue the log, changes nothing, however late it comes.
 //
-// Lives on: worker thread (part of the partition actor). Hot.
+// Hot.
 
-import type { Fault } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { Fault } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";

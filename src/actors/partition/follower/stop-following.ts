@@ -1,6 +1,4 @@
 // Ends the replication of a partition from its leader.
-//
-// Lives on: worker thread (part of the partition actor).
 
 import { replicatorRef } from "../../replication/messages.ts";
 import type { PartitionState } from "../state.ts";

@@ -1,10 +1,8 @@
 // A transaction that nobody will end: its coordinator has forgotten it, or was never asked, as with logs that another
 // cluster has written. `read_committed` readers would wait for it for ever. One that has been open for longer than any
 // may be is asked about, and aborted when no coordinator knows it.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { ask } from "../../../runtime/routine.ts";
 import type { UnstableTransaction } from "../../../storage/unstable-transactions.ts";

@@ -9,11 +9,11 @@
 // Whoever waits for others has its request in memory until it is answered. So followers are sent their batches from
 // there (`recordsFrom`), and the log's file is read for those alone that are behind.
 //
-// Lives on: anywhere (pure; part of the partition actor). Hot.
+// Hot.
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Environment, Outbox, Protocol, ReplyTo } from "../../../runtime/actor.ts";
-import { baseOffsetOf } from "../../../protocol/record-batch.ts";
+import { baseOffsetOf } from "../../../../protocol/src/kafka/record-batch.ts";
 import type { HighWatermark } from "../high-watermark.ts";
 import type { ProduceReply } from "../messages.ts";
 import { produceRefusal } from "../refusals.ts";

@@ -2,19 +2,19 @@
 // the spot; a large one that has to be inflated or compressed anew goes to the job pool, for it would
 // hold up every other partition of the worker. The write queue keeps the order.
 //
-// Lives on: worker thread (part of the partition actor). Hot.
+// Hot.
 
-import type { Fault, Outcome } from "../../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { TopicSettings } from "../../../config/topic-config.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import { refuse } from "../../../protocol/record-batch/check-result.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { refuse } from "../../../../protocol/src/kafka/record-batch/check-result.ts";
 import type {
   BatchAccepted,
   BatchCheck,
   BatchRefusal,
   CodecName,
   ProduceRules,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import {
   checkHeader,
   checkRecords,
@@ -24,7 +24,7 @@ import {
   readBatchCheck,
   recompress,
   stampTimestamps,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { runJob } from "../../../runtime/routine.ts";
 

@@ -1,7 +1,5 @@
 // DeleteRecords is answered when everybody who is in sync has let go of the records (`DelayedDeleteRecords`):
 // whoever leads next will not bring them back.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { PartitionProtocol } from "../messages.ts";

@@ -1,15 +1,13 @@
 // The end of a transaction in this partition: the marker that its coordinator sends, or an administrator
 // (`KafkaApis.handleWriteTxnMarkersRequest`). It is a control batch like any other in the log, and answered when all
 // that are in sync have it.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   buildEndMarker,
   stampBaseOffset,
   stampLeaderEpoch,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";

@@ -1,11 +1,9 @@
 // Reading: everything a consumer's fetch may meet, from the epoch it names to the bytes it gets.
 // Batches are handed out as they lie in the file; the first one is that which holds the offset asked
 // for, so records before it may come along and clients pass them over.
-//
-// Lives on: worker thread (part of the partition actor).
 
-import type { Fault } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { Fault } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt, exchange } from "../../../runtime/routine.ts";

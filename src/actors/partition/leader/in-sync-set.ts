@@ -1,10 +1,8 @@
 // The leader's part in who is in sync: it hears how far its followers have come, proposes another set to the
 // controller, and goes by what the controller has decided (KIP-497, KIP-841, KIP-903).
-//
-// Lives on: worker thread (part of the partition actor).
 
 import { isInternalTopic } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerRef } from "../../broker/messages.ts";
 import { replicatorRef } from "../../replication/messages.ts";
 import { askForSyncs, settle, waitsForSync } from "../commit.ts";

@@ -4,7 +4,7 @@
 // The high watermark is the least end over the in-sync set. While another set has been proposed to the
 // controller and nobody knows which of the two is in force, whoever is in either of them counts.
 //
-// Lives on: anywhere (pure; part of the partition actor). A partition without followers asks nothing of it
+// A partition without followers asks nothing of it
 // but `isWritable` and `highWatermark`, once a batch.
 
 import type { IsrMember } from "../../replication/messages.ts";

@@ -1,10 +1,8 @@
 // Standing watches of replicators: what followers are to be sent. A watcher is told when the log's end, its
 // start or the high watermark has moved past what it was told last, once for all that happens in one run of the
 // worker (`watchesDue`), as front doors are (watches.ts).
-//
-// Lives on: anywhere (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Outbox, Protocol } from "../../../runtime/actor.ts";
 import type { ReplicatorProtocol } from "../../replication/messages.ts";
 

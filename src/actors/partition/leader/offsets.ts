@@ -1,8 +1,6 @@
 // Questions about offsets: by time (ListOffsets), by leader epoch (OffsetForLeaderEpoch).
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";
 import type { OffsetAtTime } from "../../../storage/log-types.ts";

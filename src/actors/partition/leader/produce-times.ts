@@ -1,6 +1,4 @@
 // Where the time of a produced batch goes, for requests that are traced. Nothing of this is there while none is.
-//
-// Lives on: worker thread (part of the partition actor).
 
 import type { ProduceReply, ProduceTimes } from "../messages.ts";
 import type { PartitionState } from "../state.ts";

@@ -1,13 +1,17 @@
 // The life of a produced batch: checked, held against what its producer sent before, stamped with its
 // offset and our leader epoch in place, appended. When it counts is said in commit.ts.
 //
-// Lives on: worker thread (part of the partition actor). Hot.
+// Hot.
 
-import type { Fault, Outcome } from "../../../base/outcome.ts";
+import type { Fault, Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { isInternalTopic } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
-import type { Timestamp } from "../../../protocol/record-batch.ts";
-import { noProducerId, stampBaseOffset, stampLeaderEpoch } from "../../../protocol/record-batch.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { Timestamp } from "../../../../protocol/src/kafka/record-batch.ts";
+import {
+  noProducerId,
+  stampBaseOffset,
+  stampLeaderEpoch,
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { adopt, attempt, recycle } from "../../../runtime/routine.ts";
 import type { BatchInfo } from "../../../storage/log.ts";

@@ -1,9 +1,9 @@
 // What follows when more of a leader's log counts, here or on a follower: producers are answered, the high
 // watermark moves, and whoever waits for more to read hears of it.
 //
-// Lives on: worker thread (part of the partition actor). Hot.
+// Hot.
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { PartitionState } from "../state.ts";
 import type { Waiting } from "./acknowledgements.ts";
 import type { Leadership } from "./leadership.ts";

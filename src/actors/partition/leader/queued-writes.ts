@@ -1,7 +1,7 @@
 // Writes that wait in a leader's write queue. A disk may hang for longer than any client waits, so they can be rejected
 // without their turn, and clients go to the new leader.
 //
-// Lives on: anywhere (pure; part of the partition actor). Hot.
+// Hot.
 
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { ProduceReply } from "../messages.ts";

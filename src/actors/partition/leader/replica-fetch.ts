@@ -1,9 +1,9 @@
 // What followers are given: the log up to its end, from memory if they keep up (acknowledgements.ts), else as it lies
 // in its files. What they have of it they say with `replicaAt`; that they ask says nothing.
 //
-// Lives on: worker thread (part of the partition actor). Hot.
+// Hot.
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";
 import type { ReplicaFetchReply } from "../messages.ts";

@@ -4,16 +4,14 @@
 //
 // What the coordinator says is told as Kafka tells it, by the version of the client's request (`ReplicaManager`,
 // `AddPartitionsToTxnManager`).
-//
-// Lives on: worker thread (part of the partition actor).
 
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   baseSequenceOf,
   noProducerId,
   producerEpochOf,
   producerIdOf,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { ask } from "../../../runtime/routine.ts";
 import type { BatchInfo } from "../../../storage/log.ts";

@@ -5,10 +5,8 @@
 // The word of the coordinator is void when a marker has come since, for that may have ended the very transaction. It
 // is kept as an object of its own, which batches carry with them through the write queue: a later yes does not
 // make an earlier batch right.
-//
-// Lives on: anywhere (pure; part of the partition actor).
 
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { TransactionMarker } from "../../transaction-link/messages.ts";
 
 /** Producers that nobody has heard of the end of: the oldest are forgotten, and ask again. */

@@ -8,10 +8,8 @@
 //
 // Who reads what is committed is also told when there is more behind an open transaction. That is nothing to read,
 // and nobody wakes for it: his next answer has the high watermark as it is.
-//
-// Lives on: anywhere (part of the partition actor).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Outbox, Protocol } from "../../../runtime/actor.ts";
 import type { PartitionProtocol } from "../messages.ts";
 import type { HighWatermark } from "../high-watermark.ts";

@@ -1,8 +1,6 @@
 // On the way to lead. The prospective leader asks whether a majority would vote for it; only then does
 // it become a candidate, which gives itself its vote in a new term and gathers those of the others. So
 // one that is cut off neither raises terms nor deposes a leader that the others still hear.
-//
-// Lives on: anywhere (pure).
 
 import { askForLog } from "./following.ts";
 import { becomeLeader } from "./leader.ts";

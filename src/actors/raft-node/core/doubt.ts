@@ -7,8 +7,6 @@
 //   votes only after that many have told it where their logs end, for a candidate that is not behind any of them.
 //
 // The doubt ends when the node has caught up with a leader, or when none of these logs is ahead of its own.
-//
-// Lives on: anywhere (pure).
 
 import type { LogPlace } from "./log.ts";
 import type { Doubt, Effects, RaftEvent, RaftState } from "./state.ts";

@@ -1,9 +1,7 @@
 // The follower: takes in what the leader sends, says how far it has it on disk, and when no leader is
 // heard of sets out to become one, or, if it does not vote, asks the voters for the log.
-//
-// Lives on: anywhere (pure).
 
-import { assert } from "../../../base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import { becomeCandidate, becomeProspective } from "./candidate.ts";
 import type { MessageOf, RaftBatch } from "./messages.ts";
 import { stepSnapshotChunk } from "./snapshot-receiver.ts";

@@ -1,6 +1,4 @@
 // Steps of the follower that other roles need: becoming one, committing, accepting, and finding the leader.
-//
-// Lives on: anywhere (pure).
 
 import type { Effects, Follower, RaftState } from "./state.ts";
 import { isAlone, send, votersOf } from "./state.ts";

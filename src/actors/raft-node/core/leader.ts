@@ -3,8 +3,6 @@
 //
 // It may write and send before its own disk has synced, but counts itself only for what is synced;
 // else one power cut could undo what a majority was said to have.
-//
-// Lives on: anywhere (pure).
 
 import { becomeFollower } from "./following.ts";
 import {

@@ -1,10 +1,8 @@
 // What Raft has to know of a log: where it begins and ends and of which epoch each entry is. The
 // entries themselves are elsewhere. It tells of everything handed over for writing, not only of what
 // has been written.
-//
-// Lives on: anywhere (pure).
 
-import { assert } from "../../../base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { EpochEntry } from "../../../storage/leader-epochs.ts";
 import { LeaderEpochCache } from "../../../storage/leader-epochs.ts";
 

@@ -6,8 +6,6 @@
 // takes the lost disk's vote away; the second names the new disk. Any two majorities of neighbouring sets share
 // a voter, even if the old disk turns up again (ADR 0027). A leader that begins in between finds the vacant
 // entry and goes on.
-//
-// Lives on: anywhere (pure).
 
 import type { Progress } from "./progress.ts";
 import { newProgress, sayOf, sendToAll } from "./progress.ts";

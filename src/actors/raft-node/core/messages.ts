@@ -1,6 +1,4 @@
 // What Raft nodes say to one another, and in which form a log entry passes through the steps.
-//
-// Lives on: anywhere (types only).
 
 import type { LogPlace } from "./log.ts";
 import type { Voter, VoterSet } from "./voters.ts";

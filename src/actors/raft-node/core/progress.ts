@@ -1,8 +1,6 @@
 // What the leader knows of each node that it sends the log to, and the next message to it. One append
 // with entries is under way at a time; what gathers meanwhile makes the next. Heartbeats go beside it
 // and bring back what got lost.
-//
-// Lives on: anywhere (pure).
 
 import type { LogPlace } from "./log.ts";
 import type { MessageOf } from "./messages.ts";

@@ -1,8 +1,6 @@
 // Reads that no deposed leader answers: ReadIndex (Raft dissertation 6.4). What was committed when the
 // read came is what it rests on, once a majority has answered a message that was sent after it. No
 // clock has a say in it: with leases two leaders can overlap.
-//
-// Lives on: anywhere (pure).
 
 import { sayOf, sendToAll } from "./progress.ts";
 import type { Effects, Leader, RaftState } from "./state.ts";

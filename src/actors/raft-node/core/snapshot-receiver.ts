@@ -1,7 +1,5 @@
 // A snapshot that comes from the leader, in chunks, because the log this node would need is gone. When
 // it is whole it takes the place of the log; the voters that it carries take the place of those known.
-//
-// Lives on: anywhere (pure).
 
 import type { LogPlace } from "./log.ts";
 import type { MessageOf } from "./messages.ts";

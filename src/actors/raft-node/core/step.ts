@@ -1,8 +1,6 @@
 // One step of a Raft node: what holds in every role, and then the role's own step.
-//
-// Lives on: anywhere (pure).
 
-import { unreachable } from "../../../base/assert.ts";
+import { unreachable } from "../../../../protocol/src/base/assert.ts";
 import { stepCandidate, stepProspective } from "./candidate.ts";
 import { stepInDoubt } from "./doubt.ts";
 import { stepFollower } from "./follower.ts";

@@ -1,8 +1,6 @@
 // Sets of voters, their majorities, and which set holds where along the log. A set is in force from the
 // moment it is appended, committed or not (Raft dissertation 4.1). When its entry is cut off, the set before
 // it is in force again.
-//
-// Lives on: anywhere (pure).
 
 import type { Voter, VoterSet } from "../../../metadata/control-records.ts";
 

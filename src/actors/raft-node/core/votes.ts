@@ -1,6 +1,4 @@
 // Answers to nodes that ask for a vote. They are the same in every role.
-//
-// Lives on: anywhere (pure).
 
 import { isNotBehind } from "./doubt.ts";
 import { becomeFollower, tellLeader } from "./following.ts";

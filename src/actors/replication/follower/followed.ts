@@ -1,6 +1,4 @@
 // A partition of this worker that follows, and the node it follows.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { ActorRef } from "../../../runtime/actor.ts";
 import type { FollowerReply, PartitionProtocol } from "../../partition/messages.ts";

@@ -4,13 +4,11 @@
 // Wherever anything is in doubt, because a stream broke, a call failed or something does not fit, the
 // subscription ends and the partition is followed anew from where its log ends. Nothing is asked for again
 // within one.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { joined } from "../../../base/bytes.ts";
-import type { Outcome } from "../../../base/outcome.ts";
+import { joined } from "../../../../protocol/src/base/bytes.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { ArgsOf as ArgsOfProtocol, Environment } from "../../../runtime/actor.ts";
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FollowerReply, PartitionProtocol } from "../../partition/messages.ts";
 import { partitionRef } from "../../partition/messages.ts";
 import type { LeaderMessage, Limits, MarksItem, RecordsItem } from "../conversation.ts";

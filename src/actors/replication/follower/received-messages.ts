@@ -1,8 +1,6 @@
 // Messages with records that partitions still look at. All records of one lie in one buffer, which the lane has
 // lent: it is given back when the last of them has been answered. Until then it counts as what its sender has
 // in flight.
-//
-// Lives on: worker thread (part of the replicator).
 
 import { Slots } from "../../../base/slots.ts";
 import { recycle } from "../../../runtime/routine.ts";

@@ -1,9 +1,7 @@
 // Partitions that could not follow, until they try again: after a moment first, as a leader may only just have
 // been elected, then at growing intervals up to `replica.fetch.backoff.ms`.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { MinHeap } from "../../../base/heap.ts";
+import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 import type { Environment } from "../../../runtime/actor.ts";
 import type { ReplicatorOutbox } from "../events.ts";
 import type { Followed } from "./followed.ts";

@@ -1,7 +1,5 @@
 // A node that leads partitions which follow here: the stream on which it is spoken with, and what it is to be
 // told in the next messages.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { FollowerMessage, Limits, Session } from "../conversation.ts";
 import { inMessages } from "../conversation.ts";

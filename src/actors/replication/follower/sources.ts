@@ -1,7 +1,5 @@
 // The nodes that partitions of this worker follow: dialled as long as there are any, each spoken with on one
 // stream. Which of several there are doesn't matter; it is kept to until it breaks.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { ReplicatorOutbox } from "../events.ts";
 import type { KnownBroker } from "../messages.ts";

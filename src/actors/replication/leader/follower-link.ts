@@ -4,8 +4,6 @@
 // What was sent and not dealt with has a bound, so that a follower on a slow disk needs bounded memory. No
 // partition may have more of it than half of what is left: however many stand still, room remains for the
 // others (dynamic thresholds, Choudhury and Hahne 1998).
-//
-// Lives on: worker thread (part of the replicator).
 
 import { LinkedList } from "../../../base/linked-list.ts";
 import type { Limits, RecordsItem, Session } from "../conversation.ts";

@@ -1,9 +1,7 @@
 // The leader's half: serves followers on other nodes. What they lack is read from the partitions of this node
 // (reading.ts) and pushed, as long as they have room for it.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FollowerMessage, FollowItem, HaveItem, Limits, Session } from "../conversation.ts";
 import type { ArgsOf, ReplicatorOutbox, SayTurn } from "../events.ts";
 import type { KnownBroker } from "../messages.ts";

@@ -1,9 +1,7 @@
 // The partitions of this node that are followed through this replicator, on whichever worker they are. Each is
 // under one standing watch for all who follow it here.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { partitionRef, placePartition } from "../../partition/messages.ts";
 import type { ArgsOf, ReplicatorOutbox } from "../events.ts";
 import type { LedPartition, Subscription } from "./subscription.ts";

@@ -1,7 +1,5 @@
 // High watermarks and log starts travel with records. Of partitions that have none to send they are told after
 // a moment, together.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { LeaderMessage, MarksItem } from "../conversation.ts";
 import { inMessages } from "../conversation.ts";

@@ -1,6 +1,4 @@
 // Records of many partitions in few messages. A batch that is larger than a message goes in pieces.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { LeaderMessage, RecordsItem } from "../conversation.ts";
 import { ITEMS_MAX } from "../conversation.ts";

@@ -3,11 +3,9 @@
 // A subscription is *due* while there may be something to read for it. One that has everything costs nothing:
 // its partition is watched, and says when its log has grown. So a follower of ten thousand partitions costs
 // what has changed in them.
-//
-// Lives on: worker thread (part of the replicator).
 
-import type { Outcome } from "../../../base/outcome.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { adopt, retain } from "../../../runtime/routine.ts";
 import type { ReplicaFetchReply } from "../../partition/messages.ts";
 import { endOfRun } from "../batch-run.ts";

@@ -1,7 +1,5 @@
 // What a follower's replicator has asked for: a partition in one epoch, from one offset on. And what is known
 // of that partition here, for all who follow it.
-//
-// Lives on: worker thread (part of the replicator).
 
 import type { Linked } from "../../../base/linked-list.ts";
 import type { ActorRef } from "../../../runtime/actor.ts";

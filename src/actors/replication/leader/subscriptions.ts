@@ -1,9 +1,7 @@
 // All subscriptions that this replicator serves: how each comes to be, and how it ends.
-//
-// Lives on: worker thread (part of the replicator).
 
-import { assert } from "../../../base/assert.ts";
-import type { ErrorCode } from "../../../protocol/error-codes.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FollowItem, LeaderMessage } from "../conversation.ts";
 import { CHANNEL } from "../conversation.ts";
 import type { ReplicatorOutbox } from "../events.ts";

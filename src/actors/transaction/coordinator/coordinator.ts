@@ -1,12 +1,10 @@
 // The coordinator of one partition of `__transaction_state`. It reads the partition once, and from then on knows the
 // durable state of every transactional id in it. Those with a transaction under way have an actor (actors/transaction),
 // to which it passes requests on, and whose changes it writes, those of many in one batch. The others are but entries.
-//
-// Lives on: worker thread, on the worker of its partition.
 
-import type { Outcome } from "../../../base/outcome.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { TRANSACTIONS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type {
   ActorKind,
   Cast,

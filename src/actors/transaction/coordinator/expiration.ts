@@ -1,9 +1,7 @@
 // Transactional ids that nobody has used for long are forgotten, as many at a time as fit into a batch. While one is
 // being removed it counts as dead.
-//
-// Lives on: worker thread (part of the transaction coordinator).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Journal } from "../../coordinator/journal.ts";
 import type { TransactionState } from "../messages.ts";
 import { isUnderWay } from "../state.ts";

@@ -1,6 +1,4 @@
 // Which transactional ids ListTransactions shows, and whose transaction a partition has.
-//
-// Lives on: anywhere (pure).
 
 import type {
   ListedTransaction,

@@ -1,13 +1,11 @@
 // Between the state of a transactional id and its record in `__transaction_state`, in Kafka's format
 // (`TransactionLog`).
-//
-// Lives on: worker thread (part of the transaction coordinator).
 
 import {
   TransactionLogKey,
   TransactionLogValue,
-} from "../../../protocol/records/transaction/00-transaction-log.ts";
-import { Reader, WireError, Writer } from "../../../protocol/wire.ts";
+} from "../../../../protocol/src/kafka/records/transaction/00-transaction-log.ts";
+import { Reader, WireError, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { CoordinatorRecord, StoredRecord } from "../../coordinator/records.ts";
 import type { TransactionState } from "../messages.ts";
 import { statuses } from "../messages.ts";

@@ -1,6 +1,4 @@
 // How a transaction goes from one state to the next, whoever has it do so.
-//
-// Lives on: anywhere (pure).
 
 import { bumpsEpoch, EPOCH_MAX, isExhausted, withPartitions } from "../state.ts";
 import type { TransactionState } from "../messages.ts";

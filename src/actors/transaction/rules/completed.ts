@@ -1,6 +1,4 @@
 // A transaction has ended, and no other has begun.
-//
-// Lives on: anywhere (pure).
 
 import { bumpsEpoch, EPOCH_MAX } from "../state.ts";
 import type { TransactionState } from "../messages.ts";

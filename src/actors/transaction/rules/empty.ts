@@ -1,6 +1,4 @@
 // A producer has its id, and no transaction yet.
-//
-// Lives on: anywhere (pure).
 
 import { bumpsEpoch } from "../state.ts";
 import { ended } from "./changes.ts";

@@ -1,8 +1,6 @@
 // No transaction is under way: what Empty, CompleteCommit and CompleteAbort have in common.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { TransactionState } from "../messages.ts";
 import { isExhausted } from "../state.ts";
 import { withAdded } from "./changes.ts";

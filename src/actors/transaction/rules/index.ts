@@ -1,8 +1,6 @@
 // Which rules hold in which state, and what holds in all of them.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type {
   PartitionOfTransaction,
   ProducerIdentity,

@@ -1,8 +1,6 @@
 // A transaction has partitions, and may get more.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ended, fenced, withAdded } from "./changes.ts";
 import type { Rules } from "./rule.ts";
 import { mistakenIdentity } from "./rule.ts";

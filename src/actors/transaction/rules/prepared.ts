@@ -1,7 +1,5 @@
 // How a transaction ends is decided and durable; its partitions are being told. Whoever comes meanwhile is looked at
 // when that is over (`pendingTransitionInProgress` in Kafka).
-//
-// Lives on: anywhere (pure).
 
 import { bumpsEpoch } from "../state.ts";
 import type { Rules } from "./rule.ts";

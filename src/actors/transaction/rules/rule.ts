@@ -1,9 +1,7 @@
 // What a request does to a transaction, by the state that this one is in: one file for each, with Kafka's codes
 // (`TransactionCoordinator`, `TransactionMetadata`). Nothing here changes or writes anything.
-//
-// Lives on: anywhere (pure).
 
-import { ErrorCode } from "../../../protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { PartitionOfTransaction, ProducerIdentity, TransactionState } from "../messages.ts";
 
 export type Decision =

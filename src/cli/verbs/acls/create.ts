@@ -1,8 +1,6 @@
 // `gofka acls create`.
-//
-// Lives on: main thread.
 
-import { createAcls } from "../../../client/admin/acls.ts";
+import { createAcls } from "../../../../clients/node/src/admin/acls.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
 import { aclFields, aclRow, doubtsAbout, entriesOf, resourceOptions } from "./entries.ts";

@@ -1,8 +1,6 @@
 // `gofka acls delete`.
-//
-// Lives on: main thread.
 
-import { deleteAcls, describeAcls } from "../../../client/admin/acls.ts";
+import { deleteAcls, describeAcls } from "../../../../clients/node/src/admin/acls.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { counted } from "../../frame/counted.ts";

@@ -1,16 +1,14 @@
 // ACLs as people type and read them: `--allow User:alice --operation read --topic orders`.
-//
-// Lives on: anywhere (pure).
 
 import { isIP } from "node:net";
-import { withoutBrackets } from "../../../base/bootstrap-address.ts";
-import type { AclEntry, AclFilter } from "../../../client/admin/acls.ts";
+import { withoutBrackets } from "../../../../protocol/src/base/bootstrap-address.ts";
+import type { AclEntry, AclFilter } from "../../../../clients/node/src/admin/acls.ts";
 import {
   AclOperationTypes,
   AclPermissionTypes,
   AclResourceTypes,
   ResourcePatternTypes,
-} from "../../../client/admin/acls.ts";
+} from "../../../../clients/node/src/admin/acls.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";

@@ -1,8 +1,6 @@
 // `gofka acls list`.
-//
-// Lives on: main thread.
 
-import { describeAcls } from "../../../client/admin/acls.ts";
+import { describeAcls } from "../../../../clients/node/src/admin/acls.ts";
 import { verb } from "../../frame/verb.ts";
 import { aclFields, aclRow, filtersOf, resourceOptions } from "./entries.ts";
 

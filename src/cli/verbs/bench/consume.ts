@@ -1,10 +1,8 @@
 // `gofka bench consume`, with the table of kafka-consumer-perf-test.sh.
-//
-// Lives on: main thread.
 
-import { monotonicMs } from "../../../base/timers.ts";
-import { Consumer } from "../../../client/consumer.ts";
-import { realClock } from "../../../runtime/threads/clock.ts";
+import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
+import { Consumer } from "../../../../clients/node/src/consumer.ts";
+import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { verb } from "../../frame/verb.ts";
 import { placesToRead } from "../../records/places-to-read.ts";
 

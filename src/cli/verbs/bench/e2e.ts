@@ -1,9 +1,7 @@
 // `gofka bench e2e`, with the lines of kafka-e2e-latency.sh.
-//
-// Lives on: main thread.
 
-import { monotonicMs } from "../../../base/timers.ts";
-import { Consumer } from "../../../client/consumer.ts";
+import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
+import { Consumer } from "../../../../clients/node/src/consumer.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { Latencies } from "../../records/latencies.ts";

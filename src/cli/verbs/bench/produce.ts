@@ -1,10 +1,8 @@
 // `gofka bench produce`, with the last line of kafka-producer-perf-test.sh.
-//
-// Lives on: main thread.
 
-import { monotonicMs, pause } from "../../../base/timers.ts";
-import { codecNames } from "../../../codec/compression.ts";
-import { realRandom } from "../../../runtime/threads/random.ts";
+import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
+import { codecNames } from "../../../../protocol/src/codec/compression.ts";
+import { realRandom } from "../../../../protocol/src/adapters/random.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { Interruption } from "../../records/interruption.ts";

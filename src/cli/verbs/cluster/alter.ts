@@ -1,8 +1,6 @@
 // `gofka cluster alter`.
-//
-// Lives on: main thread.
 
-import { alterConfigs } from "../../../client/admin/configs.ts";
+import { alterConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
 import { settingChanges, settingOptions } from "../setting-changes.ts";

@@ -1,11 +1,9 @@
 // `gofka cluster configs`.
-//
-// Lives on: main thread.
 
-import { nearestName } from "../../../base/nearest-name.ts";
-import { describeCluster } from "../../../client/admin/cluster-state.ts";
-import type { ConfigResource } from "../../../client/admin/configs.ts";
-import { describeConfigs } from "../../../client/admin/configs.ts";
+import { nearestName } from "../../../../protocol/src/base/nearest-name.ts";
+import { describeCluster } from "../../../../clients/node/src/admin/cluster-state.ts";
+import type { ConfigResource } from "../../../../clients/node/src/admin/configs.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";
 import { isPattern, patternOf } from "../../frame/pattern.ts";

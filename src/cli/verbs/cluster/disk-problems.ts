@@ -1,11 +1,9 @@
 // Data directories that are offline, full or hanging, as their brokers report them.
-//
-// Lives on: main thread.
 
-import { describeFeatures } from "../../../client/admin/cluster-state.ts";
-import type { LogDirectory } from "../../../client/admin/log-dirs.ts";
-import { describeLogDirs } from "../../../client/admin/log-dirs.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { describeFeatures } from "../../../../clients/node/src/admin/cluster-state.ts";
+import type { LogDirectory } from "../../../../clients/node/src/admin/log-dirs.ts";
+import { describeLogDirs } from "../../../../clients/node/src/admin/log-dirs.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { GOFKA_VERSION } from "../../../metadata/features.ts";
 import { reserveBytesOf } from "../../../storage/disk-reserve.ts";
 

@@ -1,10 +1,14 @@
 // `gofka cluster features`.
-//
-// Lives on: main thread.
 
-import { nearestName } from "../../../base/nearest-name.ts";
-import type { DescribedFeature, FeatureUpdate } from "../../../client/admin/cluster-state.ts";
-import { describeFeatures, updateFeatures } from "../../../client/admin/cluster-state.ts";
+import { nearestName } from "../../../../protocol/src/base/nearest-name.ts";
+import type {
+  DescribedFeature,
+  FeatureUpdate,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import {
+  describeFeatures,
+  updateFeatures,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { wholeNumberOf } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";

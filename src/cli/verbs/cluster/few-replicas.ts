@@ -1,10 +1,8 @@
 // Topics with fewer replicas than `default.replication.factor` or `min.insync.replicas` ask for.
-//
-// Lives on: main thread.
 
-import { describeConfigs } from "../../../client/admin/configs.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import type { DescribedTopic } from "../../../client/admin/topics.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
 import { wantedReplicas } from "../../../metadata/wanted-replicas.ts";
 import { counted } from "../../frame/counted.ts";
 import { namesInLine } from "../choose.ts";

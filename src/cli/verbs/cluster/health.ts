@@ -1,6 +1,4 @@
 // `gofka cluster health`.
-//
-// Lives on: main thread.
 
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

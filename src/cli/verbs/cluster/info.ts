@@ -1,10 +1,11 @@
 // `gofka cluster info`.
-//
-// Lives on: main thread.
 
-import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
-import { describeCluster, describeFeatures } from "../../../client/admin/cluster-state.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
+import {
+  describeCluster,
+  describeFeatures,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({

@@ -1,12 +1,13 @@
 // Whether all is well with a cluster, in one look: what `cluster health` shows and `cluster wait` waits for.
-//
-// Lives on: main thread.
 
-import { describeCluster, describeQuorum } from "../../../client/admin/cluster-state.ts";
-import { AdminRequests } from "../../../client/admin/requests.ts";
-import type { DescribedTopic } from "../../../client/admin/topics.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
-import { ClientError } from "../../../client/client-error.ts";
+import {
+  describeCluster,
+  describeQuorum,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import { counted } from "../../frame/counted.ts";
 import { namesInLine } from "../choose.ts";
 import { diskProblems } from "./disk-problems.ts";

@@ -1,14 +1,12 @@
 // `gofka cluster quorum add`.
-//
-// Lives on: main thread.
 
 import { isVacant } from "../../../actors/raft-node/core/voters.ts";
-import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
-import { writeUuid } from "../../../base/uuid.ts";
-import type { VoterListener } from "../../../client/admin/cluster-state.ts";
-import { addVoter, removeVoter } from "../../../client/admin/cluster-state.ts";
-import { describeConfigs } from "../../../client/admin/configs.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
+import { writeUuid } from "../../../../protocol/src/base/uuid.ts";
+import type { VoterListener } from "../../../../clients/node/src/admin/cluster-state.ts";
+import { addVoter, removeVoter } from "../../../../clients/node/src/admin/cluster-state.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { parseAddress } from "../../../config/quorum.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";

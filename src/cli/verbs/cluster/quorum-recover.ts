@@ -1,14 +1,12 @@
 // `gofka cluster quorum recover`.
-//
-// Lives on: main thread.
 
 import { resolve } from "node:path";
 import type { RecoveryPlan } from "../../../actors/raft-node/recovery.ts";
 import { planRecovery } from "../../../actors/raft-node/recovery.ts";
-import { bootstrapAddress } from "../../../base/bootstrap-address.ts";
-import type { Outcome } from "../../../base/outcome.ts";
+import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { knock } from "../../../net/knock.ts";
-import { realClock } from "../../../runtime/threads/clock.ts";
+import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { counted } from "../../frame/counted.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

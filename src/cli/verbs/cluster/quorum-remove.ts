@@ -1,9 +1,7 @@
 // `gofka cluster quorum remove`.
-//
-// Lives on: main thread.
 
 import { LOST_DIRECTORY } from "../../../actors/raft-node/core/voters.ts";
-import { removeVoter } from "../../../client/admin/cluster-state.ts";
+import { removeVoter } from "../../../../clients/node/src/admin/cluster-state.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { checkMajorityWithout, nodeIdOf, quorumOf, voterWith } from "./voters.ts";

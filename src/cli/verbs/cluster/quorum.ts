@@ -1,6 +1,4 @@
 // `gofka cluster quorum`.
-//
-// Lives on: main thread.
 
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../times.ts";

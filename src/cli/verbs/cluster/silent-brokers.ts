@@ -1,14 +1,12 @@
 // Which brokers do not answer. The cluster finds out only after a while, and never while no controller leads.
-//
-// Lives on: main thread.
 
-import { clearTimeout, setTimeout } from "../../../base/timers.ts";
-import type { DescribedBroker } from "../../../client/admin/cluster-state.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { clearTimeout, setTimeout } from "../../../../protocol/src/base/timers.ts";
+import type { DescribedBroker } from "../../../../clients/node/src/admin/cluster-state.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../../protocol/messages/18-api-versions.ts";
+} from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
 
 const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse };
 const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };

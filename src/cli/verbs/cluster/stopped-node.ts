@@ -1,13 +1,11 @@
 // Works on the data directories of a stopped node, under their locks, with the routines that a node uses.
-//
-// Lives on: main thread.
 
 import { lchownSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { METADATA_TOPIC } from "../../../actors/raft-node/metadata-store.ts";
-import { assert } from "../../../base/assert.ts";
-import type { Outcome } from "../../../base/outcome.ts";
-import { success } from "../../../base/outcome.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { success } from "../../../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../../runtime/ports.ts";
 import type { Effect, Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";

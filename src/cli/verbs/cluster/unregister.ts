@@ -1,9 +1,10 @@
 // `gofka cluster unregister`.
-//
-// Lives on: main thread.
 
-import { describeCluster, unregisterBroker } from "../../../client/admin/cluster-state.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import {
+  describeCluster,
+  unregisterBroker,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { namesInLine } from "../choose.ts";

@@ -1,12 +1,13 @@
 // The voters of the metadata quorum as commands see them, and what is wrong with each.
-//
-// Lives on: main thread.
 
 import { isVacant } from "../../../actors/raft-node/core/voters.ts";
-import type { DescribedQuorum, QuorumMember } from "../../../client/admin/cluster-state.ts";
-import { describeQuorum } from "../../../client/admin/cluster-state.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { ClientError } from "../../../client/client-error.ts";
+import type {
+  DescribedQuorum,
+  QuorumMember,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import { describeQuorum } from "../../../../clients/node/src/admin/cluster-state.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { wholeNumberOf } from "../../frame/given.ts";
 

@@ -1,9 +1,7 @@
 // `gofka cluster wait`.
-//
-// Lives on: main thread.
 
-import { monotonicMs, pause } from "../../../base/timers.ts";
-import { ClientError } from "../../../client/client-error.ts";
+import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import { Complaint, ExitCode } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import type { Look } from "./look.ts";

@@ -1,6 +1,4 @@
 // `gofka dump batches`.
-//
-// Lives on: main thread.
 
 import {
   baseOffsetOf,
@@ -15,7 +13,7 @@ import {
   producerEpochOf,
   producerIdOf,
   recordCountOf,
-} from "../../../protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import { batchesIn } from "../../dump/batch-file.ts";
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

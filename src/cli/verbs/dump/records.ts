@@ -1,8 +1,6 @@
 // `gofka dump records`.
-//
-// Lives on: main thread.
 
-import { isControl, isCrcRight, recordsOf } from "../../../protocol/record-batch.ts";
+import { isControl, isCrcRight, recordsOf } from "../../../../protocol/src/kafka/record-batch.ts";
 import { batchesIn } from "../../dump/batch-file.ts";
 import type { StoredKind } from "../../dump/stored-records.ts";
 import { kindOfFile, readStored, storedKinds } from "../../dump/stored-records.ts";

@@ -1,9 +1,7 @@
 // The groups that somebody means.
-//
-// Lives on: main thread.
 
-import { listGroups } from "../../../client/admin/groups.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
+import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { explained } from "../../frame/explain-error.ts";
 import { chooseNames } from "../choose.ts";

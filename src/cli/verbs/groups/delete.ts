@@ -1,9 +1,10 @@
 // `gofka groups delete`.
-//
-// Lives on: main thread.
 
-import { deleteGroupOffsets, fetchGroupOffsets } from "../../../client/admin/group-offsets.ts";
-import { deleteGroups } from "../../../client/admin/groups.ts";
+import {
+  deleteGroupOffsets,
+  fetchGroupOffsets,
+} from "../../../../clients/node/src/admin/group-offsets.ts";
+import { deleteGroups } from "../../../../clients/node/src/admin/groups.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

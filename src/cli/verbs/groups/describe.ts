@@ -1,8 +1,6 @@
 // `gofka groups describe`.
-//
-// Lives on: main thread.
 
-import { describeProgress } from "../../../client/admin/group-progress.ts";
+import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseGroups } from "./choose-groups.ts";

@@ -1,11 +1,9 @@
 // `gofka groups explain`.
-//
-// Lives on: main thread.
 
-import { wallMs } from "../../../base/timers.ts";
-import { describeProgress } from "../../../client/admin/group-progress.ts";
-import type { GroupProgress } from "../../../client/admin/group-progress.ts";
-import { findHistory } from "../../../client/admin/history.ts";
+import { wallMs } from "../../../../protocol/src/base/timers.ts";
+import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import { findHistory } from "../../../../clients/node/src/admin/history.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { counted } from "../../frame/counted.ts";

@@ -1,8 +1,6 @@
 // `gofka groups list`.
-//
-// Lives on: main thread.
 
-import { listGroups } from "../../../client/admin/groups.ts";
+import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { explained } from "../../frame/explain-error.ts";
 import { patternOf } from "../../frame/pattern.ts";

@@ -1,8 +1,6 @@
 // What `groups describe` and `groups watch` show of a group.
-//
-// Lives on: anywhere (pure).
 
-import type { GroupProgress } from "../../../client/admin/group-progress.ts";
+import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import type { Fields, RowOf } from "../../frame/verb.ts";
 
 export const partitionFields = {

@@ -1,11 +1,9 @@
 // Where a group is to go on: all the ways that Kafka's own tool has.
-//
-// Lives on: main thread.
 
-import type { GroupOffsets } from "../../../client/admin/group-offsets.ts";
-import { listOffsets } from "../../../client/admin/offsets.ts";
-import type { AdminRequests, TopicPartition } from "../../../client/admin/requests.ts";
-import { wallMs } from "../../../base/timers.ts";
+import type { GroupOffsets } from "../../../../clients/node/src/admin/group-offsets.ts";
+import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
+import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
+import { wallMs } from "../../../../protocol/src/base/timers.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";
 import { wholeNumberOf } from "../../frame/given.ts";

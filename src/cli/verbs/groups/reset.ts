@@ -1,12 +1,13 @@
 // `gofka groups reset`.
-//
-// Lives on: main thread.
 
-import { describeGroups } from "../../../client/admin/describe-groups.ts";
-import type { GroupOffsets } from "../../../client/admin/group-offsets.ts";
-import { fetchGroupOffsets, setGroupOffsets } from "../../../client/admin/group-offsets.ts";
-import type { AdminRequests, TopicPartition } from "../../../client/admin/requests.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { describeGroups } from "../../../../clients/node/src/admin/describe-groups.ts";
+import type { GroupOffsets } from "../../../../clients/node/src/admin/group-offsets.ts";
+import {
+  fetchGroupOffsets,
+  setGroupOffsets,
+} from "../../../../clients/node/src/admin/group-offsets.ts";
+import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { textOfRows } from "../../frame/text-form.ts";

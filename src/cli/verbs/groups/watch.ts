@@ -1,10 +1,8 @@
 // `gofka groups watch`.
-//
-// Lives on: main thread.
 
-import type { GroupProgress } from "../../../client/admin/group-progress.ts";
-import { describeProgress } from "../../../client/admin/group-progress.ts";
-import { pause, wallMs } from "../../../base/timers.ts";
+import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import { pause, wallMs } from "../../../../protocol/src/base/timers.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../times.ts";

@@ -1,9 +1,7 @@
 // `gofka partitions elect`.
-//
-// Lives on: main thread.
 
-import { electLeaders } from "../../../client/admin/partitions.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { electLeaders } from "../../../../clients/node/src/admin/partitions.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
 import { counted } from "../../frame/counted.ts";

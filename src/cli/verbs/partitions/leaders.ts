@@ -1,8 +1,6 @@
 // `gofka partitions leaders`.
-//
-// Lives on: main thread.
 
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
 

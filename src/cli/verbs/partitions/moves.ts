@@ -1,8 +1,6 @@
 // `gofka partitions moves`.
-//
-// Lives on: main thread.
 
-import { listPartitionReassignments } from "../../../client/admin/partitions.ts";
+import { listPartitionReassignments } from "../../../../clients/node/src/admin/partitions.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({

@@ -1,17 +1,15 @@
 // `gofka partitions reassign`.
-//
-// Lives on: main thread.
 
-import { pause } from "../../../base/timers.ts";
-import { describeCluster } from "../../../client/admin/cluster-state.ts";
+import { pause } from "../../../../protocol/src/base/timers.ts";
+import { describeCluster } from "../../../../clients/node/src/admin/cluster-state.ts";
 import {
   alterPartitionReassignments,
   listPartitionReassignments,
-} from "../../../client/admin/partitions.ts";
-import type { AdminRequests, TopicPartition } from "../../../client/admin/requests.ts";
-import type { DescribedTopic } from "../../../client/admin/topics.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
-import { ClientError } from "../../../client/client-error.ts";
+} from "../../../../clients/node/src/admin/partitions.ts";
+import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import type { Call } from "../../frame/call.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";

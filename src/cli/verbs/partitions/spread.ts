@@ -1,9 +1,7 @@
 // A plan for where replicas are to be: as few as possible move, each broker gets its share, and the replicas of a
 // partition stand in different racks where there are some.
-//
-// Lives on: anywhere (pure).
 
-import type { TopicPartition } from "../../../client/admin/requests.ts";
+import type { TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 
 export type PlacedPartition = TopicPartition & { readonly replicas: readonly number[] };
 export type Place = { readonly nodeId: number; readonly rack: string | null };

@@ -1,8 +1,6 @@
 // Whom a quota is for, as people type and read it.
-//
-// Lives on: anywhere (pure).
 
-import type { QuotaEntity } from "../../../client/admin/quotas.ts";
+import type { QuotaEntity } from "../../../../clients/node/src/admin/quotas.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";

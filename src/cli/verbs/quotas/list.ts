@@ -1,8 +1,6 @@
 // `gofka quotas list`.
-//
-// Lives on: main thread.
 
-import { describeQuotas } from "../../../client/admin/quotas.ts";
+import { describeQuotas } from "../../../../clients/node/src/admin/quotas.ts";
 import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";
 

@@ -1,8 +1,6 @@
 // `gofka quotas set`.
-//
-// Lives on: main thread.
 
-import { alterQuotas } from "../../../client/admin/quotas.ts";
+import { alterQuotas } from "../../../../clients/node/src/admin/quotas.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";

@@ -1,12 +1,10 @@
 // Which groups are applications of streams: their members share tasks out, or the group has topics of its own.
-//
-// Lives on: main thread.
 
-import { describeProgress } from "../../../client/admin/group-progress.ts";
-import type { GroupProgress } from "../../../client/admin/group-progress.ts";
-import { listGroups } from "../../../client/admin/groups.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
+import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 
 /** Gofka's, and those of Kafka Streams. */
 const assignors: ReadonlySet<string> = new Set(["gofka-streams", "stream"]);

@@ -1,10 +1,8 @@
 // `gofka streams describe`.
-//
-// Lives on: main thread.
 
-import { listOffsets } from "../../../client/admin/offsets.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
 import type { StreamsApplication } from "./applications.ts";

@@ -1,6 +1,4 @@
 // `gofka streams list`.
-//
-// Lives on: main thread.
 
 import { patternOf } from "../../frame/pattern.ts";
 import { verb } from "../../frame/verb.ts";

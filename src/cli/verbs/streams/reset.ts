@@ -1,15 +1,16 @@
 // `gofka streams reset`.
-//
-// Lives on: main thread.
 
-import { deleteGroupOffsets, setGroupOffsets } from "../../../client/admin/group-offsets.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { deleteTopics } from "../../../client/admin/topics.ts";
-import type { ClientError } from "../../../client/client-error.ts";
+import {
+  deleteGroupOffsets,
+  setGroupOffsets,
+} from "../../../../clients/node/src/admin/group-offsets.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { deleteTopics } from "../../../../clients/node/src/admin/topics.ts";
+import type { ClientError } from "../../../../clients/node/src/client-error.ts";
 import {
   isStateDirectory,
   openStateDirectory,
-} from "../../../streams/state/disk/state-directory.ts";
+} from "../../../../clients/streams/src/state/disk/state-directory.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

@@ -1,8 +1,6 @@
 // `gofka topics add-partitions`.
-//
-// Lives on: main thread.
 
-import { createPartitions, describeTopics } from "../../../client/admin/topics.ts";
+import { createPartitions, describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

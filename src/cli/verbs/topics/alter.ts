@@ -1,9 +1,7 @@
 // `gofka topics alter`.
-//
-// Lives on: main thread.
 
-import { alterConfigs } from "../../../client/admin/configs.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { alterConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";

@@ -1,9 +1,7 @@
 // `gofka topics copy`.
-//
-// Lives on: main thread.
 
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { Consumer } from "../../../client/consumer.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { Consumer } from "../../../../clients/node/src/consumer.ts";
 import { connectWith, kafkaOptionsOf } from "../../frame/connect.ts";
 import { verb } from "../../frame/verb.ts";
 import type { MovedRecords } from "../../records/new-topic.ts";

@@ -1,8 +1,6 @@
 // `gofka topics create`.
-//
-// Lives on: main thread.
 
-import { createTopics } from "../../../client/admin/topics.ts";
+import { createTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";

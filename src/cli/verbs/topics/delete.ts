@@ -1,8 +1,6 @@
 // `gofka topics delete`.
-//
-// Lives on: main thread.
 
-import { deleteTopics, describeTopics } from "../../../client/admin/topics.ts";
+import { deleteTopics, describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { patternOf } from "../../frame/pattern.ts";
 import { verb } from "../../frame/verb.ts";

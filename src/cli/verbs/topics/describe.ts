@@ -1,11 +1,9 @@
 // `gofka topics describe`.
-//
-// Lives on: main thread.
 
-import { describeConfigs } from "../../../client/admin/configs.ts";
-import { listOffsets } from "../../../client/admin/offsets.ts";
-import type { DescribedTopic } from "../../../client/admin/topics.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { explained } from "../../frame/explain-error.ts";
 import { verb } from "../../frame/verb.ts";

@@ -1,16 +1,14 @@
 // `gofka topics export`.
-//
-// Lives on: main thread.
 
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import { ClientError } from "../../../client/client-error.ts";
-import type { Assignment } from "../../../client/consumer.ts";
-import { checkFetched } from "../../../client/fetched-records.ts";
-import type { Fetched } from "../../../client/fetcher.ts";
-import { Fetcher } from "../../../client/fetcher.ts";
-import { describeError, ErrorCode } from "../../../protocol/error-codes.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
+import type { Assignment } from "../../../../clients/node/src/consumer.ts";
+import { checkFetched } from "../../../../clients/node/src/fetched-records.ts";
+import type { Fetched } from "../../../../clients/node/src/fetcher.ts";
+import { Fetcher } from "../../../../clients/node/src/fetcher.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { TopicFile } from "../../archive/layout.ts";
 import { LAYOUT_VERSION } from "../../archive/layout.ts";
 import { SegmentWriter, writeWhole } from "../../archive/segment-writer.ts";

@@ -1,6 +1,4 @@
 // `gofka topics import`.
-//
-// Lives on: main thread.
 
 import type { FoundSegment } from "../../archive/archive-reader.ts";
 import { checkSegment, openArchive, recordsIn } from "../../archive/archive-reader.ts";

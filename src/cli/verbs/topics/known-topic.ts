@@ -1,11 +1,9 @@
 // A topic as another one is to be made like it: its partitions, and the settings that somebody has given it.
-//
-// Lives on: main thread.
 
-import { describeConfigs } from "../../../client/admin/configs.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import type { DescribedTopic } from "../../../client/admin/topics.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 
 export type KnownTopic = DescribedTopic & { readonly configs: Readonly<Record<string, string>> };

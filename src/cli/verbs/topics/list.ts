@@ -1,8 +1,6 @@
 // `gofka topics list`.
-//
-// Lives on: main thread.
 
-import { ZERO_UUID } from "../../../base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { verb } from "../../frame/verb.ts";
 import { patternOf } from "../../frame/pattern.ts";
 

@@ -1,9 +1,7 @@
 // `gofka topics trim`.
-//
-// Lives on: main thread.
 
-import { deleteRecords, listOffsets } from "../../../client/admin/offsets.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { deleteRecords, listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";

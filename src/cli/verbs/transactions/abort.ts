@@ -1,8 +1,9 @@
 // `gofka transactions abort`.
-//
-// Lives on: main thread.
 
-import { abortTransaction, describeProducers } from "../../../client/admin/transactions.ts";
+import {
+  abortTransaction,
+  describeProducers,
+} from "../../../../clients/node/src/admin/transactions.ts";
 import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
 import { verb } from "../../frame/verb.ts";
 import { partitionsOf } from "../choose.ts";

@@ -1,11 +1,12 @@
 // `gofka transactions describe`.
-//
-// Lives on: main thread.
 
-import { wallMs } from "../../../base/timers.ts";
-import type { AdminRequests } from "../../../client/admin/requests.ts";
-import type { DescribedTransaction } from "../../../client/admin/transactions.ts";
-import { describeTransactions, listTransactions } from "../../../client/admin/transactions.ts";
+import { wallMs } from "../../../../protocol/src/base/timers.ts";
+import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTransaction } from "../../../../clients/node/src/admin/transactions.ts";
+import {
+  describeTransactions,
+  listTransactions,
+} from "../../../../clients/node/src/admin/transactions.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { isPattern } from "../../frame/pattern.ts";
 import { verb } from "../../frame/verb.ts";

@@ -1,9 +1,7 @@
 // `gofka transactions find-hanging`.
-//
-// Lives on: main thread.
 
-import { findHangingTransactions } from "../../../client/admin/hanging-transactions.ts";
-import { describeTopics } from "../../../client/admin/topics.ts";
+import { findHangingTransactions } from "../../../../clients/node/src/admin/hanging-transactions.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
 import { durationOf, isoTime } from "../times.ts";

@@ -1,8 +1,6 @@
 // `gofka transactions list`.
-//
-// Lives on: main thread.
 
-import { listTransactions } from "../../../client/admin/transactions.ts";
+import { listTransactions } from "../../../../clients/node/src/admin/transactions.ts";
 import { ExitCode } from "../../frame/exit-codes.ts";
 import { explained } from "../../frame/explain-error.ts";
 import { verb } from "../../frame/verb.ts";

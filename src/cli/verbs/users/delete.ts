@@ -1,8 +1,6 @@
 // `gofka users delete`.
-//
-// Lives on: main thread.
 
-import { alterScramUsers, describeScramUsers } from "../../../client/admin/users.ts";
+import { alterScramUsers, describeScramUsers } from "../../../../clients/node/src/admin/users.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames, namesInLine } from "../choose.ts";

@@ -1,8 +1,6 @@
 // `gofka users list`.
-//
-// Lives on: main thread.
 
-import { describeScramUsers } from "../../../client/admin/users.ts";
+import { describeScramUsers } from "../../../../clients/node/src/admin/users.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { isPattern } from "../../frame/pattern.ts";
 import { verb } from "../../frame/verb.ts";

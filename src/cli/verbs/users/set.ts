@@ -1,10 +1,8 @@
 // `gofka users set`.
-//
-// Lives on: main thread.
 
 import { randomBytes } from "node:crypto";
-import type { ScramMechanism } from "../../../client/admin/users.ts";
-import { alterScramUsers } from "../../../client/admin/users.ts";
+import type { ScramMechanism } from "../../../../clients/node/src/admin/users.ts";
+import { alterScramUsers } from "../../../../clients/node/src/admin/users.ts";
 import type { Call } from "../../frame/call.ts";
 import { errorField, showChanges } from "../../frame/changes.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";

@@ -10,7 +10,7 @@ import { OTHERS } from "../../../../src/actors/front-door/counters/count-table.t
 import { Counters } from "../../../../src/actors/front-door/counters/counters.ts";
 import { addUp } from "../../../../src/actors/front-door/counters/reading.ts";
 import { handlers } from "../../../../src/actors/front-door/handlers/index.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ANONYMOUS } from "../../../../src/security/principal.ts";
 
 const PRODUCE = 0;

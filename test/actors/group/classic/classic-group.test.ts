@@ -1,7 +1,5 @@
 // The protocols that all members of a classic group know are kept in mind while members come; whatever
 // members do, they must be those that one would find by asking everybody.
-//
-// Lives on: CI and the developer's machine.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

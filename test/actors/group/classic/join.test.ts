@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import { PENDING_JOINS_MAX } from "../../../../src/actors/group/classic/join.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { bytes, GroupStage, subscription, text } from "../stage.ts";
 
 test("a new member is told its id and is in the group when it comes again with it", () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { GroupStage } from "../stage.ts";
 
 test("a member of which nothing is heard is out when its session is over", () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Logged } from "../../../support/actor-harness.ts";
 import { group, GROUP_ID, GroupStage, text } from "../stage.ts";
 

@@ -6,7 +6,7 @@ import { it } from "node:test";
 import fc from "fast-check";
 import type { GroupRequests } from "../../../../src/actors/group/messages.ts";
 import { isRefused } from "../../../../src/actors/group/messages.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Asked } from "../../../support/actor-harness.ts";
 import { assignmentBytes, ClassicClient, GROUP, GroupStage, Member } from "./stage.ts";
 

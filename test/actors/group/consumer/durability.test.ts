@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import type { Refused } from "../../../../src/actors/group/messages.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ClassicClient, GROUP, GroupStage, Member } from "./stage.ts";
 
 function stageAndMember() {

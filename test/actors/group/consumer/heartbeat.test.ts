@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import type { ConsumerHeartbeatArgs } from "../../../../src/actors/group/messages.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { GROUP, GroupStage, Member, topicIdOf } from "./stage.ts";
 
 function stageWith(topics: Readonly<Record<string, number>>, config = {}): GroupStage {

@@ -2,8 +2,8 @@
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { ZERO_UUID } from "../../../../src/base/uuid.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { StoredRecord } from "../../../../src/actors/coordinator/records.ts";
 import { newMember } from "../../../../src/actors/group/consumer/consumer-group.ts";
 import { memberRecord } from "../../../../src/actors/group/consumer/make-records.ts";

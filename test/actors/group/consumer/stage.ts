@@ -1,7 +1,5 @@
 // A group actor on a worker of its own. The offsets topic is played: what the group writes is kept, and
 // answered at once or when the test says so, so that a group can be started anew from it.
-//
-// Lives on: tests.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
@@ -22,19 +20,19 @@ import { groupRef, isRefused, noTopics } from "../../../../src/actors/group/mess
 import { readAssignment } from "../../../../src/actors/group/embedded-protocol.ts";
 import type { StoredRecord } from "../../../../src/actors/coordinator/records.ts";
 import { idAfterType, Replay } from "../../../../src/actors/coordinator/replay.ts";
-import { fnv1a32 } from "../../../../src/base/hash.ts";
-import { uuidText } from "../../../../src/base/uuid.ts";
+import { fnv1a32 } from "../../../../protocol/src/base/hash.ts";
+import { uuidText } from "../../../../protocol/src/base/uuid.ts";
 import type { GroupSettings } from "../../../../src/config/group-config.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   baseOffsetOf,
   nextOffsetOf,
   stampBaseOffset,
-} from "../../../../src/protocol/record-batch.ts";
+} from "../../../../protocol/src/kafka/record-batch.ts";
 import { resolveBrokerSettings } from "../../../../src/config/broker-config.ts";
-import { ConsumerProtocolAssignment } from "../../../../src/protocol/records/consumer-protocol/consumer-protocol-assignment.ts";
-import { ConsumerProtocolSubscription } from "../../../../src/protocol/records/consumer-protocol/consumer-protocol-subscription.ts";
-import { Writer } from "../../../../src/protocol/wire.ts";
+import { ConsumerProtocolAssignment } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-assignment.ts";
+import { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
+import { Writer } from "../../../../protocol/src/kafka/wire.ts";
 import { ActorHarness } from "../../../support/actor-harness.ts";
 import type { Asked } from "../../../support/actor-harness.ts";
 

@@ -6,7 +6,7 @@ import { it } from "node:test";
 import fc from "fast-check";
 import type { DescribedConsumerGroup } from "../../../../src/actors/group/messages.ts";
 import { isRefused } from "../../../../src/actors/group/messages.ts";
-import { ErrorCode } from "../../../../src/protocol/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { GROUP, GroupStage, Member, topicIdOf } from "./stage.ts";
 
 const NAMES = ["t", "u", "v"] as const;

@@ -1,10 +1,8 @@
 // What must hold of all Raft nodes together, checked at every step: one leader per term, votes and terms
 // that are told of are on disk and never taken back, log matching, leader completeness, commits that are
 // on a majority's disks, equal states at equal offsets, reads that see what was committed before them.
-//
-// Lives on: tests.
 
-import { assert } from "../../../../src/base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";
 import type { RaftEffect, RaftEvent } from "../../../../src/actors/raft-node/core/state.ts";
 import { votersOf } from "../../../../src/actors/raft-node/core/state.ts";

@@ -1,7 +1,5 @@
 // A dialogue between Raft nodes, command by command: what a transcript can say, and how what comes of it
 // is written down.
-//
-// Lives on: tests.
 
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftBatch, RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";

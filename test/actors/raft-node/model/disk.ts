@@ -1,7 +1,5 @@
 // A disk under a modelled Raft node: what has been asked of it and not been done yet, in order, and
 // what a power cut leaves. A log of batches, a vote, and the newest snapshot.
-//
-// Lives on: tests.
 
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftBatch } from "../../../../src/actors/raft-node/core/messages.ts";

@@ -1,10 +1,8 @@
 // A Raft node around the real steps, with everything outside them modelled: it carries effects out on
 // a modelled disk and puts messages where its owner finds them. Nothing is written, synced or delivered
 // before the owner says so.
-//
-// Lives on: tests.
 
-import { assert } from "../../../../src/base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftBatch, RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";
 import type {

@@ -1,7 +1,5 @@
 // Known bugs of Raft implementations, put into modelled nodes from outside: a disk that lies, a message
 // that is changed, a state that is bent before a step. The steps themselves have no hook for any of it.
-//
-// Lives on: tests.
 
 import type { ModelNode } from "./node.ts";
 import type { Spoil } from "./world.ts";

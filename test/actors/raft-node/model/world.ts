@@ -1,10 +1,8 @@
 // Several modelled Raft nodes and a network that loses, doubles, holds back and reorders, under a
 // schedule drawn from one seed. Disks write and sync when they like; a power cut leaves any beginning of
 // what was not synced. Nodes come back with an empty disk, or with one that they had before.
-//
-// Lives on: tests.
 
-import { assert } from "../../../../src/base/assert.ts";
+import { assert } from "../../../../protocol/src/base/assert.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";

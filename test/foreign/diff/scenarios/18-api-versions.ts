@@ -1,6 +1,6 @@
 // ApiVersions, and what is no request that a broker serves.
 
-import { apis } from "../../../../src/protocol/api-keys.ts";
+import { apis } from "../../../../protocol/src/kafka/api-keys.ts";
 import { handlers } from "../../../../src/actors/front-door/handlers/index.ts";
 import type { ApiScenarios, Step } from "../scenario.ts";
 import { each } from "../scenario.ts";

@@ -1,1 +1,1 @@
-"""Kafka's messages, generated from the declarations in src/protocol; one module per API."""
+"""Kafka's messages, generated from the declarations in protocol/src/kafka; one module per API."""

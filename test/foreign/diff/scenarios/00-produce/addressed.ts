@@ -1,6 +1,6 @@
 // Produce: topics and partitions, there or not.
 
-import { crcAt } from "../../../../../src/protocol/record-batch.ts";
+import { crcAt } from "../../../../../protocol/src/kafka/record-batch.ts";
 import { batch, broken, set32 } from "../../batches.ts";
 import type { Scenario } from "../../scenario.ts";
 import { unknownId, zeroId } from "../../scenario.ts";

@@ -4,7 +4,7 @@ import {
   baseSequenceAt,
   producerEpochAt,
   producerIdAt,
-} from "../../../../../src/protocol/record-batch.ts";
+} from "../../../../../protocol/src/kafka/record-batch.ts";
 import { batch, changed, numbered, set16, set32, set64, three } from "../../batches.ts";
 import type { Scenario } from "../../scenario.ts";
 import { of, look, sending } from "./steps.ts";

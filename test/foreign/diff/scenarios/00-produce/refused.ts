@@ -9,7 +9,7 @@ import {
   magicAt,
   recordCountAt,
   recordsAt,
-} from "../../../../../src/protocol/record-batch.ts";
+} from "../../../../../protocol/src/kafka/record-batch.ts";
 import { batch, broken, changed, joined, set16, set32, set64, set8 } from "../../batches.ts";
 import type { Scenario } from "../../scenario.ts";
 import { sending, withConfigs } from "./steps.ts";

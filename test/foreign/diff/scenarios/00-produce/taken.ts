@@ -5,7 +5,7 @@ import {
   baseOffsetAt,
   crcAt,
   maxTimestampAt,
-} from "../../../../../src/protocol/record-batch.ts";
+} from "../../../../../protocol/src/kafka/record-batch.ts";
 import { batch, broken, changed, longAgo, set16, set32, set64, three } from "../../batches.ts";
 import type { Scenario } from "../../scenario.ts";
 import { of, look, sending, withConfigs } from "./steps.ts";

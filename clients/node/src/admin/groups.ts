@@ -1,0 +1,82 @@
+// Groups of all kinds, as the admin client sees them.
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  ListGroupsRequest,
+  ListGroupsResponse,
+} from "../../../../protocol/src/kafka/messages/16-list-groups.ts";
+import {
+  DeleteGroupsRequest,
+  DeleteGroupsResponse,
+} from "../../../../protocol/src/kafka/messages/42-delete-groups.ts";
+import { ClientError } from "../client-error.ts";
+import { errorIn } from "./answers.ts";
+import type { AdminRequests } from "./requests.ts";
+import { KeyType } from "./requests.ts";
+
+const listApi = { request: ListGroupsRequest, response: ListGroupsResponse };
+const deleteApi = { request: DeleteGroupsRequest, response: DeleteGroupsResponse };
+
+export type ListedGroup = {
+  readonly groupId: string;
+  /** As Kafka calls them, in small letters: classic, consumer, share, streams; empty: not told. */
+  readonly type: string;
+  /** `Stable`, `Empty` and so on; empty: not told. */
+  readonly state: string;
+  readonly protocolType: string;
+  readonly coordinator: number;
+};
+
+export type ListedGroups = {
+  readonly groups: readonly ListedGroup[];
+  /** Of brokers that have not answered: their groups are missing. */
+  readonly errors: ReadonlyMap<number, ClientError>;
+};
+
+const LOADING_TRIES_MAX = 5;
+
+/** Asks every broker, for each knows the groups that it coordinates. */
+export async function listGroups(requests: AdminRequests): Promise<ListedGroups> {
+  const answers = await requests.everyBroker(async (nodeId) => {
+    for (let tries = 1; ; tries++) {
+      const answer = await requests.broker(nodeId, listApi, {}, { mayRepeat: true });
+      const isLoading = answer.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+      if (!isLoading || tries === LOADING_TRIES_MAX) return answer;
+      await requests.backOff(tries);
+    }
+  });
+  const groups: ListedGroup[] = [];
+  const errors = new Map<number, ClientError>();
+  for (const [coordinator, answer] of answers) {
+    const error = answer instanceof ClientError ? answer : errorIn(answer, `broker ${coordinator}`);
+    if (error !== null) errors.set(coordinator, error);
+    if (answer instanceof ClientError) continue;
+    for (const { groupId, groupType, groupState: state, protocolType } of answer.groups) {
+      groups.push({ groupId, type: groupType.toLowerCase(), state, protocolType, coordinator });
+    }
+  }
+  groups.sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
+  return { groups, errors };
+}
+
+export type ChangedGroup = { readonly groupId: string; readonly error: ClientError | null };
+
+/** With their offsets. One that has members is refused. */
+export async function deleteGroups(
+  requests: AdminRequests,
+  groupIds: readonly string[],
+): Promise<ChangedGroup[]> {
+  const ask = async (nodeId: number, some: readonly string[]) => {
+    const { results } = await requests.broker(nodeId, deleteApi, { groupsNames: some });
+    const told = new Map(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
+    return some.map((groupId) => told.get(groupId) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  };
+  const codes = await requests.coordinatorsOf(groupIds, KeyType.GROUP, ask, (code) => code);
+  return groupIds.map((groupId, at) => {
+    const code = codes[at]!;
+    return {
+      groupId,
+      error: code instanceof ClientError ? code : errorIn({ errorCode: code }, groupId),
+    };
+  });
+}

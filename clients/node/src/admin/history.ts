@@ -1,0 +1,52 @@
+// What the nodes of a cluster remember of its past. Each tells what it has seen: all of them have the same of the
+// metadata, and each has the groups that it coordinated. What several tell counts once.
+
+import { sumOfCurves } from "../../../../protocol/src/kafka/curves.ts";
+import type { HistoryEvent } from "../../../../protocol/src/kafka/history-event.ts";
+import type { HistoryFound, HistoryQuery } from "../../../../protocol/src/kafka/history-query.ts";
+import {
+  DescribeClusterRequest,
+  DescribeClusterResponse,
+} from "../../../../protocol/src/kafka/messages/60-describe-cluster.ts";
+import { ClientError } from "../client-error.ts";
+import type { AdminRequests } from "./requests.ts";
+
+const api = { request: DescribeClusterRequest, response: DescribeClusterResponse };
+
+export type ClusterHistory = HistoryFound & {
+  /** Nodes that did not answer: what only they have seen is missing. */
+  readonly silent: readonly number[];
+};
+
+/** Null: no broker has a history, as Kafka's have none. */
+export async function findHistory(
+  requests: AdminRequests,
+  query: HistoryQuery,
+): Promise<ClusterHistory | null> {
+  const history = new TextEncoder().encode(JSON.stringify(query));
+  const body = { includeClusterAuthorizedOperations: false, history };
+  const answers = await requests.everyBroker(async (nodeId) => {
+    const answer = await requests.broker(nodeId, api, body, { mayRepeat: true });
+    if (answer.history === null) return null;
+    return JSON.parse(new TextDecoder().decode(answer.history)) as HistoryFound;
+  });
+  const told = [...answers.values()].filter(
+    (answer): answer is HistoryFound => answer !== null && !(answer instanceof ClientError),
+  );
+  if (told.length === 0) return null;
+  const events = new Map<string, HistoryEvent>();
+  for (const event of told.flatMap((found) => found.events)) {
+    events.set(JSON.stringify(event), event);
+  }
+  const limit = query.limit ?? Infinity;
+  const sorted = [...events.values()].sort((a, b) => a.atMs - b.atMs);
+  const known = told.flatMap(({ sinceMs }) => sinceMs ?? []);
+  const curves = sumOfCurves(told.flatMap((found) => found.curves ?? []));
+  return {
+    ...(curves !== undefined && { curves }),
+    events: sorted.slice(-limit),
+    isCut: sorted.length > limit || told.some(({ isCut }) => isCut),
+    sinceMs: known.length === 0 ? null : Math.min(...known),
+    silent: [...answers].flatMap(([id, answer]) => (answer instanceof ClientError ? id : [])),
+  };
+}

@@ -1,0 +1,120 @@
+// Where partitions begin and end, which offset a time has, and where they are to begin from now on.
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from "../../../../protocol/src/kafka/messages/02-list-offsets.ts";
+import {
+  DeleteRecordsRequest,
+  DeleteRecordsResponse,
+} from "../../../../protocol/src/kafka/messages/21-delete-records.ts";
+import { ClientError } from "../client-error.ts";
+import { errorIn, LACKING } from "./answers.ts";
+import { byTopic, inOrder } from "./parts.ts";
+import type { AdminRequests, TopicPartition } from "./requests.ts";
+
+const listApi = { request: ListOffsetsRequest, response: ListOffsetsResponse };
+const deleteApi = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
+
+/** What ListOffsets calls them (KIP-79, KIP-734, KIP-405, KIP-1005, KIP-1023). */
+export const specialTimes = {
+  latest: -1n,
+  earliest: -2n,
+  "max-timestamp": -3n,
+  "earliest-local": -4n,
+  "latest-tiered": -5n,
+  "earliest-pending-upload": -6n,
+} as const;
+export type OffsetAt = keyof typeof specialTimes | number;
+
+export type WantedOffset = TopicPartition & { readonly at: OffsetAt };
+export type FoundOffset = TopicPartition & {
+  /** -1: there is none, as no record is that young. */
+  readonly offset: number;
+  /** Of the record; -1 where none was looked for. */
+  readonly timestamp: number;
+  readonly leaderEpoch: number;
+  readonly error: ClientError | null;
+};
+
+const READ_COMMITTED = 1;
+
+/** In the order asked; one question for each broker. */
+export async function listOffsets(
+  requests: AdminRequests,
+  wanted: readonly WantedOffset[],
+  { readCommitted = false } = {},
+): Promise<FoundOffset[]> {
+  const ask = async (nodeId: number, items: readonly WantedOffset[]) => {
+    const topics = [...byTopic(items)].map(([name, partitions]) => ({
+      name,
+      partitions: partitions.map(({ partition, at }) => ({
+        partitionIndex: partition,
+        timestamp: typeof at === "number" ? BigInt(at) : specialTimes[at],
+      })),
+    }));
+    const body = {
+      replicaId: -1,
+      isolationLevel: readCommitted ? READ_COMMITTED : 0,
+      topics,
+      timeoutMs: requests.timeoutMs,
+    };
+    const answer = await requests.broker(nodeId, listApi, body, { mayRepeat: true });
+    const told = answer.topics.flatMap(({ name, partitions }) =>
+      partitions.map((each) => [name, each.partitionIndex, each] as const),
+    );
+    return inOrder(items, told);
+  };
+  const answers = await requests.leadersOf(wanted, ask, (each) => each?.errorCode ?? 0);
+  return wanted.map(({ topic, partition }, at) => {
+    const answer = answers[at];
+    const nothing = { topic, partition, offset: -1, timestamp: -1, leaderEpoch: -1 };
+    if (answer instanceof ClientError) return { ...nothing, error: answer };
+    if (answer === undefined) return { ...nothing, error: LACKING };
+    const { offset, timestamp, leaderEpoch } = answer;
+    const error = errorIn(answer, `${topic}-${partition}`);
+    return { topic, partition, offset, timestamp: Number(timestamp), leaderEpoch, error };
+  });
+}
+
+export type RecordsToDelete = TopicPartition & {
+  /** The first that stays; -1: all that is there now goes. */
+  readonly offset: number;
+};
+export type DeletedRecords = TopicPartition & {
+  /** Where the partition begins now. */
+  readonly lowWatermark: number;
+  readonly error: ClientError | null;
+};
+
+export async function deleteRecords(
+  requests: AdminRequests,
+  wanted: readonly RecordsToDelete[],
+): Promise<DeletedRecords[]> {
+  const ask = async (nodeId: number, items: readonly RecordsToDelete[]) => {
+    const topics = [...byTopic(items)].map(([name, partitions]) => ({
+      name,
+      partitions: partitions.map(({ partition, offset }) => ({
+        partitionIndex: partition,
+        offset,
+      })),
+    }));
+    const answer = await requests.broker(nodeId, deleteApi, {
+      topics,
+      timeoutMs: requests.timeoutMs,
+    });
+    const told = answer.topics.flatMap(({ name, partitions }) =>
+      partitions.map((each) => [name, each.partitionIndex, each] as const),
+    );
+    return inOrder(items, told);
+  };
+  const answers = await requests.leadersOf(wanted, ask, (each) => each?.errorCode ?? 0);
+  return wanted.map(({ topic, partition }, at) => {
+    const answer = answers[at];
+    if (answer instanceof ClientError) return { topic, partition, lowWatermark: -1, error: answer };
+    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, lowWatermark = -1 } = answer ?? {};
+    const error = errorIn({ errorCode }, `${topic}-${partition}`);
+    return { topic, partition, lowWatermark, error };
+  });
+}

@@ -1,0 +1,295 @@
+// Asks brokers on behalf of the admin client: any of them, the controller, the coordinators of groups and of
+// transactions, the leaders of partitions. Where the picture of the cluster was out of date, or a broker is on its way, it asks again.
+
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+} from "../../../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
+import type { Draft, Infer, Message, Shape } from "../../../../protocol/src/kafka/schema.ts";
+import { ClientError } from "../client-error.ts";
+import type { Cluster } from "../cluster.ts";
+import type { ApiPair } from "../connection.ts";
+import type { TopicPartition } from "../group/topic-partition.ts";
+import { errorOf, isPassing, LACKING } from "./answers.ts";
+
+type Body<Q extends Shape> = Draft<Message<Q>> | ((version: number) => Draft<Message<Q>>);
+export type Metadata = Infer<typeof MetadataResponse>;
+
+export type RequestOptions = {
+  /** How long a question may take, with all its tries. */
+  readonly timeoutMs?: number;
+};
+
+/** False: what was asked may have been done, and must not be done twice. */
+export type Repeat = {
+  readonly mayRepeat?: boolean;
+  /** Until when there may be an answer; left out: as long as any question may take. */
+  readonly untilMs?: number;
+};
+
+export const KeyType = { GROUP: 0, TRANSACTION: 1 } as const;
+export type KeyType = (typeof KeyType)[keyof typeof KeyType];
+
+export type { TopicPartition };
+
+/** An answer, or why there is none. */
+export type Answer<A> = A | ClientError;
+
+const metadataApi = { request: MetadataRequest, response: MetadataResponse };
+const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
+const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS_MAX = 0x7fff_ffff;
+const TRIES_MAX = 6;
+/** Whoever asks for a coordinator alone, as brokers before v4 want it. */
+const MANY_KEYS_FROM = 4;
+
+/** How a question is spread over the brokers that can answer it. */
+export type Spread<I, A> = {
+  /** Which broker has each of them, -1: none has. */
+  readonly find: (items: readonly I[]) => Promise<ReadonlyMap<I, number>>;
+  /** Answers in the order of the items. */
+  readonly ask: (nodeId: number, items: readonly I[]) => Promise<readonly A[]>;
+  readonly codeOf: (answer: A) => number;
+  /** Infinity: as many as there is time for. */
+  readonly triesMax?: number;
+};
+
+export class AdminRequests {
+  readonly cluster: Cluster;
+  readonly timeoutMs: number;
+  /** As the last answers had them. */
+  private readonly topics = new Map<string, Metadata["topics"][number]>();
+
+  constructor(cluster: Cluster, { timeoutMs = TIMEOUT_MS }: RequestOptions = {}) {
+    this.cluster = cluster;
+    // Requests carry it, too.
+    this.timeoutMs = Math.min(Math.ceil(timeoutMs), TIMEOUT_MS_MAX);
+  }
+
+  async any<Q extends Shape, R extends Shape>(
+    api: ApiPair<Q, R>,
+    body: Body<Q>,
+    repeat: Repeat = {},
+  ): Promise<Infer<Message<R>>> {
+    return await this.heard(
+      (timeoutMs, done) => this.cluster.callAny(api, body, done, { timeoutMs }),
+      repeat,
+    );
+  }
+
+  async broker<Q extends Shape, R extends Shape>(
+    nodeId: number,
+    api: ApiPair<Q, R>,
+    body: Body<Q>,
+    repeat: Repeat = {},
+  ): Promise<Infer<Message<R>>> {
+    return await this.heard((timeoutMs, done) => {
+      this.cluster.callBroker(nodeId, api, body, done, { timeoutMs });
+    }, repeat);
+  }
+
+  /** Brokers pass such requests on; those of clusters with ZooKeeper name the one that leads. */
+  async controller<Q extends Shape, R extends Shape>(
+    api: ApiPair<Q, R>,
+    body: Body<Q>,
+    codesOf: (answer: Infer<Message<R>>) => readonly number[],
+  ): Promise<Infer<Message<R>>> {
+    const untilMs = this.nowMs + this.timeoutMs;
+    let answer = await this.any(api, body, { untilMs });
+    for (let tries = 1; tries < TRIES_MAX && this.nowMs < untilMs; tries++) {
+      if (!codesOf(answer).includes(ErrorCode.NOT_CONTROLLER)) break;
+      await this.backOff(tries);
+      if (this.nowMs >= untilMs) break;
+      const { controllerId } = await this.metadata([], untilMs);
+      answer = await (controllerId < 0
+        ? this.any(api, body, { untilMs })
+        : this.broker(controllerId, api, body, { untilMs }));
+    }
+    return answer;
+  }
+
+  /** Null: of all topics. */
+  async metadata(names: readonly string[] | null, untilMs?: number): Promise<Metadata> {
+    const topics = names?.map((name) => ({ name })) ?? null;
+    const body = { topics, allowAutoTopicCreation: false };
+    const metadata = await this.any(metadataApi, body, {
+      mayRepeat: true,
+      ...(untilMs !== undefined && { untilMs }),
+    });
+    for (const { nodeId, host, port } of metadata.brokers) {
+      this.cluster.introduce(nodeId, { host, port });
+    }
+    for (const topic of metadata.topics) {
+      if (topic.name !== null) this.topics.set(topic.name, topic);
+    }
+    return metadata;
+  }
+
+  /** All brokers that are alive, each asked once; one that does not answer has its error. */
+  async everyBroker<A>(ask: (nodeId: number) => Promise<A>): Promise<Map<number, Answer<A>>> {
+    const { brokers } = await this.metadata([]);
+    const answers = brokers.map(async ({ nodeId }) => {
+      return [nodeId, await ask(nodeId).catch(asAnswer)] as const;
+    });
+    return new Map(await Promise.all(answers));
+  }
+
+  /** Asks each partition's leader, in one question for each broker. */
+  async leadersOf<I extends TopicPartition, A>(
+    items: readonly I[],
+    ask: Spread<I, A>["ask"],
+    codeOf: Spread<I, A>["codeOf"],
+  ): Promise<Answer<A>[]> {
+    let isFirst = true;
+    const find = async (wanted: readonly I[]): Promise<Map<I, number>> => {
+      const names = new Set(wanted.map(({ topic }) => topic));
+      if (!isFirst || [...names].some((name) => !this.topics.has(name))) {
+        await this.metadata([...names]);
+      }
+      isFirst = false;
+      const leaders = new Map(
+        [...names].map((name) => {
+          const partitions = this.topics.get(name)?.partitions ?? [];
+          return [name, new Map(partitions.map((each) => [each.partitionIndex, each.leaderId]))];
+        }),
+      );
+      return new Map(
+        wanted.map((item) => [item, leaders.get(item.topic)?.get(item.partition) ?? -1]),
+      );
+    };
+    return await this.spread(items, { find, ask, codeOf });
+  }
+
+  /** Asks the coordinator of each group or transactional id, in one question for each broker. */
+  async coordinatorsOf<A>(
+    keys: readonly string[],
+    type: KeyType,
+    ask: Spread<string, A>["ask"],
+    codeOf: Spread<string, A>["codeOf"],
+  ): Promise<Answer<A>[]> {
+    const find = async (wanted: readonly string[]) => await this.findCoordinators(wanted, type);
+    // The first question makes Kafka create the coordinators' topic, which takes it several seconds.
+    return await this.spread(keys, { find, ask, codeOf, triesMax: Infinity });
+  }
+
+  private async findCoordinators(
+    keys: readonly string[],
+    type: KeyType,
+  ): Promise<Map<string, number>> {
+    let takesMany = true;
+    const body = (some: readonly string[]) => (version: number) => {
+      takesMany = version >= MANY_KEYS_FROM;
+      return takesMany
+        ? { keyType: type, coordinatorKeys: some }
+        : { keyType: type, key: some[0] ?? "" };
+    };
+    const found = new Map<string, number>();
+    let rest = keys;
+    while (rest.length > 0) {
+      const answer = await this.any(findApi, body(rest), { mayRepeat: true });
+      const coordinators = takesMany ? answer.coordinators : [{ ...answer, key: rest[0]! }];
+      for (const { key, errorCode, errorMessage, nodeId, host, port } of coordinators) {
+        if (errorCode !== ErrorCode.NONE && !isPassing(errorCode)) {
+          throw errorOf(errorCode, errorMessage ?? key);
+        }
+        if (nodeId >= 0) this.cluster.introduce(nodeId, { host, port });
+        found.set(key, errorCode === ErrorCode.NONE ? nodeId : -1);
+      }
+      rest = rest.slice(coordinators.length);
+      if (coordinators.length === 0) break;
+    }
+    return found;
+  }
+
+  /** What comes back for each item; those whose broker was the wrong one, or not ready, are asked for again. */
+  private async spread<I, A>(items: readonly I[], how: Spread<I, A>): Promise<Answer<A>[]> {
+    const answers = new Map<I, Answer<A>>();
+    const untilMs = this.nowMs + this.timeoutMs;
+    const asking = this.spreadUntil(untilMs, items, how, answers);
+    await this.within(untilMs, asking);
+    const about = `no answer within ${this.timeoutMs} ms`;
+    return items.map((item) => answers.get(item) ?? new ClientError("unknown", "timeout", about));
+  }
+
+  private async spreadUntil<I, A>(
+    untilMs: number,
+    items: readonly I[],
+    { find, ask, codeOf, triesMax = TRIES_MAX }: Spread<I, A>,
+    answers: Map<I, Answer<A>>,
+  ): Promise<void> {
+    let rest = items;
+    for (let tries = 1; rest.length > 0; tries++) {
+      const byNode = new Map<number, I[]>();
+      for (const [item, nodeId] of await find(rest)) {
+        const there = byNode.get(nodeId);
+        if (there === undefined) byNode.set(nodeId, [item]);
+        else there.push(item);
+      }
+      await Promise.all(
+        [...byNode].map(async ([nodeId, some]) => {
+          const told = nodeId < 0 ? nobody : await ask(nodeId, some).catch(asAnswer);
+          some.forEach((item, at) => {
+            const answer = told instanceof ClientError ? told : told[at];
+            answers.set(item, answer ?? LACKING);
+          });
+        }),
+      );
+      const isOver = tries >= triesMax || this.nowMs >= untilMs;
+      rest = isOver ? [] : rest.filter((item) => isWorthAnother(answers.get(item)!, codeOf));
+      if (rest.length > 0) await this.backOff(tries);
+    }
+  }
+
+  /** Until `work` is done, or there is no time left. */
+  private async within(untilMs: number, work: Promise<void>): Promise<void> {
+    const { clock } = this.cluster.ports;
+    const late = Promise.withResolvers<void>();
+    const timer = clock.startTimer(Math.max(0, untilMs - this.nowMs), late.resolve);
+    await Promise.race([work, late.promise]).finally(() => clock.stopTimer(timer));
+  }
+
+  private get nowMs(): number {
+    return this.cluster.ports.clock.monotonicMs();
+  }
+
+  private async heard<T>(
+    ask: (timeoutMs: number, done: (outcome: Outcome<T>) => void) => void,
+    { mayRepeat = false, untilMs = this.nowMs + this.timeoutMs }: Repeat,
+  ): Promise<T> {
+    for (let tries = 1; ; tries++) {
+      const leftMs = Math.max(1, untilMs - this.nowMs);
+      const outcome = await new Promise<Outcome<T>>((resolve) => ask(leftMs, resolve));
+      if (outcome.ok) return outcome.value;
+      // The connection knows only the time that was left for this try.
+      const detail = outcome.detail.replace(`within ${leftMs} ms`, `within ${this.timeoutMs} ms`);
+      const error = ClientError.ofFault({ ...outcome, detail });
+      const isLast = tries >= TRIES_MAX || this.nowMs >= untilMs || this.cluster.isClosed;
+      // One that has refused will do so again; one that was silent has had all the time there was.
+      const isFinal = outcome.fault === "refused" || outcome.fault === "timeout";
+      if (isLast || isFinal || (error.kind === "unknown" && !mayRepeat)) throw error;
+      await this.backOff(tries);
+    }
+  }
+
+  async backOff(tries: number): Promise<void> {
+    await new Promise<void>((resolve) => this.cluster.backOff(tries, resolve));
+  }
+}
+
+const nobody = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker serves it now");
+
+function asAnswer(error: unknown): ClientError {
+  if (error instanceof ClientError) return error;
+  throw error;
+}
+
+function isWorthAnother<A>(answer: Answer<A>, codeOf: (answer: A) => number): boolean {
+  if (!(answer instanceof ClientError)) return isPassing(codeOf(answer));
+  return answer.code === "stopped" || answer === nobody;
+}

@@ -1,0 +1,140 @@
+// Delegation tokens (KIP-48): a login that somebody may pass on for a while.
+
+import {
+  CreateDelegationTokenRequest,
+  CreateDelegationTokenResponse,
+} from "../../../../protocol/src/kafka/messages/38-create-delegation-token.ts";
+import {
+  RenewDelegationTokenRequest,
+  RenewDelegationTokenResponse,
+} from "../../../../protocol/src/kafka/messages/39-renew-delegation-token.ts";
+import {
+  ExpireDelegationTokenRequest,
+  ExpireDelegationTokenResponse,
+} from "../../../../protocol/src/kafka/messages/40-expire-delegation-token.ts";
+import {
+  DescribeDelegationTokenRequest,
+  DescribeDelegationTokenResponse,
+} from "../../../../protocol/src/kafka/messages/41-describe-delegation-token.ts";
+import { accept } from "./answers.ts";
+import type { AdminRequests } from "./requests.ts";
+
+const createApi = {
+  request: CreateDelegationTokenRequest,
+  response: CreateDelegationTokenResponse,
+};
+const renewApi = { request: RenewDelegationTokenRequest, response: RenewDelegationTokenResponse };
+const expireApi = {
+  request: ExpireDelegationTokenRequest,
+  response: ExpireDelegationTokenResponse,
+};
+const describeApi = {
+  request: DescribeDelegationTokenRequest,
+  response: DescribeDelegationTokenResponse,
+};
+
+const codesOf = ({ errorCode }: { readonly errorCode: number }): readonly number[] => [errorCode];
+
+/** `User:alice` */
+type Principal = string;
+
+export type DelegationToken = {
+  readonly tokenId: string;
+  /** What one logs in with as a password, once it is base64. */
+  readonly hmac: Uint8Array;
+  readonly owner: Principal;
+  readonly requester: Principal;
+  readonly renewers: readonly Principal[];
+  readonly issuedMs: number;
+  readonly expiresMs: number;
+  /** Beyond it nobody can renew it. */
+  readonly endsMs: number;
+};
+
+export type NewToken = {
+  /** Left out: whoever asks. */
+  readonly owner?: Principal;
+  readonly renewers?: readonly Principal[];
+  /** Left out: as long as the cluster allows. */
+  readonly lifetimeMs?: number;
+};
+
+function principalOf(text: Principal) {
+  const colon = text.indexOf(":");
+  if (colon < 1) throw new TypeError(`"${text}" is no principal: write User:${text}`);
+  return { principalType: text.slice(0, colon), principalName: text.slice(colon + 1) };
+}
+
+function textOf(type: string, name: string): Principal {
+  return `${type}:${name}`;
+}
+
+const OWNER_FROM = 3;
+
+export async function createToken(
+  requests: AdminRequests,
+  { owner, renewers = [], lifetimeMs = -1 }: NewToken = {},
+): Promise<DelegationToken> {
+  const named = owner === undefined ? undefined : principalOf(owner);
+  const body = (version: number) => ({
+    renewers: renewers.map(principalOf),
+    maxLifetimeMs: lifetimeMs,
+    // An older broker must refuse an owner, not overlook it.
+    ...(version >= OWNER_FROM || named !== undefined
+      ? {
+          ownerPrincipalType: named?.principalType ?? null,
+          ownerPrincipalName: named?.principalName ?? null,
+        }
+      : {}),
+  });
+  const told = accept(await requests.controller(createApi, body, codesOf));
+  return {
+    tokenId: told.tokenId,
+    hmac: told.hmac,
+    owner: textOf(told.principalType, told.principalName),
+    requester: textOf(told.tokenRequesterPrincipalType, told.tokenRequesterPrincipalName),
+    renewers,
+    issuedMs: told.issueTimestampMs,
+    expiresMs: told.expiryTimestampMs,
+    endsMs: told.maxTimestampMs,
+  };
+}
+
+/** Gives when it ends now. */
+export async function renewToken(
+  requests: AdminRequests,
+  hmac: Uint8Array,
+  forMs = -1,
+): Promise<number> {
+  const body = { hmac, renewPeriodMs: forMs };
+  return accept(await requests.controller(renewApi, body, codesOf)).expiryTimestampMs;
+}
+
+/** Left out: it ends at once. */
+export async function expireToken(
+  requests: AdminRequests,
+  hmac: Uint8Array,
+  inMs = -1,
+): Promise<number> {
+  const body = { hmac, expiryTimePeriodMs: inMs };
+  return accept(await requests.controller(expireApi, body, codesOf)).expiryTimestampMs;
+}
+
+/** Null: of all owners. */
+export async function describeTokens(
+  requests: AdminRequests,
+  owners: readonly Principal[] | null = null,
+): Promise<DelegationToken[]> {
+  const body = { owners: owners?.map(principalOf) ?? null };
+  const answer = accept(await requests.any(describeApi, body, { mayRepeat: true }));
+  return answer.tokens.map((token) => ({
+    tokenId: token.tokenId,
+    hmac: token.hmac,
+    owner: textOf(token.principalType, token.principalName),
+    requester: textOf(token.tokenRequesterPrincipalType, token.tokenRequesterPrincipalName),
+    renewers: token.renewers.map((each) => textOf(each.principalType, each.principalName)),
+    issuedMs: token.issueTimestamp,
+    expiresMs: token.expiryTimestamp,
+    endsMs: token.maxTimestamp,
+  }));
+}

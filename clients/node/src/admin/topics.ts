@@ -1,0 +1,194 @@
+// Topics, as the admin client sees and changes them.
+
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+} from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
+import {
+  DeleteTopicsRequest,
+  DeleteTopicsResponse,
+} from "../../../../protocol/src/kafka/messages/20-delete-topics.ts";
+import {
+  CreatePartitionsRequest,
+  CreatePartitionsResponse,
+} from "../../../../protocol/src/kafka/messages/37-create-partitions.ts";
+import type { ClientError } from "../client-error.ts";
+import { errorIn } from "./answers.ts";
+import { inParts } from "./parts.ts";
+import type { AdminRequests, Metadata } from "./requests.ts";
+
+export type DescribedPartition = {
+  readonly partition: number;
+  /** -1: none leads. */
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  /** Those in sync. */
+  readonly isr: readonly number[];
+  readonly offlineReplicas: readonly number[];
+};
+
+export type DescribedTopic = {
+  readonly name: string;
+  readonly topicId: string | null;
+  readonly isInternal: boolean;
+  readonly partitions: readonly DescribedPartition[];
+  readonly error: ClientError | null;
+};
+
+/** Null: all topics. In one question, however many they are. */
+export async function describeTopics(
+  requests: AdminRequests,
+  names: readonly string[] | null,
+): Promise<DescribedTopic[]> {
+  if (names?.length === 0) return [];
+  const { topics } = await requests.metadata(names);
+  return topics.map(described);
+}
+
+function described(topic: Metadata["topics"][number]): DescribedTopic {
+  const name = topic.name ?? "";
+  const partitions = topic.partitions
+    .map((partition) => ({
+      partition: partition.partitionIndex,
+      leader: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
+      replicas: partition.replicaNodes,
+      isr: partition.isrNodes,
+      offlineReplicas: partition.offlineReplicas,
+    }))
+    .sort((a, b) => a.partition - b.partition);
+  // Some partitions without a leader: the topic is there all the same.
+  const isThere = topic.errorCode === ErrorCode.LEADER_NOT_AVAILABLE && topic.partitions.length > 0;
+  return {
+    name,
+    topicId: topic.topicId === ZERO_UUID ? null : topic.topicId,
+    isInternal: topic.isInternal,
+    partitions,
+    error: isThere ? null : errorIn(topic, name),
+  };
+}
+
+// ------------------------------------------------------------ changes
+
+/** The controller decides about all of a request at once, and takes no more than 10,000 partitions with it. */
+const PARTITIONS_MAX = 5_000;
+const TOPICS_MAX = 1_000;
+
+export type NewTopicPlan = {
+  readonly topic: string;
+  /** Left out: as the cluster has it by default. */
+  readonly partitions?: number | undefined;
+  readonly replicationFactor?: number | undefined;
+  /** The brokers of each partition, instead of both. */
+  readonly assignment?: readonly (readonly number[])[] | undefined;
+  readonly configs?: Readonly<Record<string, string>> | undefined;
+};
+
+export type CreatedTopic = {
+  readonly topic: string;
+  readonly topicId: string | null;
+  /** -1: not told. */
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly error: ClientError | null;
+};
+
+export type ChangeOptions = {
+  /** All is checked and nothing is done. */
+  readonly validateOnly?: boolean;
+  /** Hears how many have been answered. */
+  readonly told?: (count: number) => void;
+};
+
+const createApi = { request: CreateTopicsRequest, response: CreateTopicsResponse };
+const deleteApi = { request: DeleteTopicsRequest, response: DeleteTopicsResponse };
+const partitionsApi = { request: CreatePartitionsRequest, response: CreatePartitionsResponse };
+
+export async function createTopics(
+  requests: AdminRequests,
+  plans: readonly NewTopicPlan[],
+  { validateOnly = false, told }: ChangeOptions = {},
+): Promise<CreatedTopic[]> {
+  const created: CreatedTopic[] = [];
+  const weightOf = ({ partitions, assignment }: NewTopicPlan): number =>
+    Math.max((assignment?.length ?? partitions ?? 1) / PARTITIONS_MAX, 1 / TOPICS_MAX);
+  for (const part of inParts(plans, weightOf)) {
+    const topics = part.map(({ topic, partitions, replicationFactor, assignment, configs }) => ({
+      name: topic,
+      numPartitions: partitions ?? -1,
+      replicationFactor: replicationFactor ?? -1,
+      assignments: (assignment ?? []).map((brokerIds, partitionIndex) => ({
+        partitionIndex,
+        brokerIds,
+      })),
+      configs: Object.entries(configs ?? {}).map(([name, value]) => ({ name, value })),
+    }));
+    const body = { topics, timeoutMs: requests.timeoutMs, validateOnly };
+    const answer = await requests.controller(createApi, body, (each) => codesIn(each.topics));
+    for (const each of answer.topics) {
+      created.push({
+        topic: each.name,
+        topicId: each.topicId === ZERO_UUID ? null : each.topicId,
+        partitions: each.numPartitions,
+        replicationFactor: each.replicationFactor,
+        error: errorIn(each, each.name),
+      });
+    }
+    told?.(created.length);
+  }
+  return created;
+}
+
+export type ChangedTopic = { readonly topic: string; readonly error: ClientError | null };
+
+export async function deleteTopics(
+  requests: AdminRequests,
+  names: readonly string[],
+  { told }: Pick<ChangeOptions, "told"> = {},
+): Promise<ChangedTopic[]> {
+  const deleted: ChangedTopic[] = [];
+  const { timeoutMs } = requests;
+  for (const part of inParts(names, () => 1 / TOPICS_MAX)) {
+    const body = (version: number) =>
+      version >= 6
+        ? { topics: part.map((name) => ({ name, topicId: ZERO_UUID })), timeoutMs }
+        : { topicNames: part, timeoutMs };
+    const answer = await requests.controller(deleteApi, body, (each) => codesIn(each.responses));
+    for (const each of answer.responses) {
+      const topic = each.name ?? "";
+      deleted.push({ topic, error: errorIn(each, topic) });
+    }
+    told?.(deleted.length);
+  }
+  return deleted;
+}
+
+export type MorePartitions = {
+  readonly topic: string;
+  /** How many there are to be. */
+  readonly count: number;
+  /** The brokers of each new one; left out: the cluster decides. */
+  readonly assignment?: readonly (readonly number[])[] | undefined;
+};
+
+export async function createPartitions(
+  requests: AdminRequests,
+  plans: readonly MorePartitions[],
+  { validateOnly = false }: Pick<ChangeOptions, "validateOnly"> = {},
+): Promise<ChangedTopic[]> {
+  const topics = plans.map(({ topic, count, assignment }) => ({
+    name: topic,
+    count,
+    assignments: assignment?.map((brokerIds) => ({ brokerIds })) ?? null,
+  }));
+  const body = { topics, timeoutMs: requests.timeoutMs, validateOnly };
+  const answer = await requests.controller(partitionsApi, body, (each) => codesIn(each.results));
+  return answer.results.map((each) => ({ topic: each.name, error: errorIn(each, each.name) }));
+}
+
+function codesIn(answers: readonly { readonly errorCode: number }[]): readonly number[] {
+  return answers.map(({ errorCode }) => errorCode);
+}

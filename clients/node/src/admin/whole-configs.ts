@@ -1,0 +1,32 @@
+// All configs of a resource after a change of some: brokers before Kafka 2.3 replace them all at once.
+
+import { ClientError } from "../client-error.ts";
+
+type Config = { readonly name: string; readonly value: string | null };
+type Own = Config & { readonly isSensitive: boolean };
+type Change = Config & { readonly operation: "set" | "delete" | "append" | "subtract" };
+
+/** `own`: the configs that are set for the resource itself. */
+export function wholeConfigs(
+  resource: string,
+  own: readonly Own[],
+  changes: readonly Change[],
+): readonly Config[] | ClientError {
+  const all = new Map(own.map(({ name, value }) => [name, value]));
+  for (const { name, operation, value } of changes) {
+    if (operation === "set") all.set(name, value);
+    else if (operation === "delete") all.delete(name);
+    else return refusal(`${resource}: ${operation} of ${name} needs Kafka 2.3; set the whole list`);
+  }
+  const secret = own.find(({ name, isSensitive }) => isSensitive && all.get(name) === null);
+  if (secret !== undefined) {
+    return refusal(
+      `${resource}: the change would delete ${secret.name}, which is secret: set it, too`,
+    );
+  }
+  return [...all].map(([name, value]) => ({ name, value }));
+}
+
+function refusal(about: string): ClientError {
+  return new ClientError("refused", "UNSUPPORTED_VERSION", about);
+}

@@ -1,0 +1,240 @@
+// What `run` does with a batch: message by message, or as a whole; again from where it failed, as long as the partition
+// is the consumer's.
+//
+// Hot: `eachMessage`.
+
+import type { Clock } from "../../../../protocol/src/ports.ts";
+import { ClientError } from "../client-error.ts";
+import type { BatchSupply, Task } from "./batch-supply.ts";
+import { MessageBatch } from "./message-batch.ts";
+import type { ReceivedMessage } from "./received-messages.ts";
+import { messagesOf } from "./received-messages.ts";
+import type { OffsetInput, TopicOffsets } from "./kafka-transaction.ts";
+import { offsetOf, offsetsOf } from "./kafka-transaction.ts";
+import type { WorkedOffsets } from "./worked-offsets.ts";
+
+export type EachMessagePayload = {
+  readonly topic: string;
+  readonly partition: number;
+  readonly message: ReceivedMessage;
+  /** Need not be called: the consumer is heard of by itself. */
+  readonly heartbeat: () => Promise<void>;
+  /** No more of this partition; what is returned makes it go on. */
+  readonly pause: () => () => void;
+};
+
+/** Each offset is that of the next message to read. */
+export type UncommittedOffsets = {
+  readonly topics: readonly {
+    readonly topic: string;
+    readonly partitions: readonly { readonly partition: number; readonly offset: number }[];
+  }[];
+};
+
+export type EachBatchPayload = {
+  readonly batch: MessageBatch;
+  /** This message has been worked on, and those before it. */
+  readonly resolveOffset: (offset: OffsetInput) => void;
+  readonly heartbeat: () => Promise<void>;
+  /** Commits the given offsets. Without them, commits the resolved offsets if a commit is due. */
+  readonly commitOffsetsIfNecessary: (offsets?: {
+    readonly topics: readonly TopicOffsets[];
+  }) => Promise<void>;
+  /** Resolved offsets that aren't committed yet, for `commitOffsetsIfNecessary` or `sendOffsets`. */
+  readonly uncommittedOffsets: () => UncommittedOffsets;
+  readonly isRunning: () => boolean;
+  /** The partition is others' by now, or read from elsewhere: leave the rest of the batch. */
+  readonly isStale: () => boolean;
+  readonly pause: () => () => void;
+};
+
+export type Handler =
+  | { readonly eachMessage: (payload: EachMessagePayload) => Promise<void> | void }
+  | {
+      readonly eachBatch: (payload: EachBatchPayload) => Promise<void> | void;
+      /** Whether a batch counts as worked on when the handler has ended. */
+      readonly resolvesAll: boolean;
+    };
+
+/** Throws a `TypeError` unless there is one of them. */
+export function handlerOf({
+  eachMessage,
+  eachBatch,
+  eachBatchAutoResolve: resolvesAll = true,
+}: {
+  readonly eachMessage?: (payload: EachMessagePayload) => Promise<void> | void;
+  readonly eachBatch?: (payload: EachBatchPayload) => Promise<void> | void;
+  readonly eachBatchAutoResolve?: boolean;
+}): Handler {
+  if (eachMessage !== undefined && eachBatch === undefined) return { eachMessage };
+  if (eachBatch !== undefined && eachMessage === undefined) return { eachBatch, resolvesAll };
+  throw new TypeError("run needs either eachMessage or eachBatch");
+}
+
+export type WorkOwner = {
+  readonly clock: Clock;
+  readonly supply: BatchSupply;
+  readonly offsets: WorkedOffsets;
+  isRunning(): boolean;
+  pause(task: Task): () => void;
+  /** `failures`: in a row, at one message. Resolves when the handler may be called again. */
+  failed(reason: unknown, failures: number): Promise<void>;
+  ended(task: Task): void;
+};
+
+/** So long the event loop may wait for messages that take no time of their own. */
+const TURN_MS = 15;
+/** Messages between two looks at the clock. */
+const LOOK_EVERY = 16;
+const heard = Promise.resolve();
+const heartbeat = (): Promise<void> => heard;
+
+export class ConsumerWork {
+  readonly #owner: WorkOwner;
+  #turnMs = 0;
+
+  constructor(owner: WorkOwner) {
+    this.#owner = owner;
+  }
+
+  /** Until there is nothing more to be had. */
+  async run(handler: Handler): Promise<void> {
+    const { supply } = this.#owner;
+    for (;;) {
+      const task = await supply.take();
+      if (task === undefined) return;
+      try {
+        await this.#work(task, handler);
+      } finally {
+        this.#owner.ended(task);
+      }
+    }
+  }
+
+  /** The event loop has its turn now and then, whatever the messages do. */
+  async rest(): Promise<void> {
+    const { clock, offsets } = this.#owner;
+    offsets.commitIfDue(false);
+    if (clock.monotonicMs() - this.#turnMs < TURN_MS) return;
+    await new Promise<void>((resolve) => clock.soon(resolve));
+    this.#turnMs = clock.monotonicMs();
+  }
+
+  async #work(task: Task, handler: Handler): Promise<void> {
+    const messages = readMessages(task);
+    let failures = 0;
+    let failedAt = -1;
+    while (!task.isStale) {
+      try {
+        if ("eachMessage" in handler) await this.#eachMessage(task, messages, handler.eachMessage);
+        else await this.#eachBatch(task, messages, handler);
+        if (!task.isStale) this.#finish(task);
+        return;
+      } catch (reason) {
+        if (task.isStale) return;
+        failures = task.next === failedAt ? failures + 1 : 1;
+        failedAt = task.next;
+        await this.#owner.failed(reason, failures);
+      }
+    }
+  }
+
+  #finish(task: Task): void {
+    const { batches, key } = task;
+    if (task.next < batches.nextOffset) {
+      // Offsets without messages count as read, too.
+      task.next = batches.nextOffset;
+      this.#owner.offsets.workedTo(batches, key, task.next, 0);
+    }
+    this.#owner.offsets.commitIfDue(true);
+  }
+
+  async #eachMessage(
+    task: Task,
+    messages: readonly ReceivedMessage[],
+    eachMessage: (payload: EachMessagePayload) => Promise<void> | void,
+  ): Promise<void> {
+    const { offsets } = this.#owner;
+    const { batches, key } = task;
+    const { topic, partition } = batches;
+    const pause = (): (() => void) => this.#owner.pause(task);
+    for (let at = firstFrom(messages, task.next); at < messages.length; at++) {
+      const message = messages[at]!;
+      const working = eachMessage({ topic, partition, message, heartbeat, pause });
+      if (working !== undefined) await working;
+      task.next = message.offset + 1;
+      if (task.counts) offsets.workedTo(batches, key, task.next);
+      if (at % LOOK_EVERY === 0) await this.rest();
+      if (task.isStale) return;
+    }
+  }
+
+  async #eachBatch(
+    task: Task,
+    messages: readonly ReceivedMessage[],
+    { eachBatch, resolvesAll }: Extract<Handler, { eachBatch: unknown }>,
+  ): Promise<void> {
+    const { offsets } = this.#owner;
+    const { batches, key } = task;
+    const left =
+      task.next > batches.fetchOffset ? messages.slice(firstFrom(messages, task.next)) : messages;
+    if (left.length === 0) return;
+    const resolveOffset = (offset: OffsetInput): void => {
+      const next = offsetOf(offset) + 1;
+      if (!task.counts || next <= task.next) return;
+      const count = next - task.next;
+      task.next = next;
+      offsets.workedTo(batches, key, next, count);
+    };
+    const { topic, partition, highWatermark } = batches;
+    const from = task.next;
+    /** The handler knows that it is to leave the rest. */
+    let isTold = false;
+    const telling = (isToLeave: boolean): boolean => {
+      isTold ||= isToLeave;
+      return isToLeave;
+    };
+    await eachBatch({
+      batch: new MessageBatch(topic, partition, highWatermark, left),
+      resolveOffset,
+      heartbeat,
+      commitOffsetsIfNecessary: async (given) =>
+        await (given ? offsets.commit(true, offsetsOf(given.topics)) : offsets.commitOnRequest()),
+      uncommittedOffsets: () => uncommittedIn(offsets),
+      isRunning: () => !telling(!this.#owner.isRunning()),
+      isStale: () => telling(task.isStale),
+      pause: () => this.#owner.pause(task),
+    });
+    const lastOffset = left.at(-1)!.offset;
+    // Stopped or handed over meanwhile, it has been worked on as a whole all the same by whoever did not know.
+    const isWhole = !task.isStale || !(task.comesAgain || isTold || task.next > from);
+    if (resolvesAll && isWhole) resolveOffset(lastOffset);
+    await this.rest();
+    // What the handler has not resolved comes again.
+    if (!task.isStale && task.next <= lastOffset) task.isStale = task.comesAgain = true;
+  }
+}
+
+function uncommittedIn(offsets: WorkedOffsets): UncommittedOffsets {
+  const topics = [...Map.groupBy(offsets.uncommitted(), ({ topic }) => topic)];
+  return {
+    topics: topics.map(([topic, places]) => ({
+      topic,
+      partitions: places.map(({ partition, offset }) => ({ partition, offset })),
+    })),
+  };
+}
+
+export function readMessages(task: Task): readonly ReceivedMessage[] {
+  const messages = messagesOf(task.batches);
+  if (messages !== undefined) return messages;
+  const { topic, partition, fetchOffset } = task.batches;
+  const about = `${topic}-${partition} holds bytes from offset ${fetchOffset} on that are no messages`;
+  throw new ClientError("refused", "CORRUPT_MESSAGE", about);
+}
+
+function firstFrom(messages: readonly ReceivedMessage[], offset: number): number {
+  if ((messages[0]?.offset ?? offset) >= offset) return 0;
+  const found = messages.findIndex((each) => each.offset >= offset);
+  return found < 0 ? messages.length : found;
+}

@@ -1,0 +1,59 @@
+// Why messages were not taken, with what to do about it.
+
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { ClientError } from "../client-error.ts";
+import type { Cluster } from "../cluster.ts";
+import type { DeliveryReport } from "../producer-batch.ts";
+import { nameOf } from "../record-input.ts";
+
+const advice: Readonly<Record<string, string>> = {
+  TOPIC_AUTHORIZATION_FAILED:
+    "the user may not write there: it needs the operation WRITE on the topic",
+  CLUSTER_AUTHORIZATION_FAILED:
+    "the user may not write there: it needs the operation IDEMPOTENT_WRITE on the cluster",
+  MESSAGE_TOO_LARGE:
+    "a message is larger than max.message.bytes of the topic: compress it, send less, or raise that",
+  UNKNOWN_TOPIC_OR_PARTITION:
+    "there is no such topic, and the cluster does not make it by itself: create it first",
+  INVALID_TOPIC_EXCEPTION:
+    "a topic's name has letters, digits, dots, dashes and underscores, at most 249 of them",
+  INVALID_RECORD: "the topic does not take such a message; a compacted one wants keys",
+  NOT_ENOUGH_REPLICAS:
+    "fewer replicas are in sync than min.insync.replicas of the topic: start the brokers that are missing",
+};
+
+/** Nobody has said no: a broker could not be reached, or did not answer. */
+const unreached: ReadonlySet<string> = new Set(["stopped", "timeout", "ECONNRESET", "no leader"]);
+
+export function deliveryFailure(
+  delivery: Exclude<DeliveryReport, { kind: "ok" }>,
+  about: string,
+  cluster: Cluster,
+): ClientError {
+  const code = nameOf(delivery.code);
+  const trouble = cluster.lastFault?.detail;
+  const isUnreached = unreached.has(code) && trouble !== undefined && !cluster.isClosed;
+  const codes: Readonly<Record<string, number>> = ErrorCode;
+  const meaning = codes[code] === undefined ? undefined : describeError(codes[code]).meaning;
+  const why = advice[code] ?? (isUnreached ? `no broker takes it (${trouble})` : meaning);
+  return new ClientError(delivery.kind, code, why === undefined ? about : `${about}: ${why}`);
+}
+
+const hopeless: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.INVALID_TOPIC_EXCEPTION,
+]);
+
+/** Why a topic is not known; undefined: asking again may help. */
+export function hopelessTopic(cluster: Cluster, topic: string): string | undefined {
+  const code = cluster.refusalOf(topic);
+  return hopeless.has(code) ? String(code) : undefined;
+}
+
+/** For whoever wants to read it. */
+export function refusedTopic(topic: string, code: string): ClientError {
+  const { name, meaning } = describeError(Number(code));
+  const isForbidden = name === "TOPIC_AUTHORIZATION_FAILED";
+  const why = isForbidden ? "the user may not read it: it needs the operation READ" : meaning;
+  return new ClientError("refused", name, `${topic}: ${why}`);
+}

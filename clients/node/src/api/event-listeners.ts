@@ -1,0 +1,60 @@
+// Who listens to the events of a producer, a consumer or an admin. They are told in the middle of the client's work, which
+// goes on whatever they do: one that fails is logged.
+
+import type { ClientLogger } from "./kafka-options.ts";
+
+export type ClientEvent<Events, Name extends keyof Events> = {
+  readonly type: Name;
+  readonly payload: Events[Name];
+};
+
+type Listener<Events> = (event: ClientEvent<Events, keyof Events>) => unknown;
+
+/** `Events`: what each of them tells, by its name. */
+export class EventListeners<Events> {
+  readonly #names: readonly (keyof Events & string)[];
+  readonly #logger: ClientLogger;
+  readonly #listeners = new Map<keyof Events, Set<Listener<Events>>>();
+
+  constructor(names: Readonly<Record<string, keyof Events & string>>, logger: ClientLogger) {
+    this.#names = Object.values(names);
+    this.#logger = logger;
+  }
+
+  /** Gives what ends the listening. */
+  add<Name extends keyof Events & string>(
+    name: Name,
+    listener: (event: ClientEvent<Events, Name>) => void,
+  ): () => void {
+    if (!this.#names.includes(name)) {
+      throw new TypeError(`there is no event ${name}; there are: ${this.#names.join(", ")}`);
+    }
+    if (typeof listener !== "function") {
+      throw new TypeError(`on("${name}"): the listener has to be a function`);
+    }
+    const listeners = this.#listeners.get(name) ?? new Set();
+    this.#listeners.set(name, listeners);
+    listeners.add(listener as Listener<Events>);
+    return () => void listeners.delete(listener as Listener<Events>);
+  }
+
+  /** False: nobody listens. */
+  emit<Name extends keyof Events>(type: Name, payload: Events[Name]): boolean {
+    const listeners = this.#listeners.get(type);
+    if (listeners === undefined || listeners.size === 0) return false;
+    for (const listener of [...listeners]) {
+      try {
+        const told = listener({ type, payload });
+        if (told instanceof Promise) told.catch((reason: unknown) => this.#failed(type, reason));
+      } catch (reason) {
+        this.#failed(type, reason);
+      }
+    }
+    return true;
+  }
+
+  #failed(type: keyof Events, reason: unknown): void {
+    const why = reason instanceof Error ? (reason.stack ?? reason.message) : String(reason);
+    this.#logger.error(`a listener to ${String(type)} has failed: ${why}`);
+  }
+}

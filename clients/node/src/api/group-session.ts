@@ -1,0 +1,234 @@
+// A consumer's time in its group, from `run` to `stop`: the member, the batches it is given, and how far they have been
+// worked through.
+
+import type { Clock } from "../../../../protocol/src/ports.ts";
+import type { ClientError } from "../client-error.ts";
+import type { Cluster } from "../cluster.ts";
+import { GroupConsumer } from "../group/group-consumer.ts";
+import type { RebalanceListener } from "../group/group-consumer.ts";
+import type { TopicPartition } from "../group/topic-partition.ts";
+import { keyOf } from "../group/topic-partition.ts";
+import type { Task } from "./batch-supply.ts";
+import { BatchSupply } from "./batch-supply.ts";
+import type { ConsumerEvents } from "./consumer-events.ts";
+import { consumerEvents } from "./consumer-events.ts";
+import type { EventListeners } from "./event-listeners.ts";
+import type { ConsumerOptions } from "./consumer-options.ts";
+import { groupOptionsOf } from "./consumer-options.ts";
+import { offsetOf } from "./kafka-transaction.ts";
+import type { Assignment, Subscriptions } from "./subscriptions.ts";
+import { WorkedOffsets } from "./worked-offsets.ts";
+
+const EMPTY_MS = 3_000;
+
+type Told = ConsumerOptions["onPartitionsAssigned"];
+
+export class GroupSession {
+  readonly core: GroupConsumer;
+  readonly supply: BatchSupply;
+  readonly offsets: WorkedOffsets;
+  /** Resolves when the member has its first partitions and knows where to begin in them, or has been closed. */
+  readonly ready: Promise<void>;
+  readonly #closing = Promise.withResolvers<void>();
+  /** Resolves when `close` is called. */
+  readonly closing = this.#closing.promise;
+  readonly #options: ConsumerOptions;
+  readonly #events: EventListeners<ConsumerEvents>;
+  readonly #broken: (reason: Error) => void;
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  /** Whoever has nothing by then is not going to get anything soon. */
+  readonly #emptyUntilMs: number;
+  #isAssigned = false;
+  #becomeReady!: () => void;
+  #failBeforeReady!: (reason: Error) => void;
+  #isOver = false;
+
+  /** `broken` hears what ends it, once it is ready. */
+  constructor(
+    cluster: Cluster,
+    options: ConsumerOptions,
+    { choice, isFromBeginning, assigned }: Subscriptions,
+    events: EventListeners<ConsumerEvents>,
+    broken: (reason: Error) => void,
+  ) {
+    this.#options = options;
+    this.#events = events;
+    this.#broken = broken;
+    this.#cluster = cluster;
+    this.#clock = cluster.ports.clock;
+    // Members of the protocol `consumer` are in the group before they are told what is theirs.
+    const emptyMs = options.protocol === "consumer" ? EMPTY_MS : 0;
+    this.#emptyUntilMs = this.#clock.monotonicMs() + emptyMs;
+    this.ready = new Promise((resolve, reject) => {
+      this.#becomeReady = resolve;
+      this.#failBeforeReady = reject;
+    });
+    this.core = new GroupConsumer(
+      cluster,
+      {
+        ...groupOptionsOf(options, isFromBeginning),
+        ...(assigned && { fixedPartitions: assigned }),
+      },
+      this.#listener(assigned ?? []),
+      { cut: (partition, endOffset) => this.#cut(partition, endOffset) },
+    );
+    this.supply = new BatchSupply(this.core, (failure) => this.#polled(failure));
+    this.offsets = new WorkedOffsets(
+      this.core,
+      () => this.#clock.monotonicMs(),
+      (offsets) => {
+        const { groupId } = options;
+        events.emit(consumerEvents.COMMIT_OFFSETS, { groupId, offsets });
+      },
+    );
+    this.core.subscribe(choice);
+    this.supply.start();
+  }
+
+  /** The partition goes on behind what has been worked on, even if more had been fetched. */
+  ended(task: Task): void {
+    if (task.cutAt !== undefined) {
+      task.next = Math.min(task.next, task.cutAt);
+      this.offsets.forget([task.batches]);
+    }
+    if (task.comesAgain) this.core.seek(task.batches, task.next);
+    const { topic, partition, fetchOffset: firstOffset } = task.batches;
+    const event = { topic, partition, firstOffset, nextOffset: task.next };
+    this.#events.emit(consumerEvents.END_BATCH_PROCESS, event);
+    this.supply.done(task);
+  }
+
+  pause(partitions: readonly TopicPartition[]): void {
+    for (const partition of partitions) {
+      const task = this.supply.taskOf(partition);
+      if (task !== undefined && !task.isStale) task.isStale = task.comesAgain = true;
+    }
+    this.core.pause(partitions);
+  }
+
+  resume(partitions: readonly TopicPartition[]): void {
+    this.core.resume(partitions);
+  }
+
+  /** False: the partition is not the consumer's. */
+  seek(partition: TopicPartition, offset: number): boolean {
+    const isOurs = this.core.seek(partition, offset);
+    this.supply.abandon(partition);
+    // Whoever goes on after this consumer goes on there.
+    if (isOurs) this.offsets.workedTo(partition, keyOf(partition), offset, 0);
+    return isOurs;
+  }
+
+  /** The message that is being worked on is the last one of what was fetched before. */
+  #cut(partition: TopicPartition, endOffset: number | undefined): void {
+    this.offsets.forget([partition]);
+    const task = this.supply.taskOf(partition);
+    // Sought elsewhere, or on its way to another member.
+    if (task === undefined || (task.isStale && !task.comesAgain)) return;
+    task.isStale = true;
+    task.counts = false;
+    task.comesAgain = endOffset !== undefined;
+    task.cutAt = endOffset ?? 0;
+  }
+
+  /** Where nothing is committed, what is being worked on comes again. */
+  async returnToCommitted(partitions: readonly TopicPartition[]): Promise<void> {
+    for (let attempt = 1; !this.#isOver; attempt++) {
+      const held = partitions.flatMap((partition) => this.supply.taskOf(partition) ?? []);
+      const open = held.filter(({ isStale }) => !isStale).map(({ batches }) => batches);
+      if (open.length === 0) return;
+      const outcome = await new Promise<Parameters<Parameters<GroupConsumer["committed"]>[1]>[0]>(
+        (resolve) => this.core.committed(open, resolve),
+      );
+      if (!outcome.ok) {
+        await new Promise<void>((resolve) => this.#cluster.backOff(attempt, resolve));
+        continue;
+      }
+      for (const task of held) {
+        task.next = outcome.value.get(task.key)?.offset ?? task.next;
+        if (!task.isStale) task.isStale = task.comesAgain = true;
+        task.counts = false;
+      }
+      return;
+    }
+  }
+
+  /** The messages that are being worked on are the last ones. Commits, if that is wanted, and leaves the group. */
+  async close(): Promise<void> {
+    this.#isOver = true;
+    this.#closing.resolve();
+    this.supply.stop();
+    await this.supply.interrupt();
+    await new Promise<void>((resolve) => this.core.close(resolve));
+    // Whoever waits for partitions will get none.
+    this.#becomeReady();
+  }
+
+  #polled(failure: ClientError | undefined): void {
+    if (failure !== undefined) return this.fail(failure);
+    this.offsets.commitLeft();
+    if (this.supply.isReady || !this.#isAssigned) return;
+    const assigned = this.core.assignment();
+    if (assigned.length === 0 && this.#clock.monotonicMs() < this.#emptyUntilMs) return;
+    if (!assigned.every((each) => this.core.position(each) !== undefined)) return;
+    this.supply.isReady = true;
+    this.#becomeReady();
+  }
+
+  fail(reason: Error): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    if (this.supply.isReady) this.#broken(reason);
+    else this.#failBeforeReady(reason);
+  }
+
+  #listener(begin: readonly Assignment[]): RebalanceListener {
+    const { groupId, onPartitionsAssigned, onPartitionsRevoked, onPartitionsLost } = this.#options;
+    return {
+      assigned: (partitions, done) => {
+        this.#isAssigned = true;
+        for (const { topic, partition, offset } of begin) {
+          if (offset !== undefined) this.core.seek({ topic, partition }, offsetOf(offset));
+        }
+        const { memberId } = this.core.identity;
+        this.#events.emit(consumerEvents.GROUP_JOIN, { groupId, memberId, assigned: partitions });
+        this.#tell(onPartitionsAssigned, partitions, done);
+      },
+      revoked: (partitions, done) => {
+        this.#events.emit(consumerEvents.REBALANCING, { groupId, revoked: partitions });
+        void this.#giveUp(partitions, onPartitionsRevoked, done);
+      },
+      lost: (partitions, done) => {
+        for (const partition of partitions) this.supply.abandon(partition);
+        this.offsets.forget(partitions);
+        this.#tell(onPartitionsLost, partitions, done);
+      },
+    };
+  }
+
+  async #giveUp(
+    partitions: readonly TopicPartition[],
+    told: Told,
+    done: () => void,
+  ): Promise<void> {
+    await this.supply.interrupt(partitions);
+    // Whoever has them next begins where the last commit has ended.
+    await this.offsets.commitLast().catch(() => {});
+    await new Promise<void>((resolve) => this.#tell(told, partitions, resolve));
+    this.offsets.forget(partitions);
+    done();
+  }
+
+  #tell(told: Told, partitions: readonly TopicPartition[], done: () => void): void {
+    const telling = async (): Promise<void> => {
+      try {
+        if (partitions.length > 0) await told?.(partitions);
+      } catch (reason) {
+        this.fail(reason instanceof Error ? reason : new Error(String(reason)));
+      }
+      done();
+    };
+    void telling();
+  }
+}

@@ -1,0 +1,334 @@
+// Takes the messages of `send` apart: each to its partition, as bytes in a batch, without an object or a promise of
+// its own. What there is no room for waits, in order; what is for a topic that is being looked up waits for that alone.
+//
+// Hot.
+
+import { ClientError } from "../client-error.ts";
+import type { Cluster } from "../cluster.ts";
+import { nextPartition, partitionOfKey } from "../partitioner.ts";
+import type { PartitionQueue } from "../producer-queue.ts";
+import type { Producer } from "../producer.ts";
+import type { DeliveryReport } from "../producer-batch.ts";
+import { deliveryFailure, hopelessTopic } from "./delivery-failure.ts";
+import type { Message, RecordMetadata, TopicMessages } from "./messages-to-send.ts";
+import { checkMessages, headersOf, timestampOf } from "./messages-to-send.ts";
+import type { TicketOwner } from "./send-ticket.ts";
+import { PartitionShare, SendTicket } from "./send-ticket.ts";
+
+export type Partitioner = (choice: {
+  readonly topic: string;
+  readonly partitionMetadata: readonly { readonly partitionId: number; readonly leader: number }[];
+  readonly message: Message;
+}) => number;
+
+export type SenderOptions = {
+  /** Bytes of messages whose end is not known yet. */
+  readonly bufferBytesMax: number;
+  readonly partitioner: Partitioner | undefined;
+  /** Topics are looked up again after so long, for partitions that have come. */
+  readonly metadataMaxAgeMs: number;
+  /** So long and so often they are looked for while no broker answers. */
+  readonly retryWithinMs: number;
+  readonly attemptsMax: number;
+  /** Hears how each part has ended; its answer counts as the part's failure. */
+  readonly settled?: ((failure: ClientError | undefined, count: number) => void) | undefined;
+};
+
+/** What is known of a topic that is written to. */
+type Target = { readonly queues: PartitionQueue[]; sticky: number; lookedUpMs: number };
+/** Messages of one topic of one `send`, from `at` on. */
+type Load = TopicMessages & {
+  readonly ticket: SendTicket;
+  readonly bytes: number;
+  at: number;
+  shares: PartitionShare[];
+  /** A partition that a message names and the topic didn't have; -1: none. */
+  wanted: number;
+  /** The topic has been looked up for it, in vain. */
+  isLookedUp: boolean;
+};
+
+const TOPIC_ATTEMPTS_MAX = 8;
+/** Brokers learn of a new partition one after the other, within this many attempts. */
+const PARTITION_ATTEMPTS_MAX = 4;
+
+export class MessageSender implements TicketOwner {
+  readonly #cluster: Cluster;
+  readonly #producer: Producer;
+  readonly #options: SenderOptions;
+  readonly #targets = new Map<string, Target>();
+  readonly #open = new Set<SendTicket>();
+  /** For room, in order. */
+  #waiting: Load[] = [];
+  /** By topic, until it is known. */
+  readonly #unplaced = new Map<string, Load[]>();
+  /** Of both. */
+  #waitingBytes = 0;
+  #isGoingOn = false;
+  /** How many wait for everything to be settled: nothing lingers meanwhile. */
+  #flushes = 0;
+
+  constructor(cluster: Cluster, producer: Producer, options: SenderOptions) {
+    this.#cluster = cluster;
+    this.#producer = producer;
+    this.#options = options;
+    producer.freed = () => {
+      if (this.#waiting.length > 0) this.#goOn();
+    };
+  }
+
+  send(topics: readonly TopicMessages[]): Promise<RecordMetadata[]> {
+    return this.sendExpected(topics, () => undefined);
+  }
+
+  /** `expect` hears how many messages there are, and may say why they must not be sent. */
+  sendExpected(
+    topics: readonly TopicMessages[],
+    expect: (count: number) => ClientError | undefined,
+  ): Promise<RecordMetadata[]> {
+    let count = 0;
+    for (const each of topics) {
+      checkMessages(each);
+      count += each.messages.length;
+    }
+    const refusal = expect(count);
+    if (refusal !== undefined) throw refusal;
+    const ticket = new SendTicket(this, count);
+    if (count > 0) this.#open.add(ticket);
+    for (const { topic, messages } of topics) {
+      if (messages.length === 0) continue;
+      const unwritten = { ticket, bytes: 0, at: 0, shares: [], wanted: -1, isLookedUp: false };
+      const load: Load = { topic, messages, ...unwritten };
+      const isFirst = this.#waiting.length === 0 && !this.#unplaced.has(topic);
+      if (isFirst && this.#write(load)) continue;
+      this.#wait(load);
+    }
+    return ticket.promise;
+  }
+
+  /** Until everything sent so far is settled, well or not. */
+  async flush(): Promise<void> {
+    this.#flushes += 1;
+    this.#producer.flush();
+    await Promise.allSettled([...this.#open].map(({ promise }) => promise));
+    this.#flushes -= 1;
+  }
+
+  /** Nothing more will come of what waits. */
+  abandon(code: string, about: string): void {
+    const waiting = [this.#waiting, ...this.#unplaced.values()].flat();
+    this.#waiting = [];
+    this.#unplaced.clear();
+    this.#refuseAll(waiting, new ClientError("refused", code, about));
+    this.#producer.abandon(code);
+  }
+
+  // ------------------------------------------------------------ what tickets tell
+
+  settled(delivery: DeliveryReport, share: PartitionShare, count: number): ClientError | undefined {
+    const failure =
+      delivery.kind === "ok"
+        ? undefined
+        : deliveryFailure(delivery, `${share.topicName}-${share.partition}`, this.#cluster);
+    this.#options.settled?.(failure, count);
+    return failure;
+  }
+
+  ended(ticket: SendTicket): void {
+    this.#open.delete(ticket);
+  }
+
+  // ------------------------------------------------------------ into batches
+
+  /** False: not all of it, because there is no room or the topic has to be looked up. */
+  #write(load: Load): boolean {
+    const { topic, messages, ticket, shares } = load;
+    const target = this.#targetOf(topic);
+    if (target === undefined) return false;
+    const producer = this.#producer;
+    const { bufferBytesMax } = this.#options;
+    const nowMs = this.#cluster.ports.clock.wallMs();
+    for (; load.at < messages.length; load.at++) {
+      if (producer.bufferedBytes >= bufferBytesMax) return false;
+      const message = messages[load.at]!;
+      const { key = null, value, headers, timestamp } = message;
+      const index = this.#partitionOf(topic, target, message);
+      const queue = target.queues[index];
+      if (queue === undefined) {
+        if (!load.isLookedUp && message.partition === index && index >= target.queues.length) {
+          load.wanted = index;
+          return false;
+        }
+        this.#refuseOne(load, index, target.queues.length);
+        continue;
+      }
+      const share = (shares[index] ??= new PartitionShare(ticket, topic, index));
+      const timestampMs = timestampOf(timestamp ?? nowMs);
+      const list = headers === undefined ? undefined : headersOf(headers);
+      producer.write(queue, key, value, list, timestampMs, share.heard);
+    }
+    if (this.#flushes > 0) producer.flush();
+    return true;
+  }
+
+  #partitionOf(topic: string, target: Target, message: Message): number {
+    const { partition, key } = message;
+    if (partition !== undefined && partition !== null) return partition;
+    const { partitioner } = this.#options;
+    const count = target.queues.length;
+    if (partitioner !== undefined) {
+      const leaders = [...this.#cluster.topic(topic)!.partitions];
+      const partitionMetadata = leaders.map(([partitionId, { leaderId: leader }]) => {
+        return { partitionId, leader };
+      });
+      try {
+        return partitioner({ topic, partitionMetadata, message });
+      } catch {
+        return -1;
+      }
+    }
+    if (key !== undefined && key !== null) return partitionOfKey(key, count);
+    // All of a batch to one partition and the next batch to another (KIP-480).
+    if (!this.#producer.isOpen(target.queues[target.sticky]!)) {
+      target.sticky = nextPartition(target.sticky, count, (at) =>
+        this.#cluster.hasLeader(topic, at),
+      );
+    }
+    return target.sticky;
+  }
+
+  #refuseOne({ topic, ticket }: Load, index: number, count: number): void {
+    const about = `${topic} has the partitions 0 to ${count - 1}, and ${index} was asked for`;
+    const failure = new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", about);
+    this.#options.settled?.(failure, 1);
+    ticket.refuse(failure, 1);
+  }
+
+  // ------------------------------------------------------------ topics
+
+  #targetOf(topic: string): Target | undefined {
+    const known = this.#cluster.topic(topic);
+    if (known === undefined) return undefined;
+    let target = this.#targets.get(topic);
+    const nowMs = this.#nowMs;
+    if (target === undefined) {
+      const start = this.#cluster.ports.random?.uint32() ?? 0;
+      target = { queues: [], sticky: start % known.partitions.size, lookedUpMs: nowMs };
+      this.#targets.set(topic, target);
+    }
+    const { queues } = target;
+    // Deleted, and made anew with fewer.
+    if (queues.length > known.partitions.size) {
+      queues.length = known.partitions.size;
+      target.sticky = 0;
+    }
+    while (queues.length < known.partitions.size) {
+      queues.push(this.#producer.queueOf(topic, queues.length));
+    }
+    if (nowMs - target.lookedUpMs > this.#options.metadataMaxAgeMs) {
+      target.lookedUpMs = nowMs;
+      this.#cluster.refresh([topic], () => {});
+    }
+    return target;
+  }
+
+  get #nowMs(): number {
+    return this.#cluster.ports.clock.monotonicMs();
+  }
+
+  #lookUp(topic: string, sinceMs: number, attempt = 1): void {
+    this.#cluster.refresh([topic], (outcome) => {
+      const count = this.#cluster.topic(topic)?.partitions.size ?? 0;
+      const isKnown = count > 0;
+      const loads = this.#unplaced.get(topic) ?? [];
+      const isWhole = isKnown && loads.every(({ wanted }) => wanted < count);
+      const hopeless = hopelessTopic(this.#cluster, topic);
+      const { attemptsMax, retryWithinMs } = this.#options;
+      const isLate = this.#nowMs - sinceMs >= retryWithinMs;
+      const most = isKnown ? PARTITION_ATTEMPTS_MAX : TOPIC_ATTEMPTS_MAX;
+      const isLast = outcome.ok ? attempt >= most : isLate || attempt >= attemptsMax;
+      if (!isWhole && !isLast && hopeless === undefined && !this.#cluster.isClosed) {
+        return this.#cluster.backOff(attempt, () => this.#lookUp(topic, sinceMs, attempt + 1));
+      }
+      this.#unplaced.delete(topic);
+      for (const load of loads) {
+        load.isLookedUp = load.wanted >= count;
+        load.wanted = -1;
+      }
+      if (isKnown) {
+        this.#waiting = this.#waiting.concat(loads);
+        return this.#goOn();
+      }
+      const code = hopeless ?? String(this.#cluster.refusalOf(topic) ?? "no leader");
+      this.#refuseAll(loads, deliveryFailure({ kind: "refused", code }, topic, this.#cluster));
+    });
+  }
+
+  // ------------------------------------------------------------ what waits
+
+  #wait(load: Load): void {
+    const bytes = sizeOf(load);
+    const { bufferBytesMax } = this.#options;
+    if (this.#waitingBytes > 0 && this.#waitingBytes + bytes > bufferBytesMax) {
+      const about = `${load.topic}: more is sent than the brokers take, and ${bufferBytesMax} bytes wait already; await what send() returns before you send more`;
+      return this.#refuse(load, new ClientError("refused", "BUFFER_FULL", about));
+    }
+    this.#waitingBytes += bytes;
+    // The caller may use its array again.
+    const placed = { ...load, bytes, messages: load.messages.slice(load.at), at: 0 };
+    const unplaced = this.#unplaced.get(load.topic);
+    if (unplaced !== undefined) return void unplaced.push(placed);
+    this.#waiting.push(placed);
+    if (this.#waiting.length === 1) this.#goOn();
+  }
+
+  #goOn(): void {
+    // Writing may settle earlier records, which calls this again: the load is half written then.
+    if (this.#isGoingOn) return;
+    this.#isGoingOn = true;
+    for (let load = this.#waiting[0]; load !== undefined; load = this.#waiting[0]) {
+      if (this.#cluster.topic(load.topic) === undefined) {
+        this.#setAside(load.topic);
+        continue;
+      }
+      if (this.#write(load)) {
+        this.#waiting.shift();
+        this.#waitingBytes -= load.bytes;
+      } else if (load.wanted >= 0) this.#setAside(load.topic);
+      else break;
+    }
+    this.#isGoingOn = false;
+  }
+
+  /** All of the topic, so that it stays in order. */
+  #setAside(topic: string): void {
+    const [aside, others] = [[] as Load[], [] as Load[]];
+    for (const load of this.#waiting) (load.topic === topic ? aside : others).push(load);
+    this.#waiting = others;
+    const unplaced = this.#unplaced.get(topic);
+    this.#unplaced.set(topic, aside.concat(unplaced ?? []));
+    if (unplaced === undefined) this.#lookUp(topic, this.#nowMs);
+  }
+
+  #refuseAll(loads: readonly Load[], failure: ClientError): void {
+    for (const load of loads) {
+      this.#waitingBytes -= load.bytes;
+      this.#refuse(load, failure);
+    }
+  }
+
+  #refuse({ ticket, messages, at }: Load, failure: ClientError): void {
+    const count = messages.length - at;
+    this.#options.settled?.(failure, count);
+    ticket.refuse(failure, count);
+  }
+}
+
+function sizeOf({ messages, at }: Load): number {
+  let bytes = 0;
+  for (let index = at; index < messages.length; index++) {
+    const { key, value } = messages[index]!;
+    bytes += 100 + (key?.length ?? 0) + (value?.length ?? 0);
+  }
+  return bytes;
+}

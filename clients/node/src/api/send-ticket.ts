@@ -1,0 +1,78 @@
+// What one `send` waits for: the messages of it, in however many partitions and batches they are.
+//
+// Hot: one for each `send`, and one `PartitionShare` for each partition that it writes to.
+
+import type { ClientError } from "../client-error.ts";
+import type { DeliveryReport, Heard } from "../producer-batch.ts";
+import type { RecordMetadata } from "./messages-to-send.ts";
+
+export type TicketOwner = {
+  /** Of each part that has been settled. */
+  settled(delivery: DeliveryReport, share: PartitionShare, count: number): ClientError | undefined;
+  /** The last one was. */
+  ended(ticket: SendTicket): void;
+};
+
+export class SendTicket {
+  readonly promise: Promise<RecordMetadata[]>;
+  readonly #owner: TicketOwner;
+  readonly #placed: PartitionShare[] = [];
+  #left: number;
+  #failure: ClientError | undefined;
+  #resolve!: (placed: RecordMetadata[]) => void;
+  #reject!: (failure: ClientError) => void;
+
+  constructor(owner: TicketOwner, messages: number) {
+    this.#owner = owner;
+    this.#left = messages;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    if (messages === 0) this.#resolve([]);
+  }
+
+  settle(delivery: DeliveryReport, share: PartitionShare, count: number): void {
+    const failure = this.#owner.settled(delivery, share, count);
+    if (failure !== undefined) this.#failure ??= failure;
+    else if (delivery.kind === "ok" && !share.isPlaced) {
+      share.isPlaced = true;
+      share.baseOffset = delivery.offset;
+      this.#placed.push(share);
+    }
+    this.#count(count);
+  }
+
+  /** So many will not be tried. */
+  refuse(failure: ClientError, count: number): void {
+    this.#failure ??= failure;
+    this.#count(count);
+  }
+
+  #count(count: number): void {
+    this.#left -= count;
+    if (this.#left > 0) return;
+    this.#owner.ended(this);
+    if (this.#failure !== undefined) return this.#reject(this.#failure);
+    this.#resolve(
+      this.#placed.map(({ topicName, partition, baseOffset }) => {
+        return { topicName, partition, baseOffset };
+      }),
+    );
+  }
+}
+
+/** The part of a `send` that goes to one partition. */
+export class PartitionShare {
+  readonly topicName: string;
+  readonly partition: number;
+  baseOffset = -1;
+  isPlaced = false;
+  readonly heard: Heard;
+
+  constructor(ticket: SendTicket, topicName: string, partition: number) {
+    this.topicName = topicName;
+    this.partition = partition;
+    this.heard = (delivery, count) => ticket.settle(delivery, this, count);
+  }
+}

@@ -1,0 +1,81 @@
+// What a consumer has subscribed to, over several calls, as one choice of the group's member.
+
+import type { SubscriptionChoice } from "../group/subscription.ts";
+import type { PartitionOfTopic } from "./consumer-options.ts";
+import type { Rule, Rules } from "./given-options.ts";
+import { aFlag, checkEntry, leftOut, namesOf, slipFor } from "./given-options.ts";
+import type { OffsetInput } from "./kafka-transaction.ts";
+import { offsetOf } from "./kafka-transaction.ts";
+
+export type SubscribeOptions = {
+  /** Names, or patterns that names have to match. */
+  readonly topics?: readonly (string | RegExp)[];
+  /** The same for one. */
+  readonly topic?: string | RegExp;
+  /** Where the group has committed nothing yet, from the first message on, and not from now on. */
+  readonly fromBeginning?: boolean;
+};
+
+/** Left out: where the group has committed, else where `offsetReset` says. */
+export type Assignment = PartitionOfTopic & { readonly offset?: OffsetInput };
+
+const aTopic: Rule = {
+  wanted: "a name or a regular expression",
+  fits: (value) => value instanceof RegExp || (typeof value === "string" && value !== ""),
+};
+const byAssign = leftOut("use assign to read single partitions");
+const subscribeRules: Rules = {
+  topics: namesOf(aTopic),
+  topic: aTopic,
+  fromBeginning: aFlag,
+  offsetReset: slipFor("fromBeginning"),
+  partition: byAssign,
+  // A number is the partition count in the description of a topic.
+  partitions: { ...byAssign, fits: (value) => !Array.isArray(value) },
+};
+
+export class Subscriptions {
+  /** Partitions in place of a share of topics. */
+  assigned: readonly Assignment[] | undefined;
+  readonly #names = new Set<string>();
+  readonly #patterns: RegExp[] = [];
+  isFromBeginning = false;
+
+  add(options: SubscribeOptions): void {
+    checkEntry("subscribe", options, subscribeRules);
+    const { topics, topic, fromBeginning } = options;
+    if (this.assigned !== undefined)
+      throw new TypeError("a consumer with assign has no subscriptions");
+    const given = [...(topics ?? []), ...(topic ? [topic] : [])];
+    if (given.length === 0)
+      throw new TypeError('subscribe needs topics, as in { topics: ["orders"] }');
+    for (const each of given) {
+      if (each instanceof RegExp) this.#patterns.push(each);
+      else this.#names.add(each);
+    }
+    this.isFromBeginning ||= fromBeginning ?? false;
+  }
+
+  assign(partitions: readonly Assignment[]): void {
+    if (!this.isEmpty) throw new TypeError("either subscribe or assign, and assign once");
+    if (partitions.length === 0) throw new TypeError("assign needs partitions");
+    for (const { offset } of partitions) if (offset !== undefined) offsetOf(offset);
+    this.assigned = partitions.map((each) => ({ ...each, partition: Number(each.partition) }));
+  }
+
+  get isEmpty(): boolean {
+    return this.assigned === undefined && this.#names.size === 0 && this.#patterns.length === 0;
+  }
+
+  get names(): readonly string[] {
+    return [...new Set(this.assigned?.map(({ topic }) => topic) ?? this.#names)];
+  }
+
+  get choice(): SubscriptionChoice {
+    if (this.#patterns.length === 0) return this.names;
+    // Of a pattern with the flag g, each test would begin where the last one ended.
+    const matches = (name: string): boolean =>
+      this.#names.has(name) || this.#patterns.some((pattern) => name.search(pattern) >= 0);
+    return { matches };
+  }
+}

@@ -1,0 +1,91 @@
+// What one broker remembers of a reader's fetches, so that only what has changed is named again (KIP-227).
+
+import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { Draft } from "../../../protocol/src/kafka/schema.ts";
+
+/** Where a partition is to be read. */
+export type Place = {
+  readonly key: string;
+  readonly topic: string;
+  readonly topicId: string;
+  readonly index: number;
+  readonly offset: number;
+  /** Of the leader that we know; -1: the broker need not check. */
+  readonly leaderEpoch: number;
+};
+
+type Request = Draft<typeof FetchRequest>;
+type AskedTopic = Omit<Request["topics"][number], "partitions"> & {
+  readonly partitions: Request["topics"][number]["partitions"][number][];
+};
+
+const EPOCH_MAX = 0x7fff_ffff;
+
+export class FetchSession {
+  #id = 0;
+  #epoch = 0;
+  /** What the broker has of each partition. */
+  readonly #asked = new Map<string, Place>();
+  readonly #names = new Map<string, string>();
+
+  /** The broker has promised to remember it. */
+  get isOpen(): boolean {
+    return this.#epoch > 0;
+  }
+
+  /** The broker has answered, and counts the requests. */
+  goOn(id: number): void {
+    this.#id = id;
+    this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1;
+  }
+
+  askedOf(key: string): Place | undefined {
+    return this.#asked.get(key);
+  }
+
+  nameOf(topicId: string): string | undefined {
+    return this.#names.get(topicId);
+  }
+
+  /** The part of a request that says what is read: these places and no others. */
+  ask(places: readonly Place[], partitionMaxBytes: number) {
+    const topics = new Map<string, AskedTopic>();
+    const forgotten: Place[] = [];
+    for (const place of places) {
+      const { key, topic, topicId, index, offset, leaderEpoch } = place;
+      const before = this.#asked.get(key);
+      const isSameTopic = before?.topicId === topicId;
+      if (isSameTopic && before.offset === offset && before.leaderEpoch === leaderEpoch) continue;
+      if (before !== undefined && !isSameTopic) forgotten.push(before);
+      this.#asked.set(key, { key, topic, topicId, index, offset, leaderEpoch });
+      let named = topics.get(topic);
+      if (named === undefined) {
+        named = { topic, topicId, partitions: [] };
+        topics.set(topic, named);
+        this.#names.set(topicId, topic);
+      }
+      named.partitions.push({
+        partition: index,
+        currentLeaderEpoch: leaderEpoch,
+        fetchOffset: offset,
+        partitionMaxBytes,
+      });
+    }
+    if (this.#asked.size > places.length) forgotten.push(...this.#forgetOthers(places));
+    return {
+      sessionId: this.#id,
+      sessionEpoch: this.#epoch,
+      topics: [...topics.values()],
+      forgottenTopicsData: forgotten.map(({ topic, topicId, index }) => {
+        return { topic, topicId, partitions: [index] };
+      }),
+    };
+  }
+
+  #forgetOthers(places: readonly Place[]): Place[] {
+    const wanted = new Set(places.map(({ key }) => key));
+    const others = [...this.#asked.values()].filter(({ key }) => !wanted.has(key));
+    for (const { key } of others) this.#asked.delete(key);
+    return others;
+  }
+}

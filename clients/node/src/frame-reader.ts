@@ -1,0 +1,99 @@
+// Cuts the byte stream of a connection into frames, however the chunks fall. Whoever reads from a socket may put the bytes
+// where `room` says: those of a large frame are then where they belong, and nobody copies them.
+//
+// Hot: all that is consumed comes through here.
+
+import { FRAME_LENGTH_BYTES } from "../../../protocol/src/kafka/frame.ts";
+import { WireError } from "../../../protocol/src/kafka/wire.ts";
+
+/** For the first bytes of a frame, and for many short ones. */
+const SHARED_BYTES = 16 * 1024;
+
+export class FrameReader {
+  readonly #frameBytesMax: number;
+  readonly #head = new DataView(new ArrayBuffer(FRAME_LENGTH_BYTES));
+  #headBytes = 0;
+  /** What has begun to come, in memory of its own. */
+  #frame: Uint8Array | undefined;
+  #filled = 0;
+  /** Is written to again and again. */
+  #shared: Uint8Array | undefined;
+
+  constructor(frameBytesMax: number) {
+    this.#frameBytesMax = frameBytesMax;
+  }
+
+  /** Where the next bytes may be put before `push` is told of them. */
+  room(): Uint8Array {
+    return this.#frame?.subarray(this.#filled) ?? (this.#shared ??= new Uint8Array(SHARED_BYTES));
+  }
+
+  /** The frames that the chunk completes, without their length. */
+  push(chunk: Uint8Array): Uint8Array[] {
+    const frames: Uint8Array[] = [];
+    for (let at = 0; at < chunk.byteLength;) {
+      if (this.#frame === undefined) {
+        at = this.#readHead(chunk, at);
+        if (this.#headBytes < FRAME_LENGTH_BYTES) return frames;
+        this.#headBytes = 0;
+        const length = this.#frameLength();
+        if (length <= chunk.byteLength - at) {
+          frames.push(this.#cut(chunk, at, length));
+          at += length;
+          continue;
+        }
+        this.#frame = Buffer.allocUnsafeSlow(length);
+        this.#filled = 0;
+      }
+      at = this.#fill(this.#frame, chunk, at);
+      if (this.#filled < this.#frame.byteLength) return frames;
+      frames.push(this.#frame);
+      this.#frame = undefined;
+    }
+    return frames;
+  }
+
+  #readHead(chunk: Uint8Array, at: number): number {
+    while (this.#headBytes < FRAME_LENGTH_BYTES && at < chunk.byteLength) {
+      this.#head.setUint8(this.#headBytes++, chunk[at++]!);
+    }
+    return at;
+  }
+
+  #frameLength(): number {
+    const length = this.#head.getInt32(0);
+    if (length >= 0 && length <= this.#frameBytesMax) return length;
+    const other = otherProtocol(this.#head);
+    throw new WireError(
+      other ?? `the answer has ${length} bytes, and at most ${this.#frameBytesMax} are read`,
+      0,
+    );
+  }
+
+  /** A whole frame of the chunk, which is the frame's to keep unless it is to be written to again. */
+  #cut(chunk: Uint8Array, at: number, length: number): Uint8Array {
+    const frame = chunk.subarray(at, at + length);
+    return chunk.buffer === this.#shared?.buffer ? Buffer.from(frame) : frame;
+  }
+
+  #fill(frame: Uint8Array, chunk: Uint8Array, at: number): number {
+    const count = Math.min(frame.byteLength - this.#filled, chunk.byteLength - at);
+    // Otherwise it was put there.
+    if (chunk.buffer !== frame.buffer) frame.set(chunk.subarray(at, at + count), this.#filled);
+    this.#filled += count;
+    return at + count;
+  }
+}
+
+const HTTP = 0x48545450;
+/** An alert, in any version of TLS. */
+const TLS_ALERT = 0x1503;
+
+/** What is spoken there instead, where the first bytes tell. */
+function otherProtocol(head: DataView): string | undefined {
+  if (head.getUint32(0) === HTTP) {
+    return "an HTTP server answers there, and no broker: name the port of the Kafka listener";
+  }
+  if (head.getUint16(0) === TLS_ALERT) return "the port wants TLS: set ssl";
+  return undefined;
+}

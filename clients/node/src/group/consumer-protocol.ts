@@ -1,0 +1,85 @@
+// What consumers of a classic group tell one another by way of the coordinator: subscriptions and
+// assignments, each with a version in front (Kafka's ConsumerProtocol). Of a newer version one reads
+// what one knows.
+
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../../protocol/src/base/outcome.ts";
+import { ConsumerProtocolAssignment } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-assignment.ts";
+import { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
+import {
+  CONSUMER_PROTOCOL_VERSION_MAX as VERSION_MAX,
+  decodeWholeAssignment,
+  decodeSubscription,
+} from "../../../../protocol/src/kafka/records/consumer-protocol/reading.ts";
+import { WireError, Writer } from "../../../../protocol/src/kafka/wire.ts";
+import type { GroupMember, LastAssignment } from "./assignors/assignor.ts";
+import type { TopicPartition } from "./topic-partition.ts";
+import { byTopic, flattened } from "./topic-partition.ts";
+
+export const CONSUMER = "consumer";
+
+export function subscriptionBytes(
+  topics: readonly string[],
+  owned: LastAssignment,
+  userData: Uint8Array | null,
+  rackId: string | null,
+): Uint8Array {
+  const writer = new Writer();
+  writer.int16(VERSION_MAX);
+  ConsumerProtocolSubscription.at(VERSION_MAX).encode(writer, {
+    topics,
+    userData,
+    ownedPartitions: byTopic(owned.partitions),
+    generationId: owned.generationId,
+    rackId,
+  });
+  return writer.finish();
+}
+
+type Told = { readonly memberId: string; readonly groupInstanceId: string | null };
+
+export function readSubscription(member: Told, bytes: Uint8Array): Outcome<GroupMember> {
+  return reading("subscription", () => {
+    const told = decodeSubscription(bytes);
+    return {
+      memberId: member.memberId,
+      instanceId: member.groupInstanceId,
+      topics: told.topics,
+      owned: flattened(told.ownedPartitions),
+      generationId: told.generationId,
+      userData: told.userData,
+      rackId: told.rackId === "" ? null : told.rackId,
+    };
+  });
+}
+
+export function assignmentBytes(
+  partitions: readonly TopicPartition[],
+  userData: Uint8Array | null = null,
+): Uint8Array {
+  const writer = new Writer();
+  writer.int16(VERSION_MAX);
+  const assignedPartitions = byTopic(partitions);
+  ConsumerProtocolAssignment.at(VERSION_MAX).encode(writer, { assignedPartitions, userData });
+  return writer.finish();
+}
+
+/** Whom the leader has forgotten gets no bytes at all, which is an empty assignment. */
+export function readAssignment(bytes: Uint8Array): Outcome<{
+  readonly partitions: readonly TopicPartition[];
+  readonly userData: Uint8Array | null;
+}> {
+  return reading("assignment", () => {
+    const { assignedPartitions, userData } = decodeWholeAssignment(bytes);
+    return { partitions: flattened(assignedPartitions), userData };
+  });
+}
+
+function reading<T>(what: string, read: () => T): Outcome<T> {
+  try {
+    return success(read());
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    return failure("corrupt", `${what}: ${error.message}`);
+  }
+}

@@ -1,0 +1,75 @@
+// What Kafka's client properties say of OAUTHBEARER: where the token comes from.
+//
+//   sasl.oauthbearer.token.endpoint.url=https://login.example/token   and id and secret of the client, or
+//   sasl.oauthbearer.token.endpoint.url=file:///run/secrets/token      or, for brokers that check no signature,
+//   sasl.jaas.config=...OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="ann";
+
+import type { TokenSource } from "../../../protocol/src/base/token-source.ts";
+import type { OAuthToken } from "./api/kafka-options.ts";
+
+/** Gives what is to be asked at each login. */
+export type TokenSupply = (source: TokenSource) => () => Promise<OAuthToken>;
+type Properties = Readonly<Record<string, string>>;
+
+const URL_KEY = "sasl.oauthbearer.token.endpoint.url";
+const CREDENTIALS = "sasl.oauthbearer.client.credentials.client";
+const LIFETIME_S = 3_600;
+/** What Kafka has for those two ways; other classes only Java can run. */
+const HANDLERS = /(^|\.)OAuthBearer(Unsecured)?LoginCallbackHandler$/;
+const RETRIEVERS = /(^|\.)(Default|File|ClientCredentials)JwtRetriever$/;
+
+/** Throws a `TypeError` that names the property. `jaas`: the options of the login module. */
+export function tokenSourceOf(
+  properties: Properties,
+  jaas: ReadonlyMap<string, string>,
+): TokenSource {
+  checkClass(properties, "sasl.login.callback.handler.class", HANDLERS);
+  checkClass(properties, "sasl.oauthbearer.jwt.retriever.class", RETRIEVERS);
+  const url = properties[URL_KEY];
+  if (url === undefined) return unsigned(jaas);
+  if (!URL.canParse(url) || !/^(file|https?):$/.test(new URL(url).protocol)) {
+    throw new TypeError(`${URL_KEY}=${url} has to begin with https:// or file://`);
+  }
+  if (url.startsWith("file:")) return { kind: "file", url };
+  const needed = (key: string, option: string): string => {
+    const value = properties[key] ?? jaas.get(option);
+    if (value !== undefined) return value;
+    throw new TypeError(`${key} is missing: ${url} gives a token to those it knows`);
+  };
+  return {
+    kind: "endpoint",
+    url,
+    clientId: needed(`${CREDENTIALS}.id`, "clientId"),
+    clientSecret: needed(`${CREDENTIALS}.secret`, "clientSecret"),
+    scope: properties["sasl.oauthbearer.scope"] ?? jaas.get("scope"),
+    isUrlEncoded: properties["sasl.oauthbearer.header.urlencode"]?.toLowerCase() === "true",
+  };
+}
+
+function checkClass(properties: Properties, key: string, known: RegExp): void {
+  const name = properties[key];
+  if (name === undefined || known.test(name)) return;
+  throw new TypeError(
+    `${key}=${name} is a class that only Java can run: leave it out, and set ${URL_KEY}; programs may give new Kafka() an oauthBearerProvider`,
+  );
+}
+
+const makers: Readonly<Record<string, (text: string) => unknown>> = {
+  unsecuredLoginStringClaim_: (text) => text,
+  unsecuredLoginNumberClaim_: Number,
+  // The first letter stands between the others.
+  unsecuredLoginListClaim_: (text) => text.slice(1).split(text.slice(0, 1)),
+};
+
+function unsigned(jaas: ReadonlyMap<string, string>): TokenSource {
+  const claims: Record<string, unknown> = {};
+  for (const [name, text] of jaas) {
+    const prefix = Object.keys(makers).find((each) => name.startsWith(each));
+    if (prefix !== undefined) claims[name.slice(prefix.length)] = makers[prefix]!(text);
+  }
+  if (Object.keys(claims).length === 0) {
+    throw new TypeError(`${URL_KEY} is missing: it says where the token comes from`);
+  }
+  const lifetimeS = Number(jaas.get("unsecuredLoginLifetimeSeconds") ?? LIFETIME_S);
+  return { kind: "unsigned", claims, lifetimeS };
+}

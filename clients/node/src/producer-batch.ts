@@ -1,0 +1,153 @@
+// A batch on its way from a producer: the records' bytes, whoever waits for them, and, once it has been
+// sealed, what every attempt sends alike.
+
+import {
+  baseSequenceOf,
+  BatchBuilder,
+  recordsOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { CodecName, Content } from "../../../protocol/src/kafka/record-batch.ts";
+
+export type OutgoingRecord = {
+  readonly key?: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[];
+  readonly timestampMs: number;
+};
+
+/** `unknown`: it may be there, and with idempotence at most once. */
+export type DeliveryReport =
+  | { readonly kind: "ok"; readonly offset: number }
+  | { readonly kind: "refused"; readonly code: string }
+  | { readonly kind: "unknown"; readonly code: string };
+
+export type ProducerIdentity = { readonly producerId: number; readonly producerEpoch: number };
+
+/** Hears of `count` records in a row; `offset` is the first one's. */
+export type Heard = (delivery: DeliveryReport, count: number) => void;
+
+/** About what a record takes in a batch. */
+export function sizeOfRecord(
+  key: Content,
+  value: Content,
+  headers: OutgoingRecord["headers"],
+): number {
+  let size = 20 + sizeOfContent(key) + sizeOfContent(value);
+  if (headers === undefined) return size;
+  for (const header of headers) size += 10 + header.key.length * 3 + sizeOfContent(header.value);
+  return size;
+}
+
+function sizeOfContent(content: Content): number {
+  if (content === null) return 0;
+  return typeof content === "string" ? content.length : content.byteLength;
+}
+
+export class ClientBatch {
+  readonly #builder: BatchBuilder;
+  /** Whoever waits for the records, in their order, and for how many each. */
+  readonly #heard: Heard[] = [];
+  readonly #counts: number[] = [];
+  readonly sinceMs: number;
+  sealed: Uint8Array | undefined;
+  /** Under which identity it was sealed. */
+  identity: ProducerIdentity | undefined;
+  attempts = 0;
+  /** Of whom it was sent to last; -1: not known. */
+  leaderEpoch = -1;
+  failed = false;
+  /** Some attempt may have reached the log. */
+  maybeTaken = false;
+
+  /** `memory`: about as much as it will come to. */
+  constructor(memory: Buffer, sinceMs: number) {
+    this.sinceMs = sinceMs;
+    this.#builder = new BatchBuilder({}, memory);
+  }
+
+  get memory(): Buffer {
+    return this.#builder.memory;
+  }
+
+  get recordCount(): number {
+    return this.#builder.recordCount;
+  }
+
+  /** Without compression. */
+  get bytes(): number {
+    return this.#builder.sizeBytes;
+  }
+
+  write(
+    key: Content,
+    value: Content,
+    headers: OutgoingRecord["headers"],
+    timestampMs: number,
+    heard: Heard,
+  ): void {
+    this.#builder.write(key, value, headers, timestampMs);
+    const last = this.#heard.length - 1;
+    if (last >= 0 && this.#heard[last] === heard) this.#counts[last]! += 1;
+    else {
+      this.#heard.push(heard);
+      this.#counts.push(1);
+    }
+  }
+
+  /** Gives the batch its bytes and its place in the producer's sequence. */
+  seal(
+    compression: CodecName,
+    identity: ProducerIdentity | undefined,
+    { baseSequence, transactional }: { baseSequence: number; transactional: boolean },
+  ): void {
+    this.identity = identity;
+    this.sealed = this.#builder.seal({
+      compression,
+      transactional,
+      ...(identity === undefined ? {} : { ...identity, baseSequence }),
+    });
+  }
+
+  /**
+   * The same records in smaller batches of at most `bytesMax` without compression; a larger record gets a batch of its
+   * own. They keep the sequences that this batch has.
+   */
+  split(bytesMax: number, compression: CodecName, transactional: boolean): ClientBatch[] {
+    const { sealed, identity } = this;
+    let baseSequence = sealed === undefined ? -1 : baseSequenceOf(sealed);
+    const pieces: ClientBatch[] = [];
+    const heard = this.#heardOfEach();
+    for (const { key, value, headers, timestamp } of recordsOf(this.#builder.seal({}))) {
+      let piece = pieces.at(-1);
+      if (piece === undefined || piece.bytes + sizeOfRecord(key, value, headers) > bytesMax) {
+        piece = new ClientBatch(Buffer.allocUnsafe(Math.min(bytesMax, this.bytes)), this.sinceMs);
+        piece.maybeTaken = this.maybeTaken;
+        pieces.push(piece);
+      }
+      piece.write(key, value, headers, timestamp, heard.next().value!);
+    }
+    if (sealed === undefined) return pieces;
+    for (const piece of pieces) {
+      piece.seal(compression, identity, { baseSequence, transactional });
+      baseSequence = (baseSequence + piece.recordCount) % 2 ** 31;
+    }
+    return pieces;
+  }
+
+  *#heardOfEach(): Generator<Heard, undefined> {
+    for (const [at, heard] of this.#heard.entries()) {
+      for (let left = this.#counts[at]!; left > 0; left--) yield heard;
+    }
+  }
+
+  /** `offset` is the batch's. */
+  tell(delivery: DeliveryReport): void {
+    let before = 0;
+    this.#heard.forEach((heard, at) => {
+      const count = this.#counts[at]!;
+      const isPlaced = delivery.kind === "ok" && delivery.offset >= 0;
+      heard(isPlaced ? { kind: "ok", offset: delivery.offset + before } : delivery, count);
+      before += count;
+    });
+  }
+}

@@ -1,0 +1,445 @@
+// The producing side of a client: records gathered into batches, one queue per partition, retried in
+// order. With idempotence the broker drops what it has already taken, so a retry can never be seen
+// twice; without it `unknown` may mean that a record is there once, twice or not at all. A transactional producer
+// (transactions/) says under which identity its records leave, and when.
+
+import { BatchMemory } from "./batch-memory.ts";
+import {
+  ProduceRequest,
+  ProduceResponse,
+} from "../../../protocol/src/kafka/messages/00-produce.ts";
+import type { Cluster } from "./cluster.ts";
+import { IdentityRequest } from "./identity-request.ts";
+import type { Content } from "../../../protocol/src/kafka/record-batch.ts";
+import { recordsAt } from "../../../protocol/src/kafka/record-batch.ts";
+import type { PartitionQueue } from "./producer-queue.ts";
+import { emptyQueue, identify, isSame, openBatch } from "./producer-queue.ts";
+import type { DeliveryReport, Heard, OutgoingRecord, ProducerIdentity } from "./producer-batch.ts";
+import type { Verdict } from "./produce-verdict.ts";
+import {
+  hasLost,
+  isForgotten,
+  isOutOfOrder,
+  isTooLarge,
+  leaderHintOf,
+  verdictOf,
+} from "./produce-verdict.ts";
+import { ClientBatch, sizeOfRecord } from "./producer-batch.ts";
+
+export type ProducerOptions = {
+  /** -1 (all), 0 or 1. */
+  readonly acks?: number;
+  /** Left out: when acks are -1. */
+  readonly idempotent?: boolean;
+  readonly lingerMs?: number;
+  readonly batchBytesMax?: number;
+  readonly inFlightMax?: number;
+  /** Times a batch is sent before its outcome is given up. */
+  readonly attemptsMax?: number;
+  /** A batch that is older is not sent again, once its partition has failed for as long. */
+  readonly retryWithinMs?: number;
+  readonly compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd";
+};
+
+/** What a transaction decides for the batches that are part of it. */
+export type TransactionOfBatches = {
+  readonly transactionalId: string;
+  /** In versions that mean what the transaction needs. */
+  readonly api: () => typeof produceApi;
+  /** False: not yet. `flush` is called when it may have changed. */
+  readonly mayWriteTo: (topic: string, index: number) => boolean;
+};
+
+const produceApi = { request: ProduceRequest, response: ProduceResponse };
+const PRODUCE_TIMEOUT_MS = 30_000;
+
+export class Producer {
+  private readonly cluster: Cluster;
+  private readonly options: Required<ProducerOptions>;
+  private readonly transaction: TransactionOfBatches | undefined;
+  private readonly partitions = new Map<string, PartitionQueue>();
+  private readonly memory = new BatchMemory();
+  /** The newest one; a partition keeps the one it has while that is of use. */
+  private identity: ProducerIdentity | undefined;
+  private readonly identities: IdentityRequest;
+  /** Of records whose end is not known yet. */
+  bufferedBytes = 0;
+  /** Hears when that has become less. */
+  freed: (() => void) | undefined;
+  /** Called with the error whenever a batch has failed and will be sent again. */
+  retried: ((code: string) => void) | undefined;
+  /** Asked before each batch. False: not yet; `flush` is called when that may have changed. */
+  maySend: (() => boolean) | undefined;
+  /** Why nothing is sent any more; undefined: it is. */
+  private refusal: string | undefined;
+
+  constructor(cluster: Cluster, options: ProducerOptions = {}, transaction?: TransactionOfBatches) {
+    this.cluster = cluster;
+    this.transaction = transaction;
+    this.options = {
+      acks: -1,
+      idempotent: (options.acks ?? -1) === -1,
+      lingerMs: 0,
+      batchBytesMax: 1_000_000,
+      inFlightMax: 5,
+      attemptsMax: 10,
+      retryWithinMs: Infinity,
+      compression: "none",
+      ...options,
+    };
+    this.identities = new IdentityRequest(cluster, this.options, {
+      given: (identity) => this.takeIdentity(identity),
+      again: () => this.pumpAll(),
+      refused: (code) => this.identityRefused(code),
+    });
+  }
+
+  /** `delivered` hears once what came of the record. */
+  send(
+    topic: string,
+    index: number,
+    { key = null, value, headers, timestampMs }: OutgoingRecord,
+    delivered: (delivery: DeliveryReport) => void,
+  ): void {
+    const heard: Heard = (delivery) => delivered(delivery);
+    this.write(this.queueOf(topic, index), key, value, headers, timestampMs, heard);
+  }
+
+  /** Without an object for the record. `heard` is told of many in a row at once. */
+  write(
+    partition: PartitionQueue,
+    key: Content,
+    value: Content,
+    headers: OutgoingRecord["headers"],
+    timestampMs: number,
+    heard: Heard,
+  ): void {
+    const batchBytesMax = Math.min(this.options.batchBytesMax, partition.bytesMax);
+    const size = sizeOfRecord(key, value, headers);
+    let batch = openBatch(partition);
+    if (batch === undefined || batch.bytes + size > batchBytesMax) {
+      if (batch !== undefined) this.pump(partition);
+      const nowMs = this.cluster.ports.clock.monotonicMs();
+      batch = new ClientBatch(this.memory.take(partition.usualBytes), nowMs);
+      partition.queued.push(batch);
+    }
+    const before = batch.bytes;
+    batch.write(key, value, headers, timestampMs, heard);
+    this.bufferedBytes += batch.bytes - before;
+    if (batch.bytes >= batchBytesMax) return this.pump(partition);
+    if (partition.lingers) return;
+    partition.lingers = true;
+    const { clock } = this.cluster.ports;
+    const leave = (): void => {
+      partition.lingers = false;
+      this.pump(partition);
+    };
+    if (this.options.lingerMs > 0) clock.startTimer(this.options.lingerMs, leave);
+    else clock.soon(leave);
+  }
+
+  /** Whether a record for the partition would join others that are still waiting to leave. */
+  hasOpenBatch(topic: string, index: number): boolean {
+    const partition = this.partitions.get(`${topic}-${index}`);
+    return partition !== undefined && openBatch(partition) !== undefined;
+  }
+
+  /** The same, of a queue that is at hand. */
+  isOpen(partition: PartitionQueue): boolean {
+    return openBatch(partition) !== undefined;
+  }
+
+  /** Nobody need join those that wait to leave. */
+  flush(): void {
+    this.pumpAll();
+  }
+
+  /** Records leave under this identity from now on. Sequences go on where it has not changed. */
+  become(identity: ProducerIdentity): void {
+    this.identity = identity;
+    this.refusal = undefined;
+    for (const partition of this.partitions.values()) {
+      if (!isSame(partition.identity, identity)) identify(partition, identity);
+    }
+  }
+
+  /** Some partition was given up with sequences that its leader has never seen. */
+  get hasGaps(): boolean {
+    return [...this.partitions.values()].some(({ identity }) => identity === undefined);
+  }
+
+  /** What has not left will not, and nothing is tried again, until it is told to `become` somebody. */
+  abandon(code: string): void {
+    this.refusal = code;
+    this.pumpAll();
+  }
+
+  /** Batches not yet settled. */
+  pending(): number {
+    let count = 0;
+    for (const { queued, inFlight } of this.partitions.values())
+      count += queued.length + inFlight.length;
+    return count;
+  }
+
+  queueOf(topic: string, index: number): PartitionQueue {
+    const key = `${topic}-${index}`;
+    let partition = this.partitions.get(key);
+    if (partition === undefined) {
+      partition = emptyQueue(topic, index, this.identity);
+      this.partitions.set(key, partition);
+    }
+    return partition;
+  }
+
+  /** Why nothing can be sent; undefined: batches may leave. */
+  private get whyStopped(): string | undefined {
+    return this.cluster.isClosed ? "the client is closed" : this.refusal;
+  }
+
+  private pump(partition: PartitionQueue): void {
+    if (partition.pumping) return;
+    // Settling a batch calls the application and the transaction, which may send, abort or pump again.
+    partition.pumping = true;
+    if (this.options.idempotent && this.whyStopped === undefined) this.takeBack(partition);
+    while (this.whyStopped === undefined && this.mayLeave(partition)) {
+      const batch = partition.queued.shift();
+      if (batch === undefined) break;
+      if (batch.bytes > partition.bytesMax && batch.recordCount > 1) {
+        this.split(partition, batch);
+        continue;
+      }
+      const stale = batch.sealed !== undefined && batch.identity !== partition.identity;
+      // What may have been taken under an old identity cannot be sent again under another.
+      if (stale && batch.maybeTaken) {
+        this.tell(batch, { kind: "retry", maybeTaken: true, code: "identity lost" });
+        continue;
+      }
+      if (stale) batch.sealed = undefined;
+      this.sendBatch(partition, batch);
+    }
+    if (this.whyStopped !== undefined) this.giveUp(partition, this.whyStopped);
+    partition.pumping = false;
+    const { identity, queued } = partition;
+    const isOwn = this.options.idempotent && this.transaction === undefined;
+    if (isOwn && identity === undefined && queued.length > 0) this.identities.ask();
+  }
+
+  /**
+   * What a former leader has not answered goes to the next one before anything else does. That one takes any sequence
+   * of a producer that it does not know, and later records would stand before these.
+   */
+  private takeBack(partition: PartitionQueue): void {
+    const { topic, index, inFlight } = partition;
+    const [first] = inFlight;
+    if (first === undefined) return;
+    const leaderEpoch = this.cluster.partition(topic, index)?.leaderEpoch ?? -1;
+    // They leave in order, and nearly always there is nothing to take back.
+    if (first.leaderEpoch >= leaderEpoch) return;
+    const former = inFlight.filter((batch) => {
+      return !batch.failed && batch.leaderEpoch >= 0 && batch.leaderEpoch < leaderEpoch;
+    });
+    for (const batch of former) {
+      this.settle(partition, batch, { kind: "retry", maybeTaken: true, code: "another leads" });
+    }
+  }
+
+  private mayLeave({
+    topic,
+    index,
+    queued,
+    retrying,
+    inFlight,
+    identity,
+    isKnown,
+  }: PartitionQueue): boolean {
+    if (queued.length === 0) return false;
+    if (retrying || inFlight.length >= this.options.inFlightMax) return false;
+    if (!this.options.idempotent) return this.maySend?.() ?? true;
+    // A batch of an old identity that has to be tried again would come behind those of the new one.
+    if (identity === undefined || inFlight.some((batch) => batch.identity !== identity))
+      return false;
+    // Of a producer that it does not know a leader takes any sequence: also the second batch when it refuses the first.
+    if (!isKnown && inFlight.length > 0 && this.transaction === undefined) return false;
+    return this.transaction?.mayWriteTo(topic, index) ?? this.maySend?.() ?? true;
+  }
+
+  /** Fails all queued batches, also those that are queued meanwhile. */
+  private giveUp(partition: PartitionQueue, code: string): void {
+    const { queued } = partition;
+    for (let batch = queued.shift(); batch !== undefined; batch = queued.shift()) {
+      if (batch.sealed !== undefined) partition.identity = undefined;
+      this.tell(batch, { kind: "retry", maybeTaken: false, code });
+    }
+  }
+
+  private pumpAll(): void {
+    for (const partition of this.partitions.values()) this.pump(partition);
+  }
+
+  /** A partition keeps the identity that it has. */
+  private takeIdentity(identity: ProducerIdentity): void {
+    this.identity = identity;
+    for (const partition of this.partitions.values()) {
+      if (partition.identity === undefined) identify(partition, identity);
+    }
+    this.pumpAll();
+  }
+
+  private identityRefused(code: string): void {
+    for (const partition of this.partitions.values()) {
+      if (partition.identity === undefined) this.giveUp(partition, code);
+    }
+  }
+
+  private sendBatch(partition: PartitionQueue, batch: ClientBatch): void {
+    const { topic, index } = partition;
+    const info = this.cluster.topic(topic);
+    const leader = info?.partitions.get(index);
+    partition.inFlight.push(batch);
+    batch.attempts += 1;
+    batch.leaderEpoch = leader?.leaderEpoch ?? -1;
+    if (info === undefined || leader === undefined) {
+      return this.cluster.refresh([topic], () =>
+        this.settle(partition, batch, { kind: "retry", maybeTaken: false, code: "no leader" }),
+      );
+    }
+    if (batch.sealed === undefined) {
+      batch.seal(this.options.compression, partition.identity, {
+        baseSequence: partition.nextSequence,
+        transactional: this.transaction !== undefined,
+      });
+      partition.nextSequence = (partition.nextSequence + batch.recordCount) % 2 ** 31;
+      // With room for one that comes to a little more; a batch that outgrows its memory is copied.
+      const { usualBytes } = partition;
+      const ownBytes = batch.bytes + (batch.bytes >> 3);
+      partition.usualBytes = Math.max(ownBytes, usualBytes - (usualBytes >> 3));
+    }
+    const records = batch.sealed ?? null;
+    const attempt = batch.attempts;
+    const { acks } = this.options;
+    const body = {
+      transactionalId: this.transaction?.transactionalId ?? null,
+      acks,
+      timeoutMs: PRODUCE_TIMEOUT_MS,
+      topicData: [{ name: topic, topicId: info.topicId, partitionData: [{ index, records }] }],
+    };
+    this.cluster.callBroker(
+      leader.leaderId,
+      this.transaction?.api() ?? produceApi,
+      body,
+      (outcome) => {
+        // It was taken back, and may be on its way to another by now.
+        if (batch.attempts !== attempt || batch.failed) return;
+        const verdict = verdictOf(outcome, acks);
+        const hint = verdict.kind === "retry" ? leaderHintOf(outcome) : undefined;
+        if (hint !== undefined) this.cluster.heed(topic, index, hint);
+        this.settle(partition, batch, verdict);
+      },
+      { answered: acks !== 0 },
+    );
+  }
+
+  private settle(partition: PartitionQueue, batch: ClientBatch, verdict: Verdict): void {
+    // Each batch is settled once.
+    if (!partition.inFlight.includes(batch)) return;
+    const isStopped = this.whyStopped !== undefined;
+    if (isTooLarge(verdict) && batch.recordCount > 1 && !isStopped) {
+      partition.bytesMax = batch.bytes >> 1;
+      batch.failed = true;
+      partition.retrying = true;
+      return this.maybeRetry(partition);
+    }
+    const isFirst = partition.inFlight[0] === batch;
+    // All before the first one was acknowledged: the log has lost some of that, and whatever came behind it.
+    const isLogCut = isFirst && isOutOfOrder(verdict);
+    partition.isKnown = verdict.kind === "taken";
+    if (isLogCut) {
+      partition.identity = undefined;
+      for (const each of [...partition.inFlight, ...partition.queued]) each.maybeTaken = false;
+    }
+    // A transaction that has lost records fails.
+    const isLost =
+      this.transaction !== undefined &&
+      (isLogCut || (isFirst && isForgotten(verdict) && hasLost(partition, verdict)));
+    if (isFirst && isForgotten(verdict)) this.restartSequences(partition);
+    if (verdict.kind === "retry" && !isLost) {
+      batch.maybeTaken ||= verdict.maybeTaken;
+      if (this.isPatient(partition, batch) && !isStopped) {
+        batch.failed = true;
+        partition.retrying = true;
+        this.retried?.(verdict.code);
+        return this.maybeRetry(partition);
+      }
+    }
+    if (verdict.kind === "taken") {
+      partition.failingSinceMs = Infinity;
+      if (verdict.baseOffset >= 0) {
+        partition.acknowledgedTo = verdict.baseOffset + batch.recordCount;
+      }
+    }
+    partition.inFlight.splice(partition.inFlight.indexOf(batch), 1);
+    this.tell(batch, verdict);
+    // A gap in the sequence would be refused for ever: start over under a new identity.
+    if (verdict.kind !== "taken") partition.identity = undefined;
+    if (partition.retrying) this.maybeRetry(partition);
+    else this.pump(partition);
+  }
+
+  /** The first in the queue was, or would be, too large for the topic. */
+  private split(partition: PartitionQueue, batch: ClientBatch): void {
+    const { compression } = this.options;
+    const pieces = batch.split(partition.bytesMax, compression, this.transaction !== undefined);
+    this.bufferedBytes -= batch.bytes - recordsAt;
+    for (const piece of pieces) this.bufferedBytes += piece.bytes - recordsAt;
+    partition.queued.unshift(...pieces);
+  }
+
+  /** The leader has forgotten the producer. A transaction keeps its identity; others get a new one. */
+  private restartSequences(partition: PartitionQueue): void {
+    if (this.transaction === undefined) partition.identity = undefined;
+    else if (this.identity !== undefined) identify(partition, { ...this.identity });
+  }
+
+  /** After an attempt that has failed. */
+  private isPatient(partition: PartitionQueue, { attempts, sinceMs }: ClientBatch): boolean {
+    const { attemptsMax, retryWithinMs } = this.options;
+    const nowMs = this.cluster.ports.clock.monotonicMs();
+    partition.failingSinceMs = Math.min(partition.failingSinceMs, nowMs);
+    const isLate = nowMs - Math.max(sinceMs, partition.failingSinceMs) >= retryWithinMs;
+    return attempts < attemptsMax && !isLate;
+  }
+
+  /** Once everything in flight has come back, what failed goes out again in its first order. */
+  private maybeRetry(partition: PartitionQueue): void {
+    if (partition.inFlight.some(({ failed }) => !failed)) return;
+    const again = partition.inFlight.splice(0);
+    for (const batch of again) batch.failed = false;
+    partition.queued.unshift(...again);
+    const goOn = (): void => {
+      partition.retrying = false;
+      this.pump(partition);
+    };
+    const { topic, index, bytesMax } = partition;
+    // A batch that was too large is split, and nothing has to be waited for.
+    if (again.some((batch) => batch.bytes > bytesMax && batch.recordCount > 1)) return goOn();
+    const triedEpoch = Math.max(-1, ...again.map(({ leaderEpoch }) => leaderEpoch));
+    if (this.cluster.hasLaterLeader(topic, index, triedEpoch)) return goOn();
+    const attempt = Math.max(1, ...again.map(({ attempts }) => attempts));
+    this.cluster.backOff(attempt, () => this.cluster.refresh([topic], goOn));
+  }
+
+  private tell(batch: ClientBatch, verdict: Verdict): void {
+    this.bufferedBytes -= batch.bytes - recordsAt;
+    if (verdict.kind === "taken") {
+      batch.tell({ kind: "ok", offset: Math.max(-1, verdict.baseOffset) });
+      // All that was written of it has come to the broker.
+      const isFree = batch.attempts === 1 && this.options.acks !== 0;
+      if (isFree && this.cluster.ports.forgetsWritten === true) this.memory.give(batch.memory);
+    } else {
+      const isUnknown = batch.maybeTaken || verdict.maybeTaken;
+      batch.tell({ kind: isUnknown ? "unknown" : "refused", code: verdict.code });
+    }
+    this.freed?.();
+  }
+}

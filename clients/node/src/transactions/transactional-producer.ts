@@ -1,0 +1,395 @@
+// A producer whose records and offsets count together or not at all. Callbacks and no promises, so that the simulator
+// alone decides what happens when; promising-transactional-producer.ts is the face for people.
+//
+//   transaction-apis.ts   what is asked, by which protocol
+//   insistence.ts         asked again where that may help
+//   ../producer.ts        the records' way to their partitions
+//
+// Whatever fails makes the transaction fail: its end is an abort then, and says why. A producer of the same
+// transactional id that has begun later fences this one, for good.
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
+import { ClientError } from "../client-error.ts";
+import type { Cluster } from "../cluster.ts";
+import { CoordinatorLink, CoordinatorType } from "../group/coordinator-link.ts";
+import { toCommitByTopic } from "../group/group-offsets.ts";
+import type { OffsetsInTransaction } from "../group/offsets-in-transaction.ts";
+import { byTopic, keyOf } from "../group/topic-partition.ts";
+import type { TopicPartition } from "../group/topic-partition.ts";
+import type { DeliveryReport, OutgoingRecord, ProducerIdentity } from "../producer-batch.ts";
+import type { ProducerOptions } from "../producer.ts";
+import { Producer } from "../producer.ts";
+import { nameOf } from "../record-input.ts";
+import { RecordRouter } from "../record-router.ts";
+import type { Heard } from "./insistence.ts";
+import { codeOf, insist } from "./insistence.ts";
+import * as apis from "./transaction-apis.ts";
+
+export type TransactionalOptions = Omit<ProducerOptions, "acks" | "idempotent"> & {
+  /** The same after a restart, and of no other producer that runs. */
+  readonly transactionalId: string;
+  /** The cluster aborts a transaction that takes longer, and the producer is fenced. */
+  readonly transactionTimeoutMs?: number;
+};
+
+type Done = (failure: ClientError | undefined) => void;
+type Delivered = (delivery: DeliveryReport, index: number) => void;
+
+const TRANSACTION_VERSION = "transaction.version";
+const ABORTED = "TRANSACTION_ABORTED";
+
+const fencing: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.PRODUCER_FENCED,
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+]);
+
+export class TransactionalProducer {
+  readonly transactionalId: string;
+  private readonly cluster: Cluster;
+  private readonly timeoutMs: number;
+  private readonly link: CoordinatorLink;
+  /** For those who write to it themselves, between `expect` and `settle`. */
+  readonly producer: Producer;
+  private readonly router: RecordRouter;
+  private readonly groupLinks = new Map<string, CoordinatorLink>();
+  private identity: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
+  /** The coordinator has to be asked for an epoch before the next transaction. */
+  private mustRenew = true;
+  /** The coordinator takes the producer's identity when it's asked for the next one (KIP-360, Kafka 2.5). */
+  private isNamed = true;
+  private fence: ClientError | undefined;
+  /** `busy`: between two transactions. */
+  private state: "idle" | "busy" | "open" = "idle";
+  /** Why the transaction can only be aborted. */
+  private failure: ClientError | undefined;
+  /** Its epochs last for one transaction, and nothing has to be added to one (KIP-890). */
+  private isBumping = false;
+  /** The coordinator may know of the transaction. */
+  private isBegun = false;
+  /** Partitions and groups; those that are not part of the transaction yet are being added. */
+  private readonly added = new Map<string, boolean>();
+  private toAdd: TopicPartition[] = [];
+  private readonly read: OffsetsInTransaction[] = [];
+  /** Records and commits of offsets that nobody knows the end of. */
+  private underWay = 0;
+  private whenIdle: (() => void) | undefined;
+
+  constructor(cluster: Cluster, options: TransactionalOptions) {
+    const { transactionalId, transactionTimeoutMs = 60_000, ...producing } = options;
+    this.cluster = cluster;
+    this.transactionalId = transactionalId;
+    this.timeoutMs = Math.trunc(transactionTimeoutMs);
+    this.link = new CoordinatorLink(cluster, transactionalId, CoordinatorType.TRANSACTION);
+    this.producer = new Producer(cluster, producing, {
+      transactionalId,
+      api: () => this.apis.produce,
+      mayWriteTo: (topic, partition) => this.mayWriteTo({ topic, partition }),
+    });
+    this.router = new RecordRouter(cluster, this.producer, options.attemptsMax);
+  }
+
+  private get apis(): typeof apis.bumpingApis {
+    return this.isBumping ? apis.bumpingApis : apis.firstApis;
+  }
+
+  /** Another one has taken its place: it will never begin again. */
+  get isFenced(): boolean {
+    return this.fence !== undefined;
+  }
+
+  /** What producers of this id have left open is ended before. One transaction at a time. */
+  begin(done: Done): void {
+    if (this.fence !== undefined) return done(this.fence);
+    if (this.state !== "idle") {
+      throw new RangeError(
+        "the producer has an open transaction: wait for the end of that one first",
+      );
+    }
+    this.state = "busy";
+    this.failure = undefined;
+    this.isBegun = false;
+    this.added.clear();
+    this.read.length = 0;
+    const begun = (failure: ClientError | undefined): void => {
+      this.state = failure === undefined ? "open" : "idle";
+      if (failure !== undefined) return done(failure);
+      this.mustRenew = false;
+      this.isBumping = this.mayBump;
+      this.producer.become(this.identity);
+      done(undefined);
+    };
+    // Markers of the last transaction may be on their way, and would end one of the same epoch that its coordinator
+    // has not heard of yet.
+    if (this.mustRenew || (this.mayBump && !this.isBumping)) this.renew(begun);
+    else begun(undefined);
+  }
+
+  private get mayBump(): boolean {
+    return this.cluster.featureLevel(TRANSACTION_VERSION) >= 2;
+  }
+
+  private renew(done: Done): void {
+    const { transactionalId, timeoutMs: transactionTimeoutMs } = this;
+    const body = (version: number): Draft<typeof apis.initProducerId.request> => {
+      this.isNamed = version >= NAMED_FROM_VERSION;
+      return { transactionalId, transactionTimeoutMs, ...(this.isNamed ? this.identity : {}) };
+    };
+    this.askCoordinator(
+      (heard) => {
+        this.link.call(apis.initProducerId, body, (outcome) => {
+          if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) this.become(outcome.value);
+          heard(codeOf(outcome, ({ errorCode }) => errorCode));
+        });
+      },
+      (failure) => done(failure),
+    );
+  }
+
+  private become({ producerId, producerEpoch }: ProducerIdentity): void {
+    this.identity = { producerId, producerEpoch };
+  }
+
+  /** `partition` left out: chosen by the key, or in turn. */
+  send(
+    topic: string,
+    partition: number | undefined,
+    record: OutgoingRecord,
+    delivered: Delivered,
+  ): void {
+    const refusal = this.refusal;
+    if (refusal !== undefined)
+      return delivered({ kind: "refused", code: refusal }, partition ?? -1);
+    this.underWay += 1;
+    const hear: Delivered = (delivery, index) => {
+      if (delivery.kind !== "ok") {
+        this.fail(new ClientError(delivery.kind, nameOf(delivery.code), `${topic}-${index}`));
+      }
+      delivered(delivery, index);
+      this.settle(undefined, 1);
+    };
+    this.router.send(topic, record, hear, partition);
+  }
+
+  /** So many records are about to be written; gives why they must not be. */
+  expect(count: number): ClientError | undefined {
+    const { refusal } = this;
+    if (refusal !== undefined) return new ClientError("refused", refusal, this.transactionalId);
+    this.underWay += count;
+    return undefined;
+  }
+
+  /** So many of them have come to their end. */
+  settle(failure: ClientError | undefined, count: number): void {
+    if (failure !== undefined) this.fail(failure);
+    this.underWay -= count;
+    this.maybeIdle();
+  }
+
+  private get refusal(): string | undefined {
+    return this.state === "open" ? this.failure?.code : "there is no open transaction";
+  }
+
+  private mayWriteTo(partition: TopicPartition): boolean {
+    this.isBegun = true;
+    if (this.isBumping) return true;
+    const key = keyOf(partition);
+    const isAdded = this.added.get(key);
+    if (isAdded !== undefined) return isAdded;
+    this.added.set(key, false);
+    this.toAdd.push(partition);
+    // With others that are written to at the same moment.
+    if (this.toAdd.length === 1) this.cluster.ports.clock.soon(() => this.addPartitions());
+    return false;
+  }
+
+  private addPartitions(): void {
+    const partitions = this.toAdd;
+    this.toAdd = [];
+    const body = {
+      v3AndBelowTransactionalId: this.transactionalId,
+      v3AndBelowProducerId: this.identity.producerId,
+      v3AndBelowProducerEpoch: this.identity.producerEpoch,
+      v3AndBelowTopics: byTopic(partitions).map(({ topic: name, partitions: indexes }) => ({
+        name,
+        partitions: indexes,
+      })),
+    };
+    this.askCoordinator(
+      (heard) =>
+        this.link.call(apis.addPartitions, body, (outcome) =>
+          heard(
+            codeOf(outcome, ({ resultsByTopicV3AndBelow: results }) =>
+              worstOf(
+                results.flatMap(({ resultsByPartition }) =>
+                  resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode),
+                ),
+              ),
+            ),
+          ),
+        ),
+      (failure) => {
+        if (failure !== undefined) return this.fail(failure);
+        for (const partition of partitions) this.added.set(keyOf(partition), true);
+        this.producer.flush();
+      },
+    );
+  }
+
+  /** The group has read up to there when the transaction commits. */
+  commitOffsets(read: OffsetsInTransaction, done: Done): void {
+    const refusal = this.refusal;
+    if (refusal !== undefined) {
+      return done(new ClientError("refused", refusal, this.transactionalId));
+    }
+    if (read.offsets.length === 0) return done(undefined);
+    this.underWay += 1;
+    this.isBegun = true;
+    this.read.push(read);
+    const settled: Done = (failure) => {
+      if (failure !== undefined) this.fail(failure);
+      done(failure);
+      this.settle(undefined, 1);
+    };
+    this.addGroup(read.groupId, (failure) => {
+      if (failure !== undefined) settled(failure);
+      else this.sendOffsets(read, settled);
+    });
+  }
+
+  private addGroup(groupId: string, done: Done): void {
+    const key = `group ${groupId}`;
+    if (this.isBumping || this.added.has(key)) return done(undefined);
+    const body = { transactionalId: this.transactionalId, ...this.identity, groupId };
+    this.askCoordinator(
+      (heard) =>
+        this.link.call(apis.addOffsets, body, (outcome) =>
+          heard(codeOf(outcome, ({ errorCode }) => errorCode)),
+        ),
+      (failure) => {
+        if (failure === undefined) this.added.set(key, true);
+        done(failure);
+      },
+    );
+  }
+
+  private sendOffsets({ groupId, identity, offsets }: OffsetsInTransaction, done: Done): void {
+    const link = this.groupLinks.get(groupId) ?? new CoordinatorLink(this.cluster, groupId);
+    this.groupLinks.set(groupId, link);
+    const topics = toCommitByTopic(offsets).map(({ topic, partitions }) => ({
+      name: topic,
+      partitions,
+    }));
+    const ask = (heard: Heard): void => {
+      const by = identity();
+      if (by === undefined) return heard(ErrorCode.UNKNOWN_MEMBER_ID);
+      const body = (version: number): Draft<typeof apis.bumpingApis.commitOffsets.request> => ({
+        transactionalId: this.transactionalId,
+        groupId,
+        ...this.identity,
+        topics,
+        ...(version >= MEMBERS_FROM_VERSION ? by : {}),
+      });
+      link.call(this.apis.commitOffsets, body, (outcome) => {
+        const code = codeOf(outcome, (answer) =>
+          worstOf(
+            answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
+          ),
+        );
+        // The group has gone on meanwhile, and the member with it: asked again.
+        const isOld = identity()?.generationId !== by.generationId;
+        heard(code === ErrorCode.ILLEGAL_GENERATION && isOld ? undefined : code);
+      });
+    };
+    insist(this.cluster, link, `offsets of the group ${groupId}`, ask, done);
+  }
+
+  /**
+   * Commits, or aborts; it is over then in any case. A commit is told as failed when it was not one: `refused` when the
+   * transaction is aborted, `unknown` when nobody can tell.
+   */
+  end(isCommit: boolean, done: Done): void {
+    if (this.state !== "open") throw new RangeError("there is no open transaction to end");
+    this.state = "busy";
+    if (isCommit) this.producer.flush();
+    else this.producer.abandon(ABORTED);
+    this.whenIdle = () => this.endIdle(isCommit && this.failure === undefined, isCommit, done);
+    this.maybeIdle();
+  }
+
+  private endIdle(isCommit: boolean, wasCommit: boolean, done: Done): void {
+    const over = (failure: ClientError | undefined): void => {
+      this.state = "idle";
+      const told = this.fence ?? this.failure ?? failure;
+      if (isCommit && told === undefined) for (const { committed } of this.read) committed();
+      done(wasCommit ? told : this.fence);
+    };
+    if (!this.isBegun) return over(undefined);
+    const { transactionalId, apis: protocol } = this;
+    const body = { transactionalId, ...this.identity, committed: isCommit };
+    this.askCoordinator(
+      (heard) =>
+        this.link.call(protocol.end, body, (outcome) => {
+          if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) {
+            if (this.isBumping) this.become(outcome.value);
+            // Batches that were given up may have left gaps in the sequences. A coordinator that isn't told who asks
+            // would fence a later producer of the id, so it's asked only if there are some.
+            else this.mustRenew = !isCommit && (this.isNamed || this.producer.hasGaps);
+          }
+          heard(codeOf(outcome, ({ errorCode }) => errorCode));
+        }),
+      (failure, code) => {
+        if (failure === undefined) return over(undefined);
+        // The next transaction begins by having this one ended.
+        this.mustRenew = true;
+        if (isCommit && code === ErrorCode.TRANSACTION_ABORTABLE) {
+          this.failure = failure;
+          return this.endIdle(false, wasCommit, done);
+        }
+        over(failure);
+      },
+    );
+  }
+
+  private askCoordinator(
+    ask: (heard: Heard) => void,
+    done: (failure: ClientError | undefined, code: number | undefined) => void,
+  ): void {
+    insist(this.cluster, this.link, this.transactionalId, ask, (failure, code) => {
+      if (!fencing.has(code)) return done(failure, code);
+      const about = `another producer has begun as ${this.transactionalId}, or the transaction took too long`;
+      this.fence = new ClientError("refused", "PRODUCER_FENCED", about);
+      done(this.fence, code);
+    });
+  }
+
+  private fail(failure: ClientError): void {
+    if (this.failure !== undefined) return;
+    this.failure = failure;
+    this.producer.abandon(failure.code);
+  }
+
+  private maybeIdle(): void {
+    if (this.underWay > 0 || this.whenIdle === undefined) return;
+    const run = this.whenIdle;
+    this.whenIdle = undefined;
+    run();
+  }
+
+  /** What is open is ended by the coordinator, in its time or when the next one of this id begins. */
+  close(): void {
+    this.link.close();
+    for (const link of this.groupLinks.values()) link.close();
+  }
+}
+
+const MEMBERS_FROM_VERSION = 3;
+const NAMED_FROM_VERSION = 3;
+
+function worstOf(codes: readonly number[]): number {
+  const errors = codes.filter((code) => code !== ErrorCode.NONE);
+  // Of others it says only that they were not tried because of it.
+  return (
+    errors.find((code) => code !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? errors[0] ?? ErrorCode.NONE
+  );
+}

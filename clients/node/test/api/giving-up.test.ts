@@ -1,0 +1,67 @@
+// Messages that no broker takes: their program is told in the end, and at once where nothing will change.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { settingsOf } from "../../src/api/client-settings.ts";
+import { KafkaProducer } from "../../src/api/kafka-producer.ts";
+import { Session } from "../../src/api/session.ts";
+import type { ClientError } from "../../src/client-error.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { realRandom } from "../../../../protocol/src/adapters/random.ts";
+import { Stage } from "../stage.ts";
+
+function staged() {
+  const stage = new Stage();
+  const broker = stage.broker();
+  broker.addTopic("t", 1);
+  broker.addTopic("other", 1);
+  const settings = settingsOf({ brokers: "broker1:9092" }, { ...stage.ports, random: realRandom });
+  const producer = new KafkaProducer(new Session(settings), {});
+  /** Why the message was not taken, and after how many seconds. */
+  const refused = async (topic: string): Promise<ClientError & { readonly seconds: number }> => {
+    let reason: ClientError | undefined;
+    const sent = producer.send({ topic, messages: [{ value: "x" }] });
+    sent.catch((error: ClientError) => (reason = error));
+    for (let seconds = 0; seconds < 600; seconds++) {
+      stage.pass(1_000);
+      await new Promise<void>((resolve) => setImmediate(resolve));
+      if (reason !== undefined) return Object.assign(reason, { seconds });
+    }
+    throw new Error("it waits still");
+  };
+  return { stage, broker, producer, refused };
+}
+
+for (const [what, topic] of [
+  ["a known topic", "t"],
+  ["one that was never written to", "other"],
+] as const) {
+  for (const isSilent of [true, false]) {
+    const how = isSilent ? "does not answer" : "is gone";
+    test(`a broker that ${how} is waited for for about two minutes: ${what}`, async () => {
+      const { stage, broker, producer, refused } = staged();
+      await stage.settled(producer.send({ topic: "t", messages: [{ value: "first" }] }));
+      broker.spoil = () => (isSilent ? "silence" : "reset before");
+      const { seconds } = await refused(topic);
+      assert.ok(seconds > 100 && seconds < 200, `${seconds} s`);
+    });
+  }
+}
+
+test("who may write nowhere is told so at once", async () => {
+  const { stage, broker, producer, refused } = staged();
+  await stage.settled(producer.connect());
+  const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+  broker.spoil = ({ name }) => (name === "InitProducerId" ? { errorCode } : undefined);
+  const { seconds, message } = await refused("t");
+  assert.match(message, /^CLUSTER_AUTHORIZATION_FAILED: .* needs the operation/);
+  assert.ok(seconds < 3, `${seconds} s`);
+});
+
+test("a producer that has no id yet is as patient as others", async () => {
+  const { stage, broker, producer, refused } = staged();
+  await stage.settled(producer.connect());
+  broker.spoil = ({ name }) => (name === "InitProducerId" ? "reset before" : undefined);
+  const { seconds } = await refused("t");
+  assert.ok(seconds > 100 && seconds < 200, `${seconds} s`);
+});

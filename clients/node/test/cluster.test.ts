@@ -1,0 +1,171 @@
+// Which broker a client asks.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+import { Stage } from "./stage.ts";
+
+test("when the broker that it was given is gone, a client asks those that it has heard of", () => {
+  const stage = new Stage();
+  const [first, second] = [stage.broker(1), stage.broker(2)];
+  first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
+  second.brokers = first.brokers;
+  const cluster = stage.cluster(first, { requestTimeoutMs: 500 });
+  const refreshed = (): boolean => {
+    let outcome: Outcome<null> | undefined;
+    cluster.refresh([], (told) => (outcome = told));
+    stage.until(() => outcome !== undefined);
+    return outcome!.ok;
+  };
+  assert.equal(refreshed(), true);
+  first.spoil = () => "reset before";
+  assert.equal([refreshed(), refreshed(), refreshed()].includes(true), true);
+  assert.ok(second.heard.some(({ name }) => name === "Metadata"));
+});
+
+test("a client asks another broker while the one that it is connected to is silent", () => {
+  const stage = new Stage();
+  const [first, second] = [stage.broker(1), stage.broker(2)];
+  first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
+  second.brokers = first.brokers;
+  const cluster = stage.cluster(first, { requestTimeoutMs: 30_000 });
+  const outcomes: Outcome<null>[] = [];
+  const refresh = (): void => cluster.refresh([], (outcome) => void outcomes.push(outcome));
+  refresh();
+  stage.until(() => outcomes.length === 1);
+  // As a paused process: its connections stay open, new ones too, and nothing is answered.
+  first.spoil = () => "silence";
+  refresh();
+  stage.pass(2_000);
+  refresh();
+  refresh();
+  stage.until(() => outcomes.length > 1, 5_000);
+  assert.equal(outcomes[1]!.ok, true);
+  assert.ok(second.heard.some(({ name }) => name === "Metadata"));
+});
+
+test("who asks for topics while an answer is awaited shares the next question", () => {
+  const stage = new Stage();
+  const broker = stage.broker();
+  const cluster = stage.cluster(broker);
+  let answered = 0;
+  for (let at = 0; at < 100; at++) {
+    cluster.refresh([`topic-${at % 3}`], ({ ok }) => void (answered += ok ? 1 : 0));
+  }
+  stage.until(() => answered === 100);
+  const asked = broker.heard.filter(({ name }) => name === "Metadata");
+  assert.equal(asked.length, 2);
+});
+
+test("idle connections to a broker that was silent do not lead others to it", () => {
+  const stage = new Stage();
+  const [first, second] = [stage.broker(1), stage.broker(2)];
+  first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
+  second.brokers = first.brokers;
+  const cluster = stage.cluster(first, { requestTimeoutMs: 5_000 });
+  const outcomes: Outcome<unknown>[] = [];
+  const hear = (outcome: Outcome<unknown>): void => void outcomes.push(outcome);
+  cluster.refresh([], hear);
+  stage.until(() => outcomes.length === 1);
+  for (let count = 2; count < 6; count++) {
+    const api = { request: MetadataRequest, response: MetadataResponse };
+    const body = { topics: [], allowAutoTopicCreation: false };
+    cluster.callBroker(1, api, body, hear, { slot: cluster.openSlot() });
+    stage.until(() => outcomes.length === count);
+  }
+  first.spoil = () => "silence";
+  cluster.refresh([], hear);
+  stage.until(() => outcomes.length === 6);
+  assert.equal(outcomes[5]!.ok, false);
+  cluster.refresh([], hear);
+  stage.until(() => outcomes.length === 7, 1_000);
+  assert.equal(outcomes[6]!.ok, true);
+});
+
+test("an answer that is older than what is known changes no leader, unless the topic is another", () => {
+  const stage = new Stage();
+  const [first, second] = [stage.broker(1), stage.broker(2)];
+  first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
+  first.addTopic("t", 1);
+  second.topics.set("t", first.topics.get("t")!);
+  first.leaderOf = () => 2;
+  first.epochOf = () => 5;
+  const cluster = stage.cluster(first);
+  const leader = (names: readonly string[] | null): unknown => {
+    let isTold = false;
+    cluster.refresh(names, () => (isTold = true));
+    stage.until(() => isTold);
+    const { leaderId, leaderEpoch } = cluster.partition("t", 0)!;
+    return { leaderId, leaderEpoch };
+  };
+  assert.deepEqual(leader(["t"]), { leaderId: 2, leaderEpoch: 5 });
+  // As a broker that has not heard yet, not even of the other one.
+  first.brokers = [{ nodeId: 1, ...first.address }];
+  first.leaderOf = () => 1;
+  first.epochOf = () => 4;
+  for (const names of [["t"], null]) {
+    assert.deepEqual(leader(names), { leaderId: 2, leaderEpoch: 5 });
+  }
+  let isReached = false;
+  const api = { request: MetadataRequest, response: MetadataResponse };
+  cluster.callBroker(2, api, { topics: [] }, ({ ok }) => (isReached = ok));
+  stage.until(() => isReached);
+  first.topics.delete("t");
+  first.addTopic("before", 1);
+  first.addTopic("t", 1);
+  assert.deepEqual(leader(["t"]), { leaderId: 1, leaderEpoch: 4 });
+});
+
+test("a broker that denies a topic that others have told of is not asked again while another answers", () => {
+  const stage = new Stage();
+  const [first, second] = [stage.broker(1), stage.broker(2)];
+  first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
+  second.brokers = first.brokers;
+  first.addTopic("t", 1);
+  second.addTopic("t", 1);
+  for (const names of [["t"], null]) {
+    const cluster = stage.cluster(first);
+    const isKnown = (): boolean => {
+      let outcome: Outcome<null> | undefined;
+      cluster.refresh(names, (told) => (outcome = told));
+      stage.until(() => outcome !== undefined);
+      return cluster.topic("t") !== undefined;
+    };
+    assert.equal(isKnown(), true);
+    // As a broker that hears nothing from the controller any more, and still answers.
+    const partitions = first.topics.get("t")!;
+    first.topics.delete("t");
+    assert.deepEqual([isKnown(), isKnown(), isKnown()], [false, true, true]);
+    first.topics.set("t", partitions);
+    // Better that one than none.
+    second.spoil = () => "reset before";
+    const before = first.heard.length;
+    for (let attempt = 0; attempt < 3; attempt++) isKnown();
+    assert.ok(first.heard.length > before);
+    second.spoil = () => undefined;
+  }
+});
+
+test("a client that begins at a broker that has never heard of a topic finds it at another", () => {
+  const stage = new Stage();
+  const [cutOff, other] = [stage.broker(1), stage.broker(2)];
+  const brokers = [cutOff, other].map(({ nodeId, address }) => ({ nodeId, ...address }));
+  other.addTopic("new", 1);
+  for (const isTold of [true, false]) {
+    // What the broker does not tell the client may have been given.
+    cutOff.brokers = isTold ? brokers : brokers.slice(0, 1);
+    other.brokers = brokers;
+    const bootstrap = isTold ? [cutOff.address] : [cutOff.address, other.address];
+    const cluster = stage.cluster(cutOff, { bootstrap });
+    for (let attempt = 0; attempt < 2; attempt++) {
+      let isAnswered = false;
+      cluster.refresh(["new"], () => (isAnswered = true));
+      stage.until(() => isAnswered);
+    }
+    assert.notEqual(cluster.topic("new"), undefined);
+  }
+});

@@ -1,0 +1,409 @@
+// An application of streams in one process: checks its topics, joins the group of all that run it, and works on its share.
+// Callbacks and no promises; streams.ts has the face for people.
+
+import type { Cluster } from "../../../node/src/cluster.ts";
+import { GroupConsumer } from "../../../node/src/group/group-consumer.ts";
+import type { CacheRoom } from "../cache-room.ts";
+import { cacheRoom } from "../cache-room.ts";
+import type { StateDirectory } from "../state/back-end.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { TaskState } from "../state/task-state.ts";
+import { StreamsError } from "../streams-error.ts";
+import { errorPolicy } from "../task/error-policy.ts";
+import type { TaskSurroundings } from "../task/surroundings.ts";
+import type { Topology } from "../topology/topology.ts";
+import { GlobalTables } from "./global-tables.ts";
+import { LastLetters } from "./last-letters.ts";
+import { Lease } from "./lease.ts";
+import { LeftState } from "./left-state.ts";
+import { LogReader } from "./log-reader.ts";
+import { Member } from "./member.ts";
+import type { Metric } from "./metrics.ts";
+import { TaskCounts } from "./metrics.ts";
+import { offsetResets } from "./offset-resets.ts";
+import type { Outlet } from "./outlet.ts";
+import { PlainOutlet } from "./outlet.ts";
+import { partitionCountsOf } from "./partition-counts.ts";
+import { PatternWatch } from "./pattern-watch.ts";
+import type { Prepared } from "./prepare-topics.ts";
+import { TopicPreparation } from "./prepare-topics.ts";
+import { RecordSender } from "./record-sender.ts";
+import type { ResolvedSettings } from "./settings.ts";
+import { silentAfterMs } from "./silent-tasks.ts";
+import { Standbys } from "./standbys.ts";
+import { TaskAssignor } from "./task-assignor.ts";
+import { fullNameOf, TaskPlans } from "./task-plan.ts";
+import type { TaskWorld } from "./task-world.ts";
+import { checkRetention } from "./topic-retention.ts";
+import { transactionTimeoutOf } from "./transaction-time.ts";
+import { TransactionalOutlet } from "./transactional-outlet.ts";
+
+/** For topics that were there, each after a longer pause. */
+const LOOKS_MAX = 6;
+/** As Java's `probing.rebalance.interval.ms`. */
+const PROBE_MS = 600_000;
+
+export type ApplicationPorts = {
+  readonly cluster: Cluster;
+  readonly states: StateDirectory;
+  /** The same after a restart in the same directory, and of no other process. */
+  readonly processId: string;
+  /** One of the threads of the process, from 1 on. */
+  readonly thread: number;
+};
+
+export type ApplicationEvents = {
+  running(isRunning: boolean): void;
+  failed(reason: unknown): void;
+  warn(sentence: string): void;
+  /** Its patterns match other topics now. It has to be closed, and replaced with a new one. */
+  outdated?(): void;
+};
+
+export class Application {
+  /** Replaced once its topics are prepared. */
+  #topology: Topology;
+  readonly #settings: ResolvedSettings;
+  readonly #ports: ApplicationPorts;
+  readonly #events: ApplicationEvents;
+  readonly #changelogs: LogReader;
+  readonly #lease: Lease;
+  readonly #outlet: Outlet;
+  readonly #sender: RecordSender;
+  readonly #followers: LogReader;
+  readonly #lastLetters: LastLetters;
+  readonly #leftState: LeftState;
+  readonly #cache: CacheRoom | undefined;
+  #globals: GlobalTables | undefined;
+  #standbys: Standbys | undefined;
+  #member: Member | undefined;
+  #patterns: PatternWatch | undefined;
+  #probe: ReturnType<Cluster["ports"]["clock"]["startTimer"]> | undefined;
+  #isPaused = false;
+  #isClosed = false;
+  #hasEnded = false;
+  readonly #whenEnded: (() => void)[] = [];
+
+  constructor(
+    topology: Topology,
+    settings: ResolvedSettings,
+    ports: ApplicationPorts,
+    events: ApplicationEvents,
+  ) {
+    this.#topology = topology;
+    this.#settings = settings;
+    this.#ports = ports;
+    this.#events = events;
+    this.#cache = cacheRoom(settings.cacheBytesMax);
+    const { cluster } = ports;
+    this.#changelogs = new LogReader(cluster, { readCommitted: this.#isExactlyOnce });
+    this.#followers = new LogReader(cluster, { readCommitted: this.#isExactlyOnce });
+    this.#lease = new Lease(cluster.ports.clock, settings.sessionTimeoutMs, () =>
+      this.#member?.confirm(),
+    );
+    this.#outlet = this.#makeOutlet(this.#lease);
+    this.#sender = new RecordSender(cluster, this.#outlet);
+    this.#lastLetters = new LastLetters(cluster, (sentence) => events.warn(sentence));
+    this.#leftState = new LeftState(cluster.ports.clock, ports.states, (task) => this.#uses(task));
+  }
+
+  get #isExactlyOnce(): boolean {
+    return this.#settings.guarantee === "exactly-once";
+  }
+
+  #makeOutlet(lease: Lease): Outlet {
+    const { cluster, processId, thread } = this.#ports;
+    const { compression, applicationId } = this.#settings;
+    if (!this.#isExactlyOnce) return new PlainOutlet(cluster, { compression, lingerMs: 5 }, lease);
+    return new TransactionalOutlet(cluster, {
+      compression,
+      lingerMs: 5,
+      transactionalId: `${applicationId}-${processId}-${thread}`,
+      transactionTimeoutMs: transactionTimeoutOf(this.#topology, this.#settings),
+    });
+  }
+
+  start(): void {
+    const { cluster } = this.#ports;
+    new TopicPreparation(cluster, this.#topology, this.#settings, (prepared) => {
+      if (this.#isClosed) return;
+      if (prepared instanceof StreamsError) return this.#events.failed(prepared);
+      this.#topology = prepared.topology;
+      this.#fillGlobals(() => {
+        if (!this.#isClosed) this.#join(prepared);
+      });
+    }).run();
+  }
+
+  /** Commits what is done and leaves the group. */
+  close(done: () => void): void {
+    if (this.#hasEnded) return done();
+    this.#whenEnded.push(done);
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#leftState.stop();
+    this.#patterns?.stop();
+    if (this.#probe !== undefined) this.#ports.cluster.ports.clock.stopTimer(this.#probe);
+    const end = (): void => {
+      this.#changelogs.close();
+      this.#followers.close();
+      this.#hasEnded = true;
+      for (const heard of this.#whenEnded.splice(0)) heard();
+    };
+    const say = (): void => this.#lastLetters.send(end);
+    if (this.#member === undefined) say();
+    else this.#member.close(say);
+  }
+
+  #fillGlobals(done: () => void): void {
+    if (this.#topology.globalStores.length === 0) return done();
+    const { cluster } = this.#ports;
+    this.#attempt(() => {
+      const surroundings = this.#surroundingsOf("global", new TaskCounts());
+      const globals = new GlobalTables(this.#topology, cluster, this.#followers, surroundings);
+      this.#globals = globals;
+      globals.fill(done, (reason) => this.#events.failed(reason));
+    });
+  }
+
+  #attempt(run: () => void): void {
+    try {
+      run();
+    } catch (reason) {
+      this.#events.failed(reason);
+    }
+  }
+
+  #join({ counts, topics, doubts }: Prepared): void {
+    const warn = (sentence: string): void => this.#events.warn(sentence);
+    doubts.forEach(warn);
+    checkRetention(this.#ports.cluster, topics, warn);
+    const { applicationId } = this.#settings;
+    const plans = new TaskPlans(this.#topology, applicationId, counts);
+    const consumer: GroupConsumer = this.#consumer(plans);
+    const world = this.#world(consumer);
+    const standbys = new Standbys(plans, world, this.#followers, {
+      warn,
+      warm: () => consumer.rejoin("the state of a task is where the task is to go"),
+    });
+    this.#standbys = standbys;
+    const around = { cluster: this.#ports.cluster, consumer, outlet: this.#outlet, standbys };
+    const member = new Member(around, this.#settings, plans, world, this.#events);
+    this.#member = member;
+    member.isPaused = this.#isPaused;
+    consumer.subscribe([
+      ...new Set(plans.all.flatMap(({ inputs }) => inputs.map(({ topic }) => topic))),
+    ]);
+    member.start();
+    this.#leftState.start();
+    this.#patterns = new PatternWatch(this.#ports.cluster, this.#topology, this.#settings, () =>
+      this.#events.outdated?.(),
+    );
+    this.#patterns.look();
+  }
+
+  #consumer(plans: TaskPlans): GroupConsumer {
+    const { applicationId, offsetReset } = this.#settings;
+    const { sessionTimeoutMs, heartbeatIntervalMs, maxPollIntervalMs } = this.#settings;
+    const { metadataMaxAgeMs } = this.#settings;
+    const assignor = new TaskAssignor({
+      processId: this.#ports.processId,
+      sharing: { standbys: this.#settings.standbys, lagMax: this.#settings.recoveryLagMax },
+      plansFor: (counts) => this.#plansFor(counts, plans),
+      states: () => this.#stateSums(),
+      standingBy: (tasks, warmups) => {
+        // Another member may have found a new topic. Tasks stall while members disagree on their inputs.
+        this.#patterns?.look();
+        this.#standbys?.want(tasks, warmups);
+        if (warmups.length > 0 && !this.#isClosed) this.#lookAgain();
+      },
+    });
+    return new GroupConsumer(
+      this.#ports.cluster,
+      {
+        groupId: applicationId,
+        assignors: [assignor],
+        autoCommit: false,
+        readCommitted: this.#isExactlyOnce,
+        offsetReset: offsetResets(this.#topology, applicationId, offsetReset),
+        ...{ sessionTimeoutMs, heartbeatIntervalMs, maxPollIntervalMs, metadataMaxAgeMs },
+      },
+      {
+        assigned: (partitions, done) => this.#member!.assigned(partitions, done),
+        revoked: (partitions, done) => this.#member!.revoked(partitions, done),
+        lost: (partitions, done) => this.#member!.lost(partitions, done),
+      },
+      {
+        alive: (_identity, askedAtMs) => this.#lease.renew(askedAtMs),
+        decided: (_identity, _owned, _assigned, askedAtMs) => this.#lease.renew(askedAtMs),
+        expelled: () => this.#lease.end(),
+      },
+    );
+  }
+
+  /** A copy that has caught up may have been behind again when that was looked at. */
+  #lookAgain(): void {
+    const { clock } = this.#ports.cluster.ports;
+    if (this.#probe !== undefined) clock.stopTimer(this.#probe);
+    this.#probe = clock.startTimer(PROBE_MS, () => {
+      this.#member?.rejoin("tasks are still to move");
+    });
+  }
+
+  #uses(task: string): boolean {
+    const runs = this.#member?.tasks.some(({ plan }) => plan.id === task) === true;
+    return runs || this.#standbys?.follows(task) === true;
+  }
+
+  /** What this process has of each task's state. */
+  #stateSums(): ReadonlyMap<string, number> {
+    const left = this.#ports.states.taskIds().map((id) => [id, 0] as const);
+    const active = this.#member?.tasks ?? [];
+    return new Map([
+      ...left,
+      ...(this.#standbys?.sums() ?? []),
+      ...active.map((task) => [task.plan.id, task.stateSum] as const),
+    ]);
+  }
+
+  // ------------------------------------------------------------ for those who ask and steer
+
+  pause(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    if (this.#member !== undefined) this.#member.isPaused = isPaused;
+  }
+
+  /** One for each task here that has it; a global one is one. */
+  stores<S>(asked: StoreDefinition<S>): S[] {
+    const name = this.#topology.storeNameOf(asked.name);
+    const definition = name === asked.name ? asked : { ...asked, name };
+    const found = this.#globals?.store(definition);
+    if (found !== undefined) return [found];
+    return (this.#member?.tasks ?? []).flatMap((task) => task.store(definition) ?? []);
+  }
+
+  metrics(): Metric[] {
+    const member = this.#member;
+    if (member === undefined) return [];
+    const threadId = `${this.#ports.processId}-${this.#ports.thread}`;
+    return [
+      ...member.counts.metrics(threadId, this.#ports.cluster.ports.clock.monotonicMs()),
+      ...member.tasks.flatMap((task) => task.metrics(threadId)),
+      ...(this.#standbys?.metrics(threadId) ?? []),
+      ...this.#sender.metrics(threadId),
+    ];
+  }
+
+  /** For whoever shares the tasks out. Topics may have grown, or gone, since the application began. */
+  #plansFor(counts: ReadonlyMap<string, number>, known: TaskPlans): TaskPlans {
+    const subscribed = new Set(known.all.flatMap(({ inputs }) => inputs.map(({ topic }) => topic)));
+    try {
+      // Those of global tables are no matter of the group.
+      return this.#plansOf((topic) =>
+        subscribed.has(topic) ? counts.get(topic) : this.#countOf(topic),
+      );
+    } catch {
+      // A broker that has just started may not know them yet.
+      this.#lookForTopics(1);
+      return known;
+    }
+  }
+
+  /** They are there again, or the application cannot go on. */
+  #lookForTopics(attempt: number): void {
+    const { cluster } = this.#ports;
+    cluster.backOff(attempt, () => {
+      cluster.refresh(null, (outcome) => {
+        if (this.#isClosed) return;
+        try {
+          if (outcome.ok) this.#plansOf((topic) => this.#countOf(topic));
+        } catch (reason) {
+          if (attempt >= LOOKS_MAX) return this.#events.failed(reason);
+          return this.#lookForTopics(attempt + 1);
+        }
+        if (outcome.ok) this.#member?.rejoin("topics are there again");
+        else this.#lookForTopics(attempt);
+      });
+    });
+  }
+
+  #countOf(topic: string): number | undefined {
+    return this.#ports.cluster.topic(topic)?.partitions.size;
+  }
+
+  /** `countOf`: by the names that brokers know. */
+  #plansOf(countOf: (topic: string) => number | undefined): TaskPlans {
+    const { applicationId } = this.#settings;
+    const count = (name: string): number | undefined =>
+      countOf(fullNameOf(this.#topology, applicationId, name));
+    const counts = partitionCountsOf(this.#topology, count, count);
+    return new TaskPlans(this.#topology, applicationId, counts);
+  }
+
+  // ------------------------------------------------------------ what tasks are given
+
+  #world(consumer: GroupConsumer): TaskWorld {
+    const { applicationId, bufferedRecordsMax, maxTaskIdleMs } = this.#settings;
+    const { clock } = this.#ports.cluster.ports;
+    return {
+      topology: this.#topology,
+      applicationId,
+      sender: this.#sender,
+      changelogs: this.#changelogs,
+      bufferedRecordsMax,
+      maxTaskIdleMs,
+      silentAfterMs: (plan) => silentAfterMs(plan, this.#topology, this.#settings),
+      readCommitted: this.#isExactlyOnce,
+      monotonicMs: () => clock.monotonicMs(),
+      wallMs: () => clock.wallMs(),
+      plansNow: () => this.#plansOf((topic) => this.#countOf(topic)),
+      topicIdOf: (topic) => this.#ports.cluster.topic(topic)?.topicId,
+      positionOf: (partition) => consumer.position(partition),
+      committed: (partitions, done) => consumer.committed(partitions, done),
+      later: (delayMs, run) => void clock.startTimer(delayMs, run),
+      warn: (sentence) => this.#events.warn(sentence),
+      openState: ({ id, stores }, changed) => {
+        const backEnd = this.#ports.states.open(id);
+        try {
+          return new TaskState({
+            ...{ stores, backEnd, changed, cache: this.#cache },
+            full: () => this.#member?.wantCommit(),
+            warn: (sentence) => this.#events.warn(sentence),
+            nowMs: () => clock.monotonicMs(),
+          });
+        } catch (reason) {
+          backEnd.close();
+          throw reason;
+        }
+      },
+      surroundingsOf: ({ plan, counts }, state) => ({
+        ...this.#surroundingsOf(plan.id, counts),
+        rowsOf: (store) => state.rowsOf(store),
+        ...(this.#globals && { globalStores: this.#globals.stores }),
+      }),
+    };
+  }
+
+  #surroundingsOf(taskId: string, counts: TaskCounts): Omit<TaskSurroundings, "rowsOf"> {
+    const { applicationId, emitIntervalMs } = this.#settings;
+    return {
+      applicationId,
+      taskId,
+      collector: this.#sender,
+      wallTimeMs: () => this.#ports.cluster.ports.clock.wallMs(),
+      cache: this.#cache,
+      emitIntervalMs,
+      ...errorPolicy(
+        this.#settings,
+        (record) => this.#sender.send(record),
+        (record) => this.#lastLetters.keep(record),
+      ),
+      callEnded: () => this.#member?.called(),
+      monotonicMs: () => this.#ports.cluster.ports.clock.monotonicMs(),
+      dropped: () => {
+        counts.dropped += 1;
+      },
+      commitWanted: () => this.#member?.wantCommit(),
+    };
+  }
+}

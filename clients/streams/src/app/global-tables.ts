@@ -1,0 +1,91 @@
+// Tables that every instance has whole: all partitions of their topics are read before the first task runs, and on from
+// there.
+
+import type { Cluster } from "../../../node/src/cluster.ts";
+import { MemoryBackEnd } from "../state/memory-back-end.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { TaskState } from "../state/task-state.ts";
+import type { TaskSurroundings } from "../task/surroundings.ts";
+import { Task } from "../task/task.ts";
+import type { Topology } from "../topology/topology.ts";
+import type { LogReader } from "./log-reader.ts";
+import { openToRead } from "./stores-to-read.ts";
+
+export class GlobalTables {
+  readonly #topology: Topology;
+  readonly #cluster: Cluster;
+  readonly #reader: LogReader;
+  readonly #state: TaskState;
+  readonly #task: Task;
+
+  constructor(
+    topology: Topology,
+    cluster: Cluster,
+    reader: LogReader,
+    surroundings: Omit<TaskSurroundings, "rowsOf">,
+  ) {
+    this.#topology = topology;
+    this.#cluster = cluster;
+    this.#reader = reader;
+    this.#state = new TaskState({
+      stores: topology.globalStores.map(({ store }) => store),
+      backEnd: new MemoryBackEnd(),
+      // They are their own changelogs.
+      changed: () => {},
+    });
+    const parts = topology.subtopologies().filter(({ isGlobal }) => isGlobal);
+    this.#task = new Task(
+      topology,
+      parts.flatMap(({ nodes }) => nodes),
+      { ...surroundings, cache: undefined, rowsOf: (store) => this.#state.rowsOf(store) },
+    );
+  }
+
+  /** By name, for tasks that look rows up. */
+  get stores(): ReadonlyMap<string, unknown> {
+    return this.#task.stores;
+  }
+
+  /** For those who ask from outside; undefined: there is no such table. */
+  store<S>(definition: StoreDefinition<S>): S | undefined {
+    if (!this.#topology.globalStores.some(({ store }) => store.name === definition.name)) {
+      return undefined;
+    }
+    return openToRead(definition, this.#state.rowsOf(definition), this.#task.streamTimeMs);
+  }
+
+  /** `done`: all is there that was when reading began. */
+  fill(done: () => void, failed: (reason: unknown) => void): void {
+    const partitions = this.#topology.globalStores.flatMap(({ source }) => {
+      const node = this.#topology.nodes.get(source)!;
+      const topics = node.kind === "source" ? node.topics : [];
+      return topics.flatMap((topic) =>
+        [...(this.#cluster.topic(topic)?.partitions.keys() ?? [])].map((partition) => ({
+          topic,
+          partition,
+        })),
+      );
+    });
+    let left = partitions.length;
+    if (left === 0) return done();
+    for (const { topic, partition } of partitions) {
+      const queue = this.#task.addPartition(topic, partition);
+      this.#reader.read(
+        { topic, partition },
+        {
+          found: (startOffset) => startOffset,
+          records: (records) => {
+            queue.add(records);
+            while (this.#task.processNext());
+            this.#state.commit(new Map());
+          },
+          caughtUp: () => {
+            left -= 1;
+            if (left === 0) done();
+          },
+          failed,
+        },
+      );
+    }
+  }
+}

@@ -1,0 +1,111 @@
+// An application that an error does not end, where somebody says so: it leaves its group, and begins anew from the last
+// commit after a pause. It also begins anew, without a pause, when its patterns match other topics.
+
+import type { Cluster } from "../../../node/src/cluster.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { Application, ApplicationEvents } from "./application.ts";
+import type { Metric } from "./metrics.ts";
+import type { ErrorPolicy } from "./settings.ts";
+
+type Clock = Cluster["ports"]["clock"];
+
+const PAUSE_MS = 1_000;
+const PAUSE_MS_MAX = 30_000;
+/** Who has run for so long is not in a circle of errors. */
+const RAN_WELL_MS = 60_000;
+
+export class LastingApplication {
+  readonly #make: (events: ApplicationEvents) => Application;
+  readonly #policy: ErrorPolicy;
+  readonly #clock: Clock;
+  readonly #events: ApplicationEvents;
+  #application: Application;
+  #isPaused = false;
+  #isClosed = false;
+  #isAway = false;
+  #beganMs: number;
+  #pauseMs = PAUSE_MS;
+  #timer: ReturnType<Clock["startTimer"]> | undefined;
+
+  constructor(
+    make: (events: ApplicationEvents) => Application,
+    policy: ErrorPolicy,
+    clock: Clock,
+    events: ApplicationEvents,
+  ) {
+    this.#make = make;
+    this.#policy = policy;
+    this.#clock = clock;
+    this.#events = events;
+    this.#beganMs = clock.monotonicMs();
+    this.#application = this.#next();
+  }
+
+  #next(): Application {
+    const application: Application = this.#make({
+      ...this.#events,
+      failed: (reason) => {
+        if (application === this.#application) this.#failed(reason);
+      },
+      outdated: () => this.#replace(),
+    });
+    return application;
+  }
+
+  #failed(reason: unknown): void {
+    const error = reason instanceof Error ? reason : new Error(String(reason));
+    const verdict = typeof this.#policy === "string" ? this.#policy : this.#policy(error);
+    // A function that only logs the error says nothing.
+    if (verdict !== "restart" || this.#isClosed) return this.#events.failed(error);
+    if (this.#isAway) return;
+    this.#isAway = true;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#beganMs > RAN_WELL_MS) this.#pauseMs = PAUSE_MS;
+    this.#events.warn(`it begins anew in ${this.#pauseMs} ms, for this error: ${error.message}`);
+    this.#events.running(false);
+    this.#application.close(() => {
+      if (this.#isClosed) return;
+      this.#timer = this.#clock.startTimer(this.#pauseMs, () => this.#beginAgain());
+      this.#pauseMs = Math.min(this.#pauseMs * 2, PAUSE_MS_MAX);
+    });
+  }
+
+  #replace(): void {
+    if (this.#isAway) return;
+    this.#isAway = true;
+    this.#events.running(false);
+    this.#application.close(() => this.#beginAgain());
+  }
+
+  #beginAgain(): void {
+    if (this.#isClosed) return;
+    this.#isAway = false;
+    this.#beganMs = this.#clock.monotonicMs();
+    this.#application = this.#next();
+    this.#application.pause(this.#isPaused);
+    this.#application.start();
+  }
+
+  start(): void {
+    this.#application.start();
+  }
+
+  close(done: () => void): void {
+    this.#isClosed = true;
+    if (this.#timer !== undefined) this.#clock.stopTimer(this.#timer);
+    this.#application.close(done);
+  }
+
+  pause(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    this.#application.pause(isPaused);
+  }
+
+  stores<S>(definition: StoreDefinition<S>): S[] {
+    return this.#application.stores(definition);
+  }
+
+  metrics(): Metric[] {
+    return this.#application.metrics();
+  }
+}

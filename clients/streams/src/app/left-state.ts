@@ -1,0 +1,59 @@
+// State of tasks that have gone to other processes: it is kept for a while, since they may come back, and removed then. What
+// is in memory would stay there as long as the process.
+
+import type { Cluster } from "../../../node/src/cluster.ts";
+import type { StateDirectory } from "../state/back-end.ts";
+
+type Clock = Cluster["ports"]["clock"];
+
+/** As Java's `state.cleanup.delay.ms`. */
+const KEPT_MS = 600_000;
+const LOOK_EVERY_MS = 60_000;
+
+export class LeftState {
+  readonly #clock: Clock;
+  readonly #states: StateDirectory;
+  readonly #isInUse: (task: string) => boolean;
+  /** By task, when it was first seen that nobody uses it. */
+  readonly #leftAtMs = new Map<string, number>();
+  #timer: ReturnType<Clock["startTimer"]> | undefined;
+
+  /** `isInUse`: the task runs here, or this process stands by for it. */
+  constructor(clock: Clock, states: StateDirectory, isInUse: (task: string) => boolean) {
+    this.#clock = clock;
+    this.#states = states;
+    this.#isInUse = isInUse;
+  }
+
+  start(): void {
+    // Nobody here knows what other threads use.
+    if (this.#states.isShared === true) return;
+    this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
+      try {
+        this.#look();
+      } catch {
+        // What the disk does not let go of now may go later.
+      }
+      this.start();
+    });
+  }
+
+  stop(): void {
+    if (this.#timer !== undefined) this.#clock.stopTimer(this.#timer);
+  }
+
+  #look(): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const task of this.#states.taskIds()) {
+      if (this.#isInUse(task)) {
+        this.#leftAtMs.delete(task);
+        continue;
+      }
+      const leftAtMs = this.#leftAtMs.get(task) ?? nowMs;
+      this.#leftAtMs.set(task, leftAtMs);
+      if (nowMs - leftAtMs < KEPT_MS) continue;
+      this.#states.remove(task);
+      this.#leftAtMs.delete(task);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+// What an application counts of itself, by the names that Kafka Streams has for it.
+
+import type { StoreUsage } from "../state/task-state.ts";
+
+export type Metric = {
+  readonly name: string;
+  readonly group: string;
+  readonly tags: Readonly<Record<string, string>>;
+  readonly value: number | string;
+};
+
+/** Of one member of the group. Times in milliseconds. */
+export class MemberCounts {
+  readonly #startedMs: number;
+  processed = 0;
+  processMs = 0;
+  commits = 0;
+  commitMs = 0;
+  pollMs = 0;
+
+  constructor(nowMs: number) {
+    this.#startedMs = nowMs;
+  }
+
+  metrics(threadId: string, nowMs: number): Metric[] {
+    const aliveMs = Math.max(1, nowMs - this.#startedMs);
+    const told = {
+      "process-total": this.processed,
+      "process-rate": (this.processed * 1_000) / aliveMs,
+      "process-latency-avg": mean(this.processMs, this.processed),
+      "process-ratio": this.processMs / aliveMs,
+      "commit-total": this.commits,
+      "commit-rate": (this.commits * 1_000) / aliveMs,
+      "commit-latency-avg": mean(this.commitMs, this.commits),
+      "commit-ratio": this.commitMs / aliveMs,
+      "poll-ratio": this.pollMs / aliveMs,
+    };
+    return metricsOf("stream-thread-metrics", { "thread-id": threadId }, told);
+  }
+}
+
+/** Of one task. */
+export class TaskCounts {
+  processed = 0;
+  dropped = 0;
+  latenessMs = 0;
+
+  metrics(threadId: string, taskId: string, recordsLeft: number): Metric[] {
+    const told = {
+      "process-total": this.processed,
+      "dropped-records-total": this.dropped,
+      "record-lateness-avg": mean(this.latenessMs, this.processed),
+      "restore-remaining-records-total": recordsLeft,
+    };
+    return metricsOf("stream-task-metrics", { "thread-id": threadId, "task-id": taskId }, told);
+  }
+}
+
+/** Of the stores of one task, wherever it runs. */
+export function storeMetrics(
+  threadId: string,
+  taskId: string,
+  stores: readonly StoreUsage[],
+): Metric[] {
+  return stores.flatMap(({ store, gets, puts, restoredCount }) => {
+    const tags = { "thread-id": threadId, "task-id": taskId, "state-id": store };
+    const told = { "get-total": gets, "put-total": puts, "restore-total": restoredCount };
+    return metricsOf("stream-state-metrics", tags, told);
+  });
+}
+
+export function metricsOf(
+  group: string,
+  tags: Metric["tags"],
+  values: Readonly<Record<string, number | string>>,
+): Metric[] {
+  return Object.entries(values).map(([name, value]) => ({ name, group, tags, value }));
+}
+
+function mean(sum: number, count: number): number {
+  return count === 0 ? 0 : sum / count;
+}

@@ -1,0 +1,193 @@
+// Before an application runs: are the topics there that it reads, and do they fit together? Its own ones are made where
+// they are missing.
+
+import { ErrorCode, describeError } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
+import type { CreateTopicsResponse } from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
+import type { TopicPlan } from "../../../node/src/admin.ts";
+import { Admin } from "../../../node/src/admin.ts";
+import type { Cluster } from "../../../node/src/cluster.ts";
+import { StreamsError } from "../streams-error.ts";
+import { withMatchingTopics } from "../topology/patterns.ts";
+import type { Topology } from "../topology/topology.ts";
+import { chooseNames } from "./choose-names.ts";
+import type { InternalTopic } from "./internal-topics.ts";
+import { internalTopicNamesOf, internalTopicsOf } from "./internal-topics.ts";
+import type { PartitionCounts } from "./partition-counts.ts";
+import { partitionCountsOf, sourceTopicsOf } from "./partition-counts.ts";
+import { fullNameOf } from "./task-plan.ts";
+import type { ResolvedSettings } from "./settings.ts";
+
+export type Prepared = {
+  /** The topology to run: with the names that its state has, and the topics that its patterns match. */
+  readonly topology: Topology;
+  readonly counts: PartitionCounts;
+  /** Those of the application, as they should be. */
+  readonly topics: readonly InternalTopic[];
+  /** What somebody should look at, in sentences. */
+  readonly doubts: readonly string[];
+};
+
+type Done = (prepared: Prepared | StreamsError) => void;
+
+/** What was made a moment ago may not be known to every broker yet. */
+const ATTEMPTS_MAX = 6;
+const LETTER_ATTEMPTS_MAX = 3;
+const metadataApi = { request: MetadataRequest, response: MetadataResponse };
+
+export class TopicPreparation {
+  readonly #cluster: Cluster;
+  readonly #given: Topology;
+  /** Chosen anew in each attempt. */
+  #topology: Topology;
+  readonly #settings: ResolvedSettings;
+  readonly #done: Done;
+  #silentSinceMs: number | undefined;
+
+  constructor(cluster: Cluster, topology: Topology, settings: ResolvedSettings, done: Done) {
+    this.#cluster = cluster;
+    this.#given = topology;
+    this.#topology = topology;
+    this.#settings = settings;
+    this.#done = done;
+  }
+
+  /** What is wrong may have been so for a moment only. */
+  run(attempt = 1): void {
+    this.#cluster.refresh(null, (outcome) => {
+      if (!outcome.ok) return this.#wait(`the cluster does not answer: ${outcome.detail}`);
+      this.#silentSinceMs = undefined;
+      try {
+        this.#make(attempt);
+      } catch (reason) {
+        if (!(reason instanceof StreamsError)) throw reason;
+        this.#again(attempt, reason.message);
+      }
+    });
+  }
+
+  /** Whoever was there a moment ago comes back. */
+  #wait(why: string): void {
+    const nowMs = this.#cluster.ports.clock.monotonicMs();
+    this.#silentSinceMs ??= nowMs;
+    const isLate = nowMs - this.#silentSinceMs > this.#settings.taskTimeoutMs;
+    if (isLate || this.#cluster.isClosed) return this.#done(new StreamsError(why));
+    this.#cluster.backOff(ATTEMPTS_MAX, () => this.run());
+  }
+
+  #again(attempt: number, why: string): void {
+    if (attempt >= ATTEMPTS_MAX || this.#cluster.isClosed) return this.#done(new StreamsError(why));
+    this.#cluster.backOff(attempt, () => this.run(attempt + 1));
+  }
+
+  #make(attempt: number): void {
+    const { applicationId, topicConfigs, replicationFactor } = this.#settings;
+    const countOf = (topic: string): number | undefined =>
+      this.#cluster.topic(topic)?.partitions.size;
+    const exists = (topic: string): boolean => countOf(topic) !== undefined;
+    const { topology: named, doubt } = chooseNames(this.#given, this.#settings, exists);
+    const topology = withMatchingTopics(named, this.#cluster.topicNames(), this.#settings);
+    this.#topology = topology;
+    const ownCountOf = (topic: string): number | undefined =>
+      countOf(fullNameOf(this.#topology, applicationId, topic));
+    const counts = partitionCountsOf(this.#topology, countOf, ownCountOf);
+    const wanted = internalTopicsOf(this.#topology, applicationId, counts, topicConfigs);
+    const missing = wanted.filter((topic) => !this.#isThere(topic));
+    const plans = missing.map((topic) => ({ ...topic, replicationFactor }));
+    if (plans.length > 0) return this.#create(plans, attempt);
+    const sinks = this.#missingSinks();
+    const letters = this.#missingLetters();
+    const names = [...sinks, ...letters];
+    // An application can do without dead letters, until a record fails.
+    const isAsked = sinks.length > 0 || (letters.length > 0 && attempt < LETTER_ATTEMPTS_MAX);
+    if (isAsked) return this.#askFor(names, attempt);
+    const doubts = letters.map(
+      (name) =>
+        `records that fail are to go to ${name}, which the cluster does not have: create it, or nothing can be committed when one does`,
+    );
+    doubts.push(...(doubt === undefined ? this.#unused() : [doubt]), ...this.#unequal(counts));
+    this.#done({ topology, counts, topics: wanted, doubts });
+  }
+
+  /** Throws when it is there and of no use. */
+  #isThere({ name, partitions }: InternalTopic): boolean {
+    const count = this.#cluster.topic(name)?.partitions.size;
+    if (count === undefined || count === partitions) return count !== undefined;
+    throw new StreamsError(
+      `the application's topic ${name} has ${count} partitions and needs ${partitions}: what it reads has changed since it was made. Reset the application, or give it another applicationId`,
+    );
+  }
+
+  #create(plans: readonly TopicPlan[], attempt: number): void {
+    new Admin(this.#cluster).createTopics(plans, (outcome) => {
+      const refusal = outcome.ok ? refusalIn(outcome.value) : undefined;
+      if (refusal !== undefined) return this.#done(new StreamsError(refusal));
+      // Looked at again, with those that another instance has made meanwhile.
+      this.#again(
+        attempt,
+        outcome.ok ? "the application's topics were made, and are not there" : outcome.detail,
+      );
+    });
+  }
+
+  /** Some clusters make topics for whoever writes to them. */
+  #missingSinks(): string[] {
+    return [...this.#topology.nodes.values()].flatMap((node) => {
+      if (node.kind !== "sink" || typeof node.topic !== "string") return [];
+      const isOwn = this.#topology.repartitionTopics.has(node.topic);
+      return isOwn || this.#cluster.topic(node.topic) !== undefined ? [] : [node.topic];
+    });
+  }
+
+  #missingLetters(): string[] {
+    const { deadLetterTopic: name } = this.#settings;
+    return name === undefined || this.#cluster.topic(name) !== undefined ? [] : [name];
+  }
+
+  #askFor(names: readonly string[], attempt: number): void {
+    const topics = names.map((name) => ({ name }));
+    this.#cluster.callAny(metadataApi, { topics, allowAutoTopicCreation: true }, () => {
+      this.#again(
+        attempt,
+        `the application writes to ${names.join(", ")}, which the cluster does not have: create what is missing, or correct the name`,
+      );
+    });
+  }
+
+  #unused(): string[] {
+    const { applicationId } = this.#settings;
+    const names = new Set(internalTopicNamesOf(this.#topology, applicationId));
+    const prefix = `${applicationId}-`;
+    return this.#cluster
+      .topicNames()
+      .filter((name) => name.startsWith(prefix) && /-(changelog|repartition)$/.test(name))
+      .filter((name) => !names.has(name))
+      .map(
+        (name) =>
+          `the topic ${name} isn't used by this topology, and may hold state that the application is missing. Generated names change when operators are added or removed: to continue with that state, give its name to the operator's store or topic`,
+      );
+  }
+
+  #unequal(counts: PartitionCounts): string[] {
+    return this.#topology.merged.flatMap((sources) => {
+      const topics = sourceTopicsOf(this.#topology, sources);
+      if (new Set(topics.map((topic) => counts.get(topic))).size <= 1) return [];
+      const told = topics.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
+      return `records of these topics are aggregated together, and their partitions are not as many, so one key may have several results: ${told}. Put a repartition() before the aggregation`;
+    });
+  }
+}
+
+/** Undefined: all are there now, or may be after another attempt. */
+function refusalIn({ topics }: CreateTopicsResponse): string | undefined {
+  for (const { name, errorCode, errorMessage } of topics) {
+    const isPassing = errorCode === ErrorCode.NONE || describeError(errorCode).retriable;
+    if (isPassing || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+    const why = errorMessage ?? describeError(errorCode).name;
+    return `the application's topic ${name} cannot be made: ${why}`;
+  }
+  return undefined;
+}

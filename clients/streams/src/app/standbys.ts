@@ -1,0 +1,96 @@
+// Copies of state whose tasks run in other processes: they follow the changelogs, so that a task that comes here has
+// little left to read.
+
+import type { TaskState } from "../state/task-state.ts";
+import type { LogReader } from "./log-reader.ts";
+import type { Metric } from "./metrics.ts";
+import { storeMetrics } from "./metrics.ts";
+import { stateSumOf, StoreReading } from "./store-reading.ts";
+import type { TaskPlans } from "./task-plan.ts";
+import type { TaskWorld } from "./task-world.ts";
+
+export type StandbyEvents = {
+  warn(sentence: string): void;
+  /** A task that is to come here can come. */
+  warm(): void;
+};
+
+type Standby = { readonly state: TaskState; readonly reading: StoreReading };
+
+export class Standbys {
+  readonly #plans: TaskPlans;
+  readonly #world: TaskWorld;
+  readonly #reader: LogReader;
+  readonly #events: StandbyEvents;
+  readonly #following = new Map<string, Standby>();
+  #wanted: readonly string[] = [];
+  #isClosed = false;
+  /** They are to run here as soon as their state is here. */
+  #warmups = new Set<string>();
+
+  constructor(plans: TaskPlans, world: TaskWorld, reader: LogReader, events: StandbyEvents) {
+    this.#plans = plans;
+    this.#world = world;
+    this.#reader = reader;
+    this.#events = events;
+  }
+
+  /** What the group wants of this process, as soon as it does not run them itself. */
+  want(tasks: readonly string[], warmups: readonly string[]): void {
+    this.#wanted = [...new Set([...tasks, ...warmups])];
+    this.#warmups = new Set(warmups);
+  }
+
+  follows(task: string): boolean {
+    return this.#following.has(task);
+  }
+
+  /** By task, how far its stores are: a sum of offsets. */
+  sums(): [string, number][] {
+    return [...this.#following].map(([id, { state }]) => {
+      return [id, stateSumOf(this.#plans.named(id)!, state)];
+    });
+  }
+
+  metrics(threadId: string): Metric[] {
+    return [...this.#following].flatMap(([id, { state }]) => {
+      return storeMetrics(threadId, id, state.usage);
+    });
+  }
+
+  /** Begins and ends what has to be. */
+  follow(isRunning: (task: string) => boolean): void {
+    if (this.#isClosed) return;
+    for (const id of [...this.#following.keys()]) {
+      if (!this.#wanted.includes(id) || isRunning(id)) this.release(id);
+    }
+    for (const id of this.#wanted) {
+      const plan = this.#plans.named(id);
+      if (plan === undefined || this.#following.has(id) || isRunning(id)) continue;
+      const state = this.#world.openState(plan, () => {});
+      const reading = new StoreReading(plan, state, this.#world, this.#reader);
+      this.#following.set(id, { state, reading });
+      const isThere = (): void => {
+        if (this.#warmups.delete(id)) this.#events.warm();
+      };
+      reading.follow(isThere, (reason) => {
+        this.#events.warn(`the task ${id} has no standby here any more: ${String(reason)}`);
+        this.release(id);
+      });
+    }
+  }
+
+  /** Its state is needed elsewhere in this process, or by nobody. */
+  release(id: string): void {
+    const standby = this.#following.get(id);
+    if (standby === undefined) return;
+    this.#following.delete(id);
+    standby.reading.stop();
+    standby.state.close();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const id of [...this.#following.keys()]) this.release(id);
+  }
+}

@@ -1,0 +1,43 @@
+// What all tasks of a process have in common.
+
+import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
+import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
+import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
+import type { ChangelogRecord } from "../state/changelog-format.ts";
+import type { TaskState } from "../state/task-state.ts";
+import type { TaskSurroundings } from "../task/surroundings.ts";
+import type { Topology } from "../topology/topology.ts";
+import type { LiveTask } from "./live-task.ts";
+import type { LogReader } from "./log-reader.ts";
+import type { RecordSender } from "./record-sender.ts";
+import type { TaskPlan, TaskPlans } from "./task-plan.ts";
+
+export type TaskWorld = {
+  readonly topology: Topology;
+  readonly applicationId: string;
+  readonly sender: RecordSender;
+  readonly changelogs: LogReader;
+  readonly bufferedRecordsMax: number;
+  readonly maxTaskIdleMs: number;
+  /** Time goes on with the clock when a task gets nothing for so long; Infinity: never. */
+  silentAfterMs(plan: TaskPlan): number;
+  /** Nothing of an open transaction is read. */
+  readonly readCommitted: boolean;
+  monotonicMs(): number;
+  wallMs(): number;
+  /** Of the next record that will be read; undefined: not known yet. */
+  positionOf(partition: TopicPartition): number | undefined;
+  /** How far the group has come, by the key of the partition. */
+  committed(
+    partitions: readonly TopicPartition[],
+    done: (outcome: Outcome<ReadonlyMap<string, OffsetToCommit>>) => void,
+  ): void;
+  later(delayMs: number, run: () => void): void;
+  warn(sentence: string): void;
+  /** `changed` hears of every row that is put. */
+  openState(plan: TaskPlan, changed: (store: string, record: ChangelogRecord) => void): TaskState;
+  /** As the topics are now. */
+  plansNow(): TaskPlans;
+  topicIdOf(topic: string): string | undefined;
+  surroundingsOf(task: LiveTask, state: TaskState): TaskSurroundings;
+};

@@ -1,0 +1,117 @@
+// Rejects misspelt and mistyped options, which JavaScript callers get no type errors for. A store that silently got a
+// generated name would lose its state when the topology changes.
+
+import type { Rule } from "../../node/src/api/given-options.ts";
+import {
+  aBoolean,
+  aFunction,
+  aNumberFrom,
+  aText,
+  anything,
+  checkEntry,
+  checkGiven,
+  INT32_MAX,
+  listOf,
+  oneOf,
+} from "../../node/src/api/given-options.ts";
+
+const aSerde: Rule = {
+  wanted: "what writes and reads it, such as text or json()",
+  fits: (value) =>
+    typeof value === "object" && value !== null && "serialize" in value && "deserialize" in value,
+};
+
+const aStore: Rule = {
+  wanted: "what keyValueStore() and the like return",
+  fits: (value) => typeof value === "object" && value !== null && "open" in value,
+};
+
+export const aWholeNumber = (min: number, max: number): Rule => ({
+  wanted: `a whole number from ${min} to ${max}`,
+  fits: (value) => Number.isInteger(value) && Number(value) >= min && Number(value) <= max,
+});
+
+/** `anything`: the operator that takes the option validates it. */
+const rules = {
+  name: aText,
+  store: aText,
+  isMaterialized: aBoolean,
+  key: aSerde,
+  value: aSerde,
+  timestampOf: aFunction,
+  offsetReset: oneOf("earliest", "latest"),
+  partitionOf: aFunction,
+  partitionCount: aWholeNumber(1, INT32_MAX),
+  history: anything,
+  grace: anything,
+  within: anything,
+  before: anything,
+  after: anything,
+  retention: anything,
+  emit: oneOf("update", "close"),
+  until: anything,
+  maxRecords: aNumberFrom(1),
+  maxBytes: aNumberFrom(1),
+  whenFull: oneOf("emit", "stop"),
+  by: aFunction,
+  lookUp: aFunction,
+  onLate: aFunction,
+  concurrency: anything,
+  order: oneOf("key", "partition", "none"),
+  timeoutMs: aNumberFrom(0),
+  stores: listOf(aStore),
+  hasChangelog: aBoolean,
+  topics: listOf(aText),
+  parents: listOf(aText),
+  create: aFunction,
+} as const;
+
+export type OptionName = keyof typeof rules;
+
+/** `where`: which call took them. A pair of `key` and `value` is often passed where one of them would do. */
+export function checkOptions(where: string, options: unknown, names: readonly OptionName[]): void {
+  const all: OptionName[] = ["name", "key", "value", ...names];
+  if (names.includes("store")) all.push("isMaterialized");
+  checkGiven(where, options, Object.fromEntries(all.map((name) => [name, rules[name]])));
+}
+
+/**
+ * Checks types, and refuses an unknown name only if it's nearly a known one: programs pass one object of options to
+ * several of these calls. Returns `options`.
+ */
+export function checked<T>(where: string, options: T, names: readonly OptionName[] = []): T {
+  const all: OptionName[] = ["name", "key", "value", ...names];
+  checkEntry(where, options, Object.fromEntries(all.map((name) => [name, rules[name]])));
+  return options;
+}
+
+/** For serdes that can't be left out. */
+export function checkSerdes(where: string, serdes: Readonly<Record<string, unknown>>): void {
+  for (const [name, serde] of Object.entries(serdes)) {
+    if (!aSerde.fits(serde)) throw new TypeError(`${where}: ${name} has to be ${aSerde.wanted}`);
+  }
+}
+
+export function checkStore(
+  kind: string,
+  name: unknown,
+  options: { readonly key: unknown; readonly value: unknown },
+): void {
+  if (typeof name !== "string") throw new TypeError(`${kind} takes a name, and then options`);
+  const where = `${kind}("${name}")`;
+  const { key, value } = checked(where, options, ["hasChangelog"]);
+  checkSerdes(where, { key, value });
+}
+
+/** For those who read a topic: without these nothing can be read. */
+export function checkSource(
+  where: string,
+  options: { readonly key: unknown; readonly value: unknown },
+  names: readonly OptionName[] = [],
+): void {
+  checkOptions(where, options, ["timestampOf", "offsetReset", ...names]);
+  for (const what of ["key", "value"] as const) {
+    if (options[what] !== undefined) continue;
+    throw new TypeError(`${where} has to read ${what}s: say how, as { ${what}: text }`);
+  }
+}

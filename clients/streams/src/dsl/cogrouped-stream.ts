@@ -1,0 +1,203 @@
+// One table that several streams make together: each adds to the aggregate in its own way.
+//
+//   orders.groupByKey().cogroup(addOrder).cogroup(refunds.groupByKey(), addRefund).aggregate(() => noMoney, { value })
+
+import type { LateOption } from "../operators/late-records.ts";
+import type { KeptByKey } from "../operators/table-view.ts";
+import type { Merge } from "../operators/session-aggregation.ts";
+import { SessionAggregation } from "../operators/session-aggregation.ts";
+import { passing } from "../operators/stateless.ts";
+import { StreamAggregation } from "../operators/stream-aggregation.ts";
+import type { Processor } from "../processor.ts";
+import type { Serde } from "../serdes.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { Windowed } from "../windowed.ts";
+import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
+import { checkWindows } from "../windows.ts";
+import { checkOptions } from "../check-options.ts";
+import type { Adder, GroupedStream } from "./grouped-stream.ts";
+import type { PlanStep } from "./plan.ts";
+import { repartitioned } from "./repartition.ts";
+import type { ValueOption } from "./stream.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import { Table } from "./table.ts";
+import { storedRows } from "./table-rows.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+import { tableStore } from "./table-store.ts";
+import { checkFunctions } from "./untyped.ts";
+import { aggregating, windowProcessor } from "./windowed-stream.ts";
+import type { WindowedOptions } from "./windowed-table.ts";
+import { keptWindows } from "./windowed-table.ts";
+
+type CogroupedOptions<A> = Omit<WindowedOptions, "emit"> & ValueOption<A>;
+
+type Part<K, A> = {
+  readonly flow: Flow<K, unknown>;
+  readonly repartitionName: string | undefined;
+  readonly add: Adder<K, unknown, A>;
+};
+
+export class CogroupedStream<K, A> {
+  readonly #parts: readonly Part<K, A>[];
+
+  constructor(parts: readonly Part<K, A>[]) {
+    this.#parts = parts;
+  }
+
+  cogroup<V>(group: GroupedStream<K, V>, add: Adder<K, V, A>): CogroupedStream<K, A> {
+    checkFunctions("cogroup(group, add)", { add });
+    if (typeof group !== "object" || !("repartitionName" in group)) {
+      throw new TypeError("cogroup takes a grouped stream: call groupByKey() or groupBy() first");
+    }
+    const { flow, repartitionName } = group;
+    // Each function gets records of its own stream only.
+    const part = {
+      flow: flow as Flow<K, unknown>,
+      repartitionName,
+      add: add as Adder<K, unknown, A>,
+    };
+    return new CogroupedStream([...this.#parts, part]);
+  }
+
+  aggregate(
+    initial: () => A,
+    options: Named & StoreOption & HistoryOption & ValueOption<A> = {},
+  ): Table<K, A> {
+    checkFunctions("aggregate(initial, options)", { initial });
+    const { history } = options;
+    return cogrouped<K, K, A>(this.#parts, options, (name, key, value) => {
+      const store = tableStore(name, { key, value, history });
+      return { key, store, initial, create: (add) => new StreamAggregation(store, initial, add) };
+    });
+  }
+
+  windowedBy(windows: SessionWindows, options?: LateOption<K, unknown>): CogroupedSessions<K, A>;
+  windowedBy(
+    windows: TimeWindows | SlidingWindows,
+    options?: LateOption<K, unknown>,
+  ): CogroupedWindows<K, A>;
+  windowedBy(
+    windows: TimeWindows | SlidingWindows | SessionWindows,
+    options: LateOption<K, unknown> = {},
+  ): CogroupedWindows<K, A> | CogroupedSessions<K, A> {
+    checkWindows(windows);
+    checkOptions("windowedBy", options, ["onLate"]);
+    return windows.kind === "session"
+      ? new CogroupedSessions(this.#parts, windows, options)
+      : new CogroupedWindows(this.#parts, windows, options);
+  }
+}
+
+export class CogroupedWindows<K, A> {
+  readonly #parts: readonly Part<K, A>[];
+  readonly #windows: TimeWindows | SlidingWindows;
+  readonly #late: LateOption<K, unknown>;
+
+  constructor(
+    parts: readonly Part<K, A>[],
+    windows: TimeWindows | SlidingWindows,
+    late: LateOption<K, unknown>,
+  ) {
+    this.#parts = parts;
+    this.#windows = windows;
+    this.#late = late;
+  }
+
+  aggregate(initial: () => A, options: CogroupedOptions<A> = {}): Table<Windowed<K>, A> {
+    checkFunctions("aggregate(initial, options)", { initial });
+    const windows = this.#windows;
+    return cogrouped<K, Windowed<K>, A>(this.#parts, options, (name, key, value) => {
+      const kept = keptWindows(name, windows, { ...options, ...this.#late, key, value });
+      return {
+        ...kept,
+        initial,
+        create: (add) => windowProcessor(windows, kept.table, aggregating(initial, add)),
+      };
+    });
+  }
+}
+
+export class CogroupedSessions<K, A> {
+  readonly #parts: readonly Part<K, A>[];
+  readonly #windows: SessionWindows;
+  readonly #late: LateOption<K, unknown>;
+
+  constructor(parts: readonly Part<K, A>[], windows: SessionWindows, late: LateOption<K, unknown>) {
+    this.#parts = parts;
+    this.#windows = windows;
+    this.#late = late;
+  }
+
+  aggregate(
+    initial: () => A,
+    merge: Merge<K, A>,
+    options: CogroupedOptions<A> = {},
+  ): Table<Windowed<K>, A> {
+    checkFunctions("aggregate(initial, merge, options)", { initial, merge });
+    const windows = this.#windows;
+    return cogrouped<K, Windowed<K>, A>(this.#parts, options, (name, key, value) => {
+      const kept = keptWindows(name, windows, { ...options, ...this.#late, key, value });
+      return {
+        ...kept,
+        create: (add) =>
+          new SessionAggregation(windows, kept.table, aggregating(initial, add), merge),
+      };
+    });
+  }
+}
+
+type Kept<K, K2, A> = {
+  readonly key: Serde<K2>;
+  readonly store: StoreDefinition<KeptByKey<K2, A>>;
+  readonly graceMs?: number;
+  readonly initial?: () => A;
+  readonly create: (add: Adder<K, unknown, A>) => Processor<K, unknown, never, never>;
+};
+
+/** An operator for each stream, all on one store, and one behind them where their results come together. */
+function cogrouped<K, K2, A>(
+  parts: readonly Part<K, A>[],
+  options: Named & StoreOption & ValueOption<A>,
+  keep: (name: string, key: Serde<K>, value: Serde<A>) => Kept<K, K2, A>,
+): Table<K2, A> {
+  const { plan } = parts[0]!.flow;
+  const { name: given } = options;
+  checkOptions("aggregate of a cogroup", options, ["store", "history", "retention"]);
+  const storeName = plan.names.store("COGROUPKSTREAM-AGGREGATE-", options.store);
+  const flows = parts.map(({ flow, repartitionName }) =>
+    flow.isMarked ? repartitioned(flow, { name: repartitionName ?? storeName }) : flow,
+  );
+  const names = parts.map((_, n) =>
+    plan.names.operator("COGROUPKSTREAM-AGGREGATE-", given && `${given}-cogroup-agg-${n}`),
+  );
+  const name = plan.names.operator("COGROUPKSTREAM-MERGE-", given && `${given}-cogroup-merge`);
+  const value = knownSerde(options.value, "value", name);
+  const kept = keep(storeName, knownSerde(flows[0]!.key, "key", name), value);
+  const { key, store, graceMs } = kept;
+  const steps = parts.map(({ add }, n): PlanStep => {
+    const before = flows[n]!.step;
+    return plan.add({
+      name: names[n]!,
+      parents: [before],
+      ...(graceMs !== undefined && { graceMs }),
+      write: (topology) => {
+        topology.addStore(store);
+        const create = () => kept.create(add) as Processor;
+        const [parents, stores] = [[before.name], [storeName]];
+        topology.addProcessor(names[n]!, { parents, create, stores });
+      },
+    });
+  });
+  const step = plan.add({
+    name,
+    parents: steps,
+    write: (topology) => topology.addProcessor(name, { parents: names, create: passing() }),
+  });
+  const sources = flows.flatMap((flow) => flow.sources);
+  plan.copartition(...flows.map((flow) => flow.sources));
+  return new Table(
+    { plan, step, key, value, isMarked: false, sources },
+    storedRows(store, kept.initial),
+  );
+}

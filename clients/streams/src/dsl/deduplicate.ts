@@ -1,0 +1,57 @@
+// Streams without the repeats that senders make when they are not sure.
+
+import type { Duration } from "../duration.ts";
+import { millisecondsOf } from "../duration.ts";
+import { Deduplication } from "../operators/deduplication.ts";
+import type { StreamRecord } from "../record.ts";
+import { bytes } from "../serdes.ts";
+import { CountedWriter } from "../state/counted-bytes.ts";
+import { windowStore } from "../state/window-store.ts";
+import { checkOptions } from "../check-options.ts";
+import { repartitioned } from "./repartition.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { StoreOption } from "./table-store.ts";
+
+export type DeduplicateOptions<K, V> = Named &
+  StoreOption & {
+    /** For how long before and after a record its repeats are recognized, by the records' timestamps. */
+    readonly within: Duration;
+    /** What repeats have in common beside their key; left out: nothing else. `null`: this record is no repeat. */
+    readonly by?: (record: StreamRecord<K, V>) => string | null;
+  };
+
+export function deduplicated<K, V>(
+  given: Flow<K, V>,
+  options: DeduplicateOptions<K, V>,
+): Flow<K, V> {
+  checkOptions("deduplicate", options, ["store", "within", "by"]);
+  const { name: givenName, store: givenStore, within, by } = options;
+  const { names } = given.plan;
+  const name = names.operator("KSTREAM-DEDUPLICATE-", givenName);
+  const storeName = names.store("KSTREAM-DEDUPLICATE-", givenStore);
+  const withinMs = millisecondsOf(within, `the time within which ${name} looks for repeats`);
+  const flow = given.isMarked ? repartitioned(given, { name }) : given;
+  const { plan, step: before } = flow;
+  const keys = knownSerde(flow.key, "key", name);
+  const idOf = (record: StreamRecord<K, V>): Uint8Array | null => {
+    const key = record.key === null ? null : keys.serialize(record.key);
+    if (by === undefined) return key;
+    const id = by(record);
+    return id === null ? null : new CountedWriter().counted(key).raw(Buffer.from(id)).done();
+  };
+  // A late record may repeat one that was as late.
+  const retention = 2 * withinMs + 1;
+  const store = windowStore(storeName, { key: bytes, value: bytes, size: 0, retention });
+  const step = plan.add({
+    name,
+    parents: [before],
+    usesNullKeys: true,
+    write(topology) {
+      topology.addStore(store);
+      const create = () => new Deduplication({ store, idOf, withinMs });
+      topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
+    },
+  });
+  return { ...flow, step };
+}

@@ -1,0 +1,183 @@
+// Joins of tables where a row on the left names the key of its partner on the right. Both sides keep their partitions, and
+// write to each other by two topics.
+
+import { keepingNumberTexts } from "../json-numbers.ts";
+import { Resolver, Subscriber } from "../operators/foreign-key/left-side.ts";
+import type { Answer } from "../operators/foreign-key/messages.ts";
+import { answerSerde, subscriptionSerde } from "../operators/foreign-key/messages.ts";
+import {
+  FirstAnswer,
+  LaterAnswers,
+  SubscriptionKeeper,
+} from "../operators/foreign-key/right-side.ts";
+import { subscriptionStore } from "../operators/foreign-key/subscription-store.ts";
+import type { TableView } from "../operators/table-view.ts";
+import type { Serde } from "../serdes.ts";
+import { bytes, serdeOf } from "../serdes.ts";
+import type { PartitionOf } from "../topology/nodes.ts";
+import type { Topology } from "../topology/topology.ts";
+import { checkOptions } from "../check-options.ts";
+import type { Names } from "./names.ts";
+import type { Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { TableRow, Table, TableOptions } from "./table.ts";
+import type { Joined } from "./table-join.ts";
+import { RowsOnDemand } from "./table-rows.ts";
+import type { StoreOption } from "./table-store.ts";
+import { tableStore } from "./table-store.ts";
+
+export type ForeignKeyJoining<K, V, KF, VF, VOut> = {
+  readonly left: Table<K, V>;
+  readonly right: Table<KF, VF>;
+  readonly foreignKey: (row: TableRow<K, V>) => KF | null;
+  /** `null`: there is no joined row. */
+  readonly join: (left: V | null, right: VF | null, key: K) => VOut | null;
+  readonly isLeft: boolean;
+  readonly options: TableOptions<VOut>;
+};
+
+export function joinedByForeignKey<K, V, KF, VF, VOut>(
+  joining: ForeignKeyJoining<K, V, KF, VF, VOut>,
+): Joined<K, VOut> {
+  const { left, right, options } = joining;
+  checkOptions("a join by foreign keys", options, ["store", "history"]);
+  const { plan } = left.flow;
+  const names = namesOf(plan.names, options);
+  const serdes = {
+    key: knownSerde(left.flow.key, "key", names.output),
+    value: knownSerde(left.flow.value, "value", names.output),
+    foreignKey: knownSerde(right.flow.key, "key", names.output),
+    answers: answerSerde(knownSerde(right.flow.value, "value", names.output)),
+  };
+  left.rows.tellOldValues(true);
+  // So that a filter need not delete what was never there, which all subscribers would be told.
+  right.rows.tellOldValues(true);
+  const views = { left: left.rows.view(), right: right.rows.view() };
+  const parts = { ...joining, names, serdes, views };
+  const make = () =>
+    tableStore(names.outputStore, {
+      key: serdes.key,
+      value: knownSerde(options.value, "value", names.output),
+      history: options.history,
+    });
+  const rows = new RowsOnDemand(make, options);
+  const step = plan.add({
+    name: names.output,
+    parents: [left.flow.step, right.flow.step],
+    write(topology) {
+      writeSubscriptions(topology, parts);
+      writeAnswers(topology, parts);
+      writeResolver(topology, parts);
+      rows.write(topology, names.output, names.resolver);
+    },
+  });
+  plan.copartition([names.registrationSource], right.flow.sources);
+  plan.copartition([names.responseSource], left.flow.sources);
+  const sources = [...left.flow.sources, names.responseSource];
+  const flow = {
+    plan,
+    step,
+    key: serdes.key,
+    value: serdeOf(options.value),
+    isMarked: false,
+    sources,
+  };
+  return { flow, rows };
+}
+
+type Parts<K, V, KF, VF, VOut> = ForeignKeyJoining<K, V, KF, VF, VOut> & {
+  readonly names: ReturnType<typeof namesOf>;
+  readonly serdes: {
+    readonly key: Serde<K>;
+    readonly value: Serde<V>;
+    readonly foreignKey: Serde<KF>;
+    readonly answers: Serde<Answer<VF>>;
+  };
+  readonly views: { readonly left: TableView<K, V>; readonly right: TableView<KF, VF> };
+};
+
+function writeSubscriptions<K, V, KF, VF, VOut>(
+  topology: Topology,
+  { left, names, serdes, foreignKey, isLeft }: Parts<K, V, KF, VF, VOut>,
+): void {
+  const { key, value, foreignKey: foreignKeySerde } = serdes;
+  const topic = names.registration;
+  topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+  topology.addProcessor(names.subscriber, {
+    parents: [left.flow.step.name],
+    create: () => new Subscriber({ key, value, foreignKeySerde, foreignKey, isLeft }),
+  });
+  const written = { key: foreignKeySerde, value: subscriptionSerde };
+  topology.addSink(names.registrationSink, { parents: [names.subscriber], topic, ...written });
+  topology.addSource(names.registrationSource, { topics: [topic], ...written });
+}
+
+function writeAnswers<K, V, KF, VF, VOut>(
+  topology: Topology,
+  { right, names, serdes, views }: Parts<K, V, KF, VF, VOut>,
+): void {
+  const store = subscriptionStore(names.store);
+  topology.addStore(store);
+  topology.addProcessor(names.keeper, {
+    parents: [names.registrationSource],
+    create: () => new SubscriptionKeeper(store, serdes.foreignKey),
+    stores: [store.name],
+  });
+  topology.addProcessor(names.first, {
+    parents: [names.keeper],
+    create: () => new FirstAnswer(views.right),
+    stores: views.right.stores,
+  });
+  topology.addProcessor(names.later, {
+    parents: [right.flow.step.name],
+    create: () => new LaterAnswers(store, serdes.foreignKey),
+    stores: [store.name],
+  });
+  const topic = names.response;
+  topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+  topology.addSink(names.responseSink, {
+    parents: [names.first, names.later],
+    topic,
+    key: bytes,
+    value: serdes.answers,
+    partitionOf: toSubscriber,
+  });
+}
+
+function writeResolver<K, V, KF, VF, VOut>(
+  topology: Topology,
+  { names, serdes, views, join }: Parts<K, V, KF, VF, VOut>,
+): void {
+  const { key, value, answers } = serdes;
+  topology.addSource(names.responseSource, { topics: [names.response], key, value: answers });
+  topology.addProcessor(names.resolver, {
+    parents: [names.responseSource],
+    create: () => new Resolver({ left: views.left, value, join: keepingNumberTexts(join) }),
+    stores: views.left.stores,
+  });
+}
+
+const toSubscriber: PartitionOf = ({ value }) => (value as Answer<unknown>).partition;
+
+/** In the order of Kafka Streams. */
+function namesOf(names: Names, { name, store }: Named & StoreOption) {
+  const next = (prefix: string, ending: string): string =>
+    names.operator(`KTABLE-${prefix}`, name && `${name}-${ending}`);
+  const prefix = "FK-JOIN-SUBSCRIPTION-";
+  return {
+    registration: `${next(`${prefix}REGISTRATION-`, "subscription-registration")}-topic`,
+    subscriber: next(`${prefix}REGISTRATION-`, "subscription-registration-processor"),
+    registrationSink: next("SINK-", "subscription-registration-sink"),
+    registrationSource: next("SOURCE-", "subscription-registration-source"),
+    store: next(`${prefix}STATE-STORE-`, "subscription-store"),
+    keeper: next(`${prefix}PROCESSOR-`, "subscription-receive"),
+    first: next(`${prefix}PROCESSOR-`, "subscription-join-foreign"),
+    later: next(`${prefix}PROCESSOR-`, "foreign-join-subscription"),
+    response: `${next(`${prefix}RESPONSE-`, "subscription-response")}-topic`,
+    responseSink: next("SINK-", "subscription-response-sink"),
+    responseSource: next("SOURCE-", "subscription-response-source"),
+    resolver: next(`${prefix}RESPONSE-RESOLVER-PROCESSOR-`, "subscription-response-resolver"),
+    output: next("FK-JOIN-OUTPUT-", "result"),
+    outputStore: names.store("KTABLE-FK-JOIN-OUTPUT-", store),
+  };
+}

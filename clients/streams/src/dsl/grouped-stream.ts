@@ -1,0 +1,132 @@
+// A stream whose records are taken together by their keys.
+
+import type { LateOption } from "../operators/late-records.ts";
+import { StreamAggregation } from "../operators/stream-aggregation.ts";
+import type { StreamRecord } from "../record.ts";
+import type { Serde } from "../serdes.ts";
+import { int64 } from "../serdes.ts";
+import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
+import { checkWindows } from "../windows.ts";
+import { checkOptions } from "../check-options.ts";
+import { CogroupedStream } from "./cogrouped-stream.ts";
+import { repartitioned } from "./repartition.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import { Table } from "./table.ts";
+import { storedRows } from "./table-rows.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
+import { checkFunctions } from "./untyped.ts";
+import { SessionStream, WindowedStream } from "./windowed-stream.ts";
+
+/** `aggregate` is `null` for the first record of a key. To return `null` deletes the row. */
+export type Adder<K, V, A> = (aggregate: A, record: StreamRecord<K, V>) => A | null;
+
+export type AggregateOptions = Named & StoreOption & HistoryOption;
+
+type Aggregating<K, V, A> = {
+  readonly prefix: string;
+  readonly value: Serde<A> | undefined;
+  readonly initial: (() => A) | undefined;
+  readonly add: Adder<K, V, A>;
+};
+
+export class GroupedStream<K, V> {
+  /** For the other parts of the DSL. */
+  readonly flow: Flow<K, V>;
+  readonly repartitionName: string | undefined;
+
+  constructor(flow: Flow<K, V>, repartitionName: string | undefined) {
+    this.flow = flow;
+    this.repartitionName = repartitionName;
+    if (!flow.isMarked) flow.plan.noteMerged(flow.sources);
+  }
+
+  /** How many records there have been of each key. */
+  count(options: AggregateOptions = {}): Table<K, number> {
+    if (isUnnamedMaterialized(options)) this.flow.plan.names.materialized("KSTREAM-AGGREGATE-");
+    return this.#aggregate<number>(options, {
+      prefix: "KSTREAM-AGGREGATE-",
+      value: int64,
+      initial: () => 0,
+      add: (count) => count + 1,
+    });
+  }
+
+  /** The first value of a key, and then what the function makes of it and the next one. */
+  reduce(
+    add: (aggregate: V, value: V) => V | null,
+    options: AggregateOptions & { readonly value?: Serde<V> } = {},
+  ): Table<K, V> {
+    checkFunctions("reduce(add, options)", { add });
+    return this.#aggregate<V>(options, {
+      prefix: "KSTREAM-REDUCE-",
+      value: options.value ?? this.flow.value,
+      initial: undefined,
+      add: (aggregate, { value }) => add(aggregate, value),
+    });
+  }
+
+  aggregate<A>(
+    initial: () => A,
+    add: Adder<K, V, A>,
+    options: AggregateOptions & { readonly value?: Serde<A> } = {},
+  ): Table<K, A> {
+    checkFunctions("aggregate(initial, add, options)", { initial, add });
+    const { value } = options;
+    return this.#aggregate<A>(options, { prefix: "KSTREAM-AGGREGATE-", value, initial, add });
+  }
+
+  /** `tumbling("5m", { grace: "30s" })`, `hopping`, `sliding`, `session` or `unlimited`. */
+  windowedBy(windows: SessionWindows, options?: LateOption<K, V>): SessionStream<K, V>;
+  windowedBy(
+    windows: TimeWindows | SlidingWindows,
+    options?: LateOption<K, V>,
+  ): WindowedStream<K, V>;
+  windowedBy(
+    windows: TimeWindows | SlidingWindows | SessionWindows,
+    options: LateOption<K, V> = {},
+  ): WindowedStream<K, V> | SessionStream<K, V> {
+    checkWindows(windows);
+    checkOptions("windowedBy", options, ["onLate"]);
+    const { flow, repartitionName } = this;
+    const group = { flow, repartitionName, ...options };
+    return windows.kind === "session"
+      ? new SessionStream(group, windows)
+      : new WindowedStream(group, windows);
+  }
+
+  /** Begins a table that several streams make together; `aggregate` ends it. */
+  cogroup<A>(add: Adder<K, V, A>): CogroupedStream<K, A> {
+    checkFunctions("cogroup(add)", { add });
+    return new CogroupedStream<K, A>([]).cogroup(this, add);
+  }
+
+  #aggregate<A>(given: AggregateOptions, aggregating: Aggregating<K, V, A>): Table<K, A> {
+    checkOptions("count, reduce or aggregate", given, ["store", "history"]);
+    const { names } = this.flow.plan;
+    const { prefix, initial, add } = aggregating;
+    const storeName = names.store(prefix, given.store);
+    const name = names.operator(prefix, given.name);
+    const flow = this.flow.isMarked
+      ? repartitioned(this.flow, { name: this.repartitionName ?? storeName })
+      : this.flow;
+    const { plan, step: before, sources } = flow;
+    const key = knownSerde(flow.key, "key", name);
+    const value = knownSerde(aggregating.value, "value", name);
+    const store = tableStore(storeName, { key, value, history: given.history });
+    const step = plan.add({
+      name,
+      parents: [before],
+      write: (topology) => {
+        topology.addStore(store);
+        const create = () => new StreamAggregation(store, initial, add);
+        topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
+      },
+    });
+    return new Table(
+      { plan, step, key, value, isMarked: false, sources },
+      storedRows(store, initial),
+    );
+  }
+}

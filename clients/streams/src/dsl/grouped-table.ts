@@ -1,0 +1,141 @@
+// A table whose rows are taken together by another key. When a row changes, its group loses what the row was and gains
+// what it is.
+
+import { changeSerde } from "../change-serde.ts";
+import { TableAggregation } from "../operators/table-aggregation.ts";
+import type { Serde } from "../serdes.ts";
+import { int64 } from "../serdes.ts";
+import { checkOptions } from "../check-options.ts";
+import type { AggregateOptions } from "./grouped-stream.ts";
+import type { Flow } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { TableRow, Table } from "./table.ts";
+import type { TableRows } from "./table-rows.ts";
+import { storedRows } from "./table-rows.ts";
+import { tableStore } from "./table-store.ts";
+import { checkFunctions } from "./untyped.ts";
+
+/** `null` deletes the group. */
+export type GroupUpdate<K, V, A> = (aggregate: A, row: TableRow<K, V>) => A | null;
+
+type Aggregating<K, V, A> = {
+  readonly prefix: string;
+  readonly value: Serde<A> | undefined;
+  readonly initial: (() => A) | undefined;
+  readonly add: GroupUpdate<K, V, A>;
+  readonly remove: GroupUpdate<K, V, A>;
+};
+
+export type GroupedTableOptions<K, V> = {
+  /** Of rows by their group. */
+  readonly flow: Flow<K, V>;
+  /** Of the topic by way of which the rows of a group meet. */
+  readonly topic: string | undefined;
+  readonly tableOf: <A>(flow: Flow<K, A>, rows: TableRows<K, A>) => Table<K, A>;
+};
+
+function checkUpdates(
+  call: string,
+  given: object,
+  functions: Readonly<Record<string, unknown>>,
+): void {
+  checkFunctions(call, functions);
+  const other = Object.keys(given).find((name) => !Object.hasOwn(functions, name));
+  if (other === undefined) return;
+  throw new TypeError(`${other} is none of the functions: the call is ${call}`);
+}
+
+export class GroupedTable<K, V> {
+  readonly #options: GroupedTableOptions<K, V>;
+
+  constructor(options: GroupedTableOptions<K, V>) {
+    this.#options = options;
+  }
+
+  /** How many rows each group has. One that has none any more stays, with 0. */
+  count(options: AggregateOptions = {}): Table<K, number> {
+    return this.#aggregate<number>(options, {
+      prefix: "KTABLE-AGGREGATE-",
+      value: int64,
+      initial: () => 0,
+      add: (count) => count + 1,
+      remove: (count) => count - 1,
+    });
+  }
+
+  /** `remove` takes back what `add` has done with that value. */
+  reduce(
+    updates: Record<"add" | "remove", (aggregate: V, value: V) => V | null>,
+    options: AggregateOptions & { readonly value?: Serde<V> } = {},
+  ): Table<K, V> {
+    const { add, remove } = updates;
+    checkUpdates("reduce({ add, remove }, options)", updates, { add, remove });
+    return this.#aggregate<V>(options, {
+      prefix: "KTABLE-REDUCE-",
+      value: options.value ?? this.#options.flow.value,
+      initial: undefined,
+      add: (aggregate, { value }) => add(aggregate, value),
+      remove: (aggregate, { value }) => remove(aggregate, value),
+    });
+  }
+
+  aggregate<A>(
+    updates: { readonly initial: () => A } & Record<"add" | "remove", GroupUpdate<K, V, A>>,
+    options: AggregateOptions & { readonly value?: Serde<A> } = {},
+  ): Table<K, A> {
+    const { initial, add, remove } = updates;
+    const functions = { initial, add, remove };
+    checkUpdates("aggregate({ initial, add, remove }, options)", updates, functions);
+    const { value } = options;
+    return this.#aggregate<A>(options, { prefix: "KTABLE-AGGREGATE-", value, ...functions });
+  }
+
+  #aggregate<A>(given: AggregateOptions, aggregating: Aggregating<K, V, A>): Table<K, A> {
+    const { flow, topic, tableOf } = this.#options;
+    checkOptions("count, reduce or aggregate", given, ["store", "history"]);
+    const { names } = flow.plan;
+    const { prefix, initial, add, remove } = aggregating;
+    const storeName = names.store("KTABLE-AGGREGATE-", given.store);
+    const from = this.#repartitioned(topic ?? storeName, given.name);
+    const name = names.operator(prefix, given.name);
+    const { plan, step: before, sources } = from;
+    const key = knownSerde(flow.key, "key", name);
+    const value = knownSerde(aggregating.value, "value", name);
+    const store = tableStore(storeName, { key, value, history: given.history });
+    const step = plan.add({
+      name,
+      parents: [before],
+      write: (topology) => {
+        topology.addStore(store);
+        const create = () => new TableAggregation({ store, initial, add, remove });
+        topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
+      },
+    });
+    return tableOf({ plan, step, key, value, isMarked: false, sources }, storedRows(store));
+  }
+
+  /** Old and new values go by one topic, in one record if the row has stayed in its group. */
+  #repartitioned(name: string, operator: string | undefined): Flow<K, V> {
+    const { flow } = this.#options;
+    const { plan, step: before } = flow;
+    const nameOf = (prefix: string, ending: string): string =>
+      plan.names.operator(prefix, operator && `${operator}-${ending}`);
+    const sink = nameOf("KSTREAM-SINK-", "sink");
+    const source = nameOf("KSTREAM-SOURCE-", "source");
+    const topic = `${name}-repartition`;
+    return plan.shared(before, topic, () => {
+      const key = knownSerde(flow.key, "key", topic);
+      const value = changeSerde(knownSerde(flow.value, "value", topic));
+      const step = plan.add({
+        name: source,
+        parents: [before],
+        write: (topology) => {
+          topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+          topology.addSink(sink, { parents: [before.name], topic, key, value });
+          topology.addSource(source, { topics: [topic], key, value });
+        },
+      });
+      return { ...flow, step, sources: [source] };
+    });
+  }
+}

@@ -1,0 +1,58 @@
+// Writes a stream to a topic of the application and reads it back, so that equal keys are in one partition again.
+
+import { filtering, passing } from "../operators/stateless.ts";
+import type { PartitionOf } from "../topology/nodes.ts";
+import type { PlanStep } from "./plan.ts";
+import type { Flow } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+
+export type Repartitioning = {
+  /** Of the topic, without what is put around it. */
+  readonly name: string;
+  readonly partitionCount?: number | undefined;
+  readonly partitionOf?: PartitionOf | undefined;
+  /** Another operator that needs the same records by the same keys may read the topic, too. */
+  readonly isShared?: boolean;
+};
+
+export function repartitioned<K, V>(flow: Flow<K, V>, given: Repartitioning): Flow<K, V> {
+  const { plan, step } = flow;
+  const { isShared = true } = given;
+  const topic = given.name.endsWith("-repartition") ? given.name : `${given.name}-repartition`;
+  // One topic for all who need the records by their new keys.
+  const isForAll = plan.isOptimized && isShared && step.changesKey === true;
+  const isGenerated = /^KSTREAM.*-\d{10}$/.test(given.name) && !isForAll;
+  const nameOf = (prefix: string, ending: string): string =>
+    plan.names.operator(prefix, isGenerated ? undefined : `${topic}-${ending}`);
+  // They are given out even if the topic is there already, so that the next operators keep theirs.
+  const sink = nameOf("KSTREAM-SINK-", "sink");
+  const filter = nameOf("KSTREAM-FILTER-", "filter");
+  const source = nameOf("KSTREAM-SOURCE-", "source");
+  const make = (): Flow<K, V> => written(flow, given, { topic, sink, filter, source });
+  if (!isShared) return make();
+  return plan.shared(step, isForAll ? "for all" : topic, make);
+}
+
+type Names = { readonly [name in "topic" | "sink" | "filter" | "source"]: string };
+
+function written<K, V>(flow: Flow<K, V>, given: Repartitioning, names: Names): Flow<K, V> {
+  const { plan, step: before } = flow;
+  const { partitionCount, partitionOf } = given;
+  const { topic, sink, filter, source } = names;
+  const key = knownSerde(flow.key, "key", topic);
+  const value = knownSerde(flow.value, "value", topic);
+  const step: PlanStep = plan.add({
+    name: source,
+    parents: [before],
+    write: (topology) => {
+      const create = plan.keepsNullKeys(step)
+        ? passing()
+        : filtering((record) => record.key !== null);
+      topology.repartitionTopics.set(topic, { name: topic, partitionCount });
+      topology.addProcessor(filter, { parents: [before.name], create });
+      topology.addSink(sink, { parents: [filter], topic, key, value, partitionOf });
+      topology.addSource(source, { topics: [topic], key, value });
+    },
+  });
+  return { plan, step, key, value, isMarked: false, sources: [source] };
+}

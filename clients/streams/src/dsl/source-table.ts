@@ -1,0 +1,65 @@
+// Tables that are made of a topic, or of a stream.
+
+import { checkOptions } from "../check-options.ts";
+import type { Plan, PlanStep } from "./plan.ts";
+import { repartitioned } from "./repartition.ts";
+import type { SourceOptions } from "./streams-builder.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import { Table } from "./table.ts";
+import { RowsOnDemand } from "./table-rows.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+import { tableStore } from "./table-store.ts";
+
+export function sourceTable<K, V>(
+  plan: Plan,
+  topic: string,
+  options: SourceOptions<K, V> & StoreOption & HistoryOption,
+): Table<K, V> {
+  const { key, value, timestampOf, offsetReset, history } = options;
+  const storeName = plan.names.store(`${topic}-`, options.store);
+  const source = plan.names.operator("KSTREAM-SOURCE-", options.name && `${options.name}-source`);
+  const name = plan.names.operator("KTABLE-SOURCE-", options.name);
+  // The topic can restore the table, where it has exactly what the table has.
+  const hasChangelog = !plan.isOptimized || history !== undefined;
+  const make = () => tableStore(storeName, { key, value, history, hasChangelog });
+  const rows = new RowsOnDemand(make, options);
+  const step = plan.add({
+    name,
+    parents: [],
+    write: (topology) => {
+      topology.addSource(source, { topics: [topic], key, value, timestampOf, offsetReset });
+      rows.write(topology, name, source);
+      if (rows.store !== undefined && !hasChangelog)
+        topology.sourceChangelogs.set(storeName, topic);
+    },
+  });
+  return new Table({ plan, step, key, value, isMarked: false, sources: [source] }, rows);
+}
+
+/** Each record as an update of the row with its key. */
+export function tableOfStream<K, V>(
+  given: Flow<K, V>,
+  options: Named & StoreOption & HistoryOption,
+): Table<K, V> {
+  checkOptions("toTable", options, ["store", "history"]);
+  const { names } = given.plan;
+  const name = names.operator("KSTREAM-TOTABLE-", options.name);
+  const storeName = names.store("KSTREAM-TOTABLE-", options.store);
+  const flow = given.isMarked ? repartitioned(given, { name }) : given;
+  if (!given.isMarked) given.plan.noteMerged(given.sources);
+  const { plan, step: before } = flow;
+  const make = () =>
+    tableStore(storeName, {
+      key: knownSerde(flow.key, "key", name),
+      value: knownSerde(flow.value, "value", name),
+      history: options.history,
+    });
+  const rows = new RowsOnDemand(make, options);
+  const step: PlanStep = plan.add({
+    name,
+    parents: [before],
+    write: (topology) => rows.write(topology, name, before.name),
+  });
+  return new Table({ ...flow, step }, rows);
+}

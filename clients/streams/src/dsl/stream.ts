@@ -1,0 +1,421 @@
+// A stream of records, and what can be made of it.
+
+import {
+  branching,
+  filtering,
+  flatMapping,
+  flatMappingValues,
+  mapping,
+  mappingKeys,
+  mappingValues,
+  passing,
+  peeking,
+} from "../operators/stateless.ts";
+import type { AsyncOptions } from "../operators/async-mapping.ts";
+import { asyncMapping } from "../operators/async-mapping.ts";
+import type { Processor } from "../processor.ts";
+import type { StreamRecord } from "../record.ts";
+import type { JsonOfAnything, SerdeOf } from "../serdes.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { PartitionOf, ProcessorNode } from "../topology/nodes.ts";
+import { checked } from "../check-options.ts";
+import { GroupedStream } from "./grouped-stream.ts";
+import type { DeduplicateOptions } from "./deduplicate.ts";
+import { deduplicated } from "./deduplicate.ts";
+import type { GlobalTable } from "./global-table.ts";
+import { repartitioned } from "./repartition.ts";
+import { tableOfStream } from "./source-table.ts";
+import type { AnyJoin, AnyJoinOptions, Joinable } from "./stream-joins.ts";
+import { joinedStream } from "./stream-joins.ts";
+import type { GlobalJoinOptions, StreamTableJoinOptions } from "./stream-table-join.ts";
+import type { StreamJoinOptions } from "./stream-stream-join.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { requiredSerde } from "./surroundings.ts";
+import type { Table } from "./table.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+import type { Untyped } from "./untyped.ts";
+import { checkFunctions, untyped } from "./untyped.ts";
+
+export type KeyAndValue<K, V> = { readonly key: K; readonly value: V };
+export type KeyOption<K> = { readonly key?: SerdeOf<K> };
+export type ValueOption<V> = { readonly value?: SerdeOf<V> };
+
+export type ProcessorSupplier<K, V, KOut, VOut> = {
+  readonly create: () => Processor<K, V, KOut, VOut>;
+  readonly stores?: readonly StoreDefinition[];
+};
+
+export type RepartitionOptions<K, V> = Named &
+  KeyOption<K> &
+  ValueOption<V> & {
+    readonly partitionCount?: number;
+    readonly partitionOf?: PartitionOf;
+  };
+
+type Step<K, V> = Partial<Pick<Flow<K, V>, "isMarked">> &
+  Defined<Pick<Flow<K, V>, "key" | "value">> &
+  Partial<Pick<ProcessorNode, "callTimeoutMs">>;
+
+const ASYNC_OPTIONS = ["concurrency", "order", "timeoutMs"] as const;
+
+export class Stream<K, V> {
+  /** For the other parts of the DSL. */
+  readonly flow: Flow<K, V>;
+
+  constructor(flow: Flow<K, V>) {
+    this.flow = flow;
+  }
+
+  // ------------------------------------------------------------ one record at a time
+
+  filter(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
+    const { name } = checked("filter", options);
+    return this.#same("KSTREAM-FILTER-", name, filtering(untyped("filter(test)", test)));
+  }
+
+  filterNot(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
+    const { name } = checked("filterNot", options);
+    const fails = untyped("filterNot(test)", test);
+    return this.filter((record) => !fails(record), name === undefined ? {} : { name });
+  }
+
+  /** Another key and value. If only the value changes, `mapValues` saves a topic. */
+  map<K2, V2>(
+    to: (record: StreamRecord<K, V>) => KeyAndValue<K2, V2>,
+    options: Named & KeyOption<K2> & ValueOption<V2> = {},
+  ): Stream<K2, V2> {
+    const { name, key, value } = checked("map", options);
+    const create = mapping(untyped("map(to)", to));
+    return this.#next("KSTREAM-MAP-", name, create, { isMarked: true, ...given({ key, value }) });
+  }
+
+  mapValues<V2>(
+    to: (record: StreamRecord<K, V>) => V2,
+    options: Named & ValueOption<V2> = {},
+  ): Stream<K, V2> {
+    const { name, value } = checked("mapValues", options);
+    const create = mappingValues(untyped("mapValues(to)", to));
+    return this.#next("KSTREAM-MAPVALUES-", name, create, this.#withKey({ value }));
+  }
+
+  selectKey<K2>(
+    to: (record: StreamRecord<K, V>) => K2,
+    options: Named & KeyOption<K2> = {},
+  ): Stream<K2, V> {
+    const { name, key } = checked("selectKey", options);
+    const create = mappingKeys(untyped("selectKey(to)", to));
+    const { value } = this.flow;
+    const next = { isMarked: true, ...given({ key, value }) };
+    return this.#next("KSTREAM-KEY-SELECT-", name, create, next);
+  }
+
+  /** Any number of records of one. */
+  flatMap<K2, V2>(
+    to: (record: StreamRecord<K, V>) => Iterable<KeyAndValue<K2, V2>>,
+    options: Named & KeyOption<K2> & ValueOption<V2> = {},
+  ): Stream<K2, V2> {
+    const { name, key, value } = checked("flatMap", options);
+    const create = flatMapping(untyped("flatMap(to)", to));
+    const next = { isMarked: true, ...given({ key, value }) };
+    return this.#next("KSTREAM-FLATMAP-", name, create, next);
+  }
+
+  flatMapValues<V2>(
+    to: (record: StreamRecord<K, V>) => Iterable<V2>,
+    options: Named & ValueOption<V2> = {},
+  ): Stream<K, V2> {
+    const { name, value } = checked("flatMapValues", options);
+    const create = flatMappingValues(untyped("flatMapValues(to)", to));
+    return this.#next("KSTREAM-FLATMAPVALUES-", name, create, this.#withKey({ value }));
+  }
+
+  /** Looks at each record on its way. */
+  peek(look: (record: StreamRecord<K, V>) => void, options: Named = {}): Stream<K, V> {
+    const { name } = checked("peek", options);
+    return this.#same("KSTREAM-PEEK-", name, peeking(untyped("peek(look)", look)));
+  }
+
+  /**
+   * Each value becomes what the function resolves to. Many calls run at once, those of equal keys one after the other;
+   * a commit waits for them.
+   */
+  mapAsync<V2>(
+    to: (record: StreamRecord<K, V>) => PromiseLike<V2> | V2,
+    options: Named & ValueOption<V2> & AsyncOptions = {},
+  ): Stream<K, V2> {
+    const { name, value, ...others } = checked("mapAsync", options, ASYNC_OPTIONS);
+    const call = untyped("mapAsync(to)", to);
+    const { create, callTimeoutMs } = asyncMapping(call, others, false);
+    const next = { ...this.#withKey({ value }), callTimeoutMs };
+    return this.#next("KSTREAM-MAPASYNC-", name, create, next);
+  }
+
+  /** The same where nothing comes of it. */
+  forEachAsync(
+    take: (record: StreamRecord<K, V>) => unknown,
+    options: Named & AsyncOptions = {},
+  ): void {
+    const { name, ...others } = checked("forEachAsync", options, ASYNC_OPTIONS);
+    const call = untyped("forEachAsync(take)", take);
+    const { create, callTimeoutMs } = asyncMapping(call, others, true);
+    this.#next("KSTREAM-FOREACHASYNC-", name, create, { callTimeoutMs });
+  }
+
+  forEach(take: (record: StreamRecord<K, V>) => void, options: Named = {}): void {
+    const { name } = checked("forEach", options);
+    this.#same("KSTREAM-FOREACH-", name, peeking(untyped("forEach(take)", take)));
+  }
+
+  /**
+   * Each record goes to the first branch whose test holds, and to none if none does:
+   * `const { large, rest } = orders.split({ large: ({ value }) => value.count > 9, rest: () => true })`.
+   */
+  split<B extends string>(
+    tests: Readonly<Record<B, (record: StreamRecord<K, V>) => boolean>>,
+    options: Named = {},
+  ): Record<B, Stream<K, V>> {
+    const { name } = checked("split", options);
+    const { names } = this.flow.plan;
+    const splitter = names.operator("KSTREAM-BRANCH-", name);
+    const branches = (Object.keys(tests) as B[]).map((branch) => ({
+      branch,
+      name: names.operator("KSTREAM-BRANCHCHILD-", `${splitter}${branch}`),
+      test: untyped("split(tests)", tests[branch], branch),
+    }));
+    const all = this.#same("KSTREAM-BRANCH-", undefined, branching(branches), splitter);
+    return Object.fromEntries(
+      branches.map(({ branch, name: child }) => [
+        branch,
+        all.#same("", undefined, passing(), child),
+      ]),
+    ) as Record<B, Stream<K, V>>;
+  }
+
+  /** The records of both, in the order in which they are processed. */
+  merge(other: Stream<K, V>, options: Named = {}): Stream<K, V> {
+    const { name } = checked("merge", options);
+    const { plan, step, isMarked, sources } = this.flow;
+    if (!(other instanceof Stream)) throw new TypeError("merge takes a stream");
+    plan.mustBeOf(other.flow.plan);
+    const own = plan.names.operator("KSTREAM-MERGE-", name);
+    const parents = [step, other.flow.step];
+    const merged = plan.add({
+      name: own,
+      parents,
+      write: (topology) =>
+        topology.addProcessor(own, {
+          parents: parents.map((each) => each.name),
+          create: passing(),
+        }),
+    });
+    return new Stream({
+      ...this.flow,
+      step: merged,
+      isMarked: isMarked || other.flow.isMarked,
+      sources: [...sources, ...other.flow.sources],
+    });
+  }
+
+  /** Without records that repeat another one of the same key soon after it, or before it if they come late. */
+  deduplicate(options: DeduplicateOptions<K, V>): Stream<K, V> {
+    return new Stream(deduplicated(this.flow, options));
+  }
+
+  // ------------------------------------------------------------ processors
+
+  /** A processor of your own, which may forward any key. */
+  process<KOut, VOut>(
+    supplier: ProcessorSupplier<K, V, KOut, VOut>,
+    options: Named & KeyOption<KOut> & ValueOption<VOut> = {},
+  ): Stream<KOut, VOut> {
+    const { name, key, value } = checked("process", options);
+    const next = { isMarked: true, ...given({ key, value }) };
+    const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSOR-", name);
+    return this.#next("", undefined, supplier.create, next, supplier.stores, own);
+  }
+
+  /** A processor of your own that keeps each record's key. */
+  processValues<VOut>(
+    supplier: ProcessorSupplier<K, V, K, VOut>,
+    options: Named & ValueOption<VOut> = {},
+  ): Stream<K, VOut> {
+    const { name, value } = checked("processValues", options);
+    const next = this.#withKey({ value });
+    const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSVALUES-", name);
+    return this.#next("", undefined, supplier.create, next, supplier.stores, own);
+  }
+
+  // ------------------------------------------------------------ topics
+
+  /** Writes to a topic. One that a function chooses for each record has to be there. */
+  to(
+    topic: string | ((record: StreamRecord<K, V>) => string),
+    options: Named & KeyOption<K> & ValueOption<V> & { readonly partitionOf?: PartitionOf } = {},
+  ): void {
+    const { plan, step } = this.flow;
+    checked("to", options, ["partitionOf"]);
+    const name = plan.names.operator("KSTREAM-SINK-", options.name);
+    if (typeof topic !== "string") checkFunctions('to("topic") or to(topicOf)', { topicOf: topic });
+    const about = typeof topic === "string" ? `to("${topic}")` : name;
+    const key = requiredSerde(options.key ?? this.flow.key, "key", about);
+    const value = requiredSerde(options.value ?? this.flow.value, "value", about);
+    const { partitionOf } = options;
+    plan.add({
+      name,
+      parents: [step],
+      write: (topology) =>
+        topology.addSink(name, {
+          parents: [step.name],
+          topic: topic as string | Untyped<Exclude<typeof topic, string>>,
+          key,
+          value,
+          partitionOf,
+        }),
+    });
+  }
+
+  /** By way of a topic that the application makes, with as many partitions as are asked for. */
+  repartition(options: RepartitionOptions<K, V> = {}): Stream<K, V> {
+    const { plan } = this.flow;
+    checked("repartition", options, ["partitionCount", "partitionOf"]);
+    const name = options.name ?? plan.names.operator("KSTREAM-REPARTITION-");
+    const { partitionCount, partitionOf } = options;
+    const flow = { ...this.flow, ...given({ key: options.key, value: options.value }) };
+    return new Stream(repartitioned(flow, { name, partitionCount, partitionOf, isShared: false }));
+  }
+
+  // ------------------------------------------------------------ tables
+
+  /** Each record as an update of the row with its key; `null` deletes it. */
+  toTable(
+    options: Named & StoreOption & HistoryOption & KeyOption<K> & ValueOption<V> = {},
+  ): Table<K, V> {
+    const { key, value } = options;
+    return tableOfStream({ ...this.flow, ...given({ key, value }) }, options);
+  }
+
+  // ------------------------------------------------------------ joins
+
+  /** Each record with those of the other stream that have the same key and lie near enough in time. */
+  join<V2, VOut>(
+    other: Stream<K, V2>,
+    join: (left: V, right: V2, key: K) => VOut,
+    options: StreamJoinOptions<VOut>,
+  ): Stream<K, VOut>;
+  /** Each record with the row that the table has for it at that moment; those without one are left out. */
+  join<VT, VOut>(
+    table: Table<K, VT>,
+    join: (value: V, row: VT, key: K) => VOut,
+    options?: StreamTableJoinOptions<VOut>,
+  ): Stream<K, VOut>;
+  join<KT, VT, VOut>(
+    table: GlobalTable<KT, VT>,
+    join: (value: V, row: VT, key: K) => VOut,
+    options: GlobalJoinOptions<K, V, KT, VOut>,
+  ): Stream<K, VOut>;
+  join(other: Joinable<K>, join: AnyJoin, options: AnyJoinOptions<K, V> = {}): Stream<K, unknown> {
+    return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "inner" }));
+  }
+
+  /** The same, and those without a partner go on with `null` for it, as soon as none can come any more. */
+  leftJoin<V2, VOut>(
+    other: Stream<K, V2>,
+    join: (left: V, right: V2 | null, key: K) => VOut,
+    options: StreamJoinOptions<VOut>,
+  ): Stream<K, VOut>;
+  /** The same, and those without a row go on with `null` for it. */
+  leftJoin<VT, VOut>(
+    table: Table<K, VT>,
+    join: (value: V, row: VT | null, key: K) => VOut,
+    options?: StreamTableJoinOptions<VOut>,
+  ): Stream<K, VOut>;
+  leftJoin<KT, VT, VOut>(
+    table: GlobalTable<KT, VT>,
+    join: (value: V, row: VT | null, key: K) => VOut,
+    options: GlobalJoinOptions<K, V, KT, VOut>,
+  ): Stream<K, VOut>;
+  leftJoin(
+    other: Joinable<K>,
+    join: AnyJoin,
+    options: AnyJoinOptions<K, V> = {},
+  ): Stream<K, unknown> {
+    return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "left" }));
+  }
+
+  /** As `leftJoin`, and the other stream's records without a partner go on as well. */
+  outerJoin<V2, VOut>(
+    other: Stream<K, V2>,
+    join: (left: V | null, right: V2 | null, key: K) => VOut,
+    options: StreamJoinOptions<VOut>,
+  ): Stream<K, VOut>;
+  outerJoin(other: Stream<K, unknown>, join: AnyJoin, options: AnyJoinOptions<K, V>) {
+    return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "outer" }));
+  }
+
+  // ------------------------------------------------------------ groups
+
+  groupByKey(options: Named & KeyOption<K> & ValueOption<V> = {}): GroupedStream<K, V> {
+    const { name, key, value } = checked("groupByKey", options);
+    return new GroupedStream({ ...this.flow, ...given({ key, value }) }, name);
+  }
+
+  /** `name` is that of the topic by way of which the records of a group meet. */
+  groupBy<K2>(
+    keyOf: (record: StreamRecord<K, V>) => K2,
+    options: Named & KeyOption<K2> & ValueOption<V> = {},
+  ): GroupedStream<K2, V> {
+    const { name, key, value } = checked("groupBy", options);
+    const named = name === undefined ? {} : { name };
+    const { flow } = this.selectKey(untyped("groupBy(keyOf)", keyOf), {
+      ...named,
+      ...given({ key }),
+    });
+    return new GroupedStream({ ...flow, ...given({ value }) }, name);
+  }
+
+  // ------------------------------------------------------------ one more step
+
+  #same(prefix: string, name: string | undefined, create: () => Processor, whole?: string) {
+    const { key, value } = this.flow;
+    return this.#next<K, V>(prefix, name, create, { ...given({ key, value }) }, [], whole);
+  }
+
+  #withKey<V2>({ value }: { readonly value: SerdeOf<V2> | undefined }): Step<K, V2> {
+    return given({ key: this.flow.key, value });
+  }
+
+  #next<K2, V2>(
+    prefix: string,
+    name: string | undefined,
+    create: () => Processor,
+    { isMarked: changesKey = false, key, value, callTimeoutMs }: Step<K2, V2>,
+    stores: readonly StoreDefinition[] = [],
+    whole?: string,
+  ): Stream<K2, V2> {
+    checkFunctions("process({ create: () => processor })", { create });
+    checked("a processor", { stores }, ["stores"]);
+    const { plan, step: before, sources } = this.flow;
+    const own = whole ?? plan.names.operator(prefix, name);
+    const isMarked = changesKey || this.flow.isMarked;
+    const step = plan.add({
+      name: own,
+      parents: [before],
+      changesKey,
+      write: (topology) => {
+        for (const store of stores) topology.addStore(store);
+        const used = stores.map((store) => store.name);
+        const parents = [before.name];
+        topology.addProcessor(own, { parents, create, stores: used, callTimeoutMs });
+      },
+    });
+    return new Stream({ plan, step, key, value, isMarked, sources });
+  }
+}
+
+type Given = { readonly [name: string]: unknown };
+type Defined<T> = { [P in keyof T]?: Exclude<T[P], undefined | JsonOfAnything> };
+
+function given<T extends Given>(options: T): Defined<T> {
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Defined<T>;
+}

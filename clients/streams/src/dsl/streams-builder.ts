@@ -1,0 +1,131 @@
+// Where a topology begins: streams and tables of topics.
+//
+//   const builder = new StreamsBuilder();
+//   builder.stream("words", { key: text, value: text })
+//     .flatMapValues(({ value }) => value.split(" "))
+//     .groupBy(({ value }) => value, { key: text })
+//     .count()
+//     .toStream()
+//     .to("counts");
+//   const topology = builder.build();
+
+import { aBoolean, checkEntry } from "../../../node/src/api/given-options.ts";
+import type { Serde } from "../serdes.ts";
+import { bytes } from "../serdes.ts";
+import type { SourceNode } from "../topology/nodes.ts";
+import type { Topology } from "../topology/topology.ts";
+import { checkSource } from "../check-options.ts";
+import type { GlobalTable } from "./global-table.ts";
+import { globalTable } from "./global-table.ts";
+import { Plan } from "./plan.ts";
+import { sourceTable } from "./source-table.ts";
+import { Stream } from "./stream.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import type { Table } from "./table.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+
+export type SourceOptions<K, V> = Named &
+  Partial<Pick<SourceNode, "timestampOf" | "offsetReset">> & {
+    readonly key: Serde<K>;
+    readonly value: Serde<V>;
+  };
+
+export type StreamsBuilderOptions = {
+  /**
+   * Several operators share a topic where they need the same records by the same keys, and tables are restored from the
+   * topics that they are made of. In Kafka Streams: `topology.optimization=all`. Decide before the first start, since
+   * other topics come of it.
+   */
+  readonly isOptimized?: boolean;
+};
+
+export class StreamsBuilder {
+  readonly #plan: Plan;
+
+  constructor(options: StreamsBuilderOptions = {}) {
+    checkEntry("new StreamsBuilder()", options, { isOptimized: aBoolean });
+    const { isOptimized = false } = options;
+    this.#plan = new Plan({ streamOf: (flow) => new Stream(flow), isOptimized });
+  }
+
+  /** Reads a topic, several, or all that match a pattern. Without serdes, keys and values are bytes. */
+  stream(topics: Topics): Stream<Uint8Array, Uint8Array>;
+  stream<K, V>(topics: Topics, options: SourceOptions<K, V>): Stream<K, V>;
+  stream(
+    topics: Topics,
+    options: SourceOptions<unknown, unknown> = { key: bytes, value: bytes },
+  ): unknown {
+    const plan = this.#plan;
+    const named = readOf(topics);
+    const label = named.pattern?.toString() ?? `"${named.topics.toSorted().join(", ")}"`;
+    checkSource(`stream(${label})`, options);
+    const own = plan.names.operator("KSTREAM-SOURCE-", options.name);
+    const make = (): Source => ({ flow: this.#source(own, named, options), options });
+    // A topic is read once, however many streams are made of it.
+    const source = plan.shared(undefined, label, make);
+    return new Stream(
+      isAlike(source.options, options) ? source.flow : this.#source(own, named, options),
+    );
+  }
+
+  #source(
+    name: string,
+    read: Read,
+    { key, value, timestampOf, offsetReset }: SourceOptions<unknown, unknown>,
+  ): Flow<unknown, unknown> {
+    const plan = this.#plan;
+    const step = plan.add({
+      name,
+      parents: [],
+      write: (topology) =>
+        topology.addSource(name, { ...read, key, value, timestampOf, offsetReset }),
+    });
+    return { plan, step, key, value, isMarked: false, sources: [name] };
+  }
+
+  /** The latest value of each key of a topic. A record whose value is `null` deletes the row. */
+  table<K, V>(
+    topic: string,
+    options: SourceOptions<K, V> & StoreOption & HistoryOption,
+  ): Table<K, V> {
+    checkTopic("table()", topic);
+    checkSource(`table("${topic}")`, options, ["store", "history"]);
+    return sourceTable(this.#plan, topic, options);
+  }
+
+  /** One that every instance has whole, for joins by any key. */
+  globalTable<K, V>(topic: string, options: SourceOptions<K, V> & StoreOption): GlobalTable<K, V> {
+    checkTopic("globalTable()", topic);
+    checkSource(`globalTable("${topic}")`, options, ["store"]);
+    return globalTable(this.#plan, topic, options);
+  }
+
+  build(): Topology {
+    return this.#plan.build();
+  }
+}
+
+type Topics = string | readonly string[] | RegExp;
+type Read = Pick<SourceNode, "topics" | "pattern">;
+
+function readOf(given: Topics): Read {
+  if (given instanceof RegExp) return { topics: [], pattern: given };
+  const topics = [given].flat();
+  if (topics.every((topic) => typeof topic === "string")) return { topics };
+  throw new TypeError("stream() takes a topic's name, an array of names, or a RegExp");
+}
+
+function checkTopic(where: string, topic: unknown): void {
+  if (typeof topic !== "string") throw new TypeError(`${where} takes the name of one topic`);
+}
+
+type Source = {
+  readonly flow: Flow<unknown, unknown>;
+  readonly options: SourceOptions<unknown, unknown>;
+};
+
+function isAlike(a: SourceOptions<unknown, unknown>, b: SourceOptions<unknown, unknown>): boolean {
+  return (["key", "value", "timestampOf", "offsetReset"] as const).every(
+    (field) => a[field] === b[field],
+  );
+}

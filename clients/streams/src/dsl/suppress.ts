@@ -1,0 +1,117 @@
+// Tables whose updates are held back.
+
+import type { Duration } from "../duration.ts";
+import { millisecondsOf } from "../duration.ts";
+import type { SuppressionRules } from "../operators/suppression.ts";
+import { Suppression } from "../operators/suppression.ts";
+import type { TableView } from "../operators/table-view.ts";
+import type { Processor } from "../processor.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { SuppressionStore } from "../state/suppression-store.ts";
+import { suppressionStore } from "../state/suppression-store.ts";
+import type { Windowed } from "../windowed.ts";
+import { checkOptions } from "../check-options.ts";
+import type { PlanStep } from "./plan.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { TableRows } from "./table-rows.ts";
+
+export type SuppressOptions = Named & {
+  /**
+   * `close`: until a window takes no more records, so that it has one result. A duration: for so long after the first
+   * update of a key, so that later ones take its place.
+   */
+  readonly until: Duration;
+  readonly maxRecords?: number;
+  readonly maxBytes?: number;
+  /** `emit`: the first update goes on early. `stop`: the application stops, which is all that `close` allows. */
+  readonly whenFull?: "emit" | "stop";
+};
+
+export function suppressed<K, V>(
+  flow: Flow<K, V>,
+  rows: TableRows<K, V>,
+  options: SuppressOptions,
+): readonly [Flow<K, V>, TableRows<K, V>] {
+  checkOptions("suppress", options, ["until", "maxRecords", "maxBytes", "whenFull"]);
+  rows.tellOldValues(true);
+  const { plan, step: before, sources } = flow;
+  const name = plan.names.operatorUnlessNamed("KTABLE-SUPPRESS-", options.name);
+  const storeName = plan.names.store("KTABLE-SUPPRESS-", options.name && `${options.name}-store`);
+  const key = knownSerde(flow.key, "key", name);
+  const value = knownSerde(flow.value, "value", name);
+  const store = suppressionStore(storeName, { key, value });
+  const rules = rulesOf<K>(before, options, name);
+  const step = plan.add({
+    name,
+    parents: [before],
+    write: (topology) => {
+      topology.addStore(store);
+      const { initial } = rows;
+      const table = { store: rows.store, initial };
+      const create = () => new Suppression(store, rules, table) as unknown as Processor;
+      topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
+    },
+  });
+  return [{ plan, step, key, value, isMarked: false, sources }, suppressedRows(rows, store)];
+}
+
+/** As those behind it know them: what is held back has not happened yet. */
+function suppressedRows<K, V>(
+  rows: TableRows<K, V>,
+  definition: StoreDefinition<SuppressionStore<K, V>>,
+): TableRows<K, V> {
+  const view = (): TableView<K, V> => {
+    const before = rows.view();
+    return {
+      stores: [definition.name, ...before.stores],
+      open(context) {
+        const [store, reader] = [context.store(definition), before.open(context)];
+        const get = (key: K) => {
+          const held = store.sentValueOf(key);
+          if (held === undefined) return reader.get(key);
+          return held.value === null ? undefined : { value: held.value, timestamp: -1 };
+        };
+        return { get, told: get };
+      },
+    };
+  };
+  return { store: undefined, historyMs: undefined, tellOldValues: () => true, view };
+}
+
+function rulesOf<K>(before: PlanStep, options: SuppressOptions, name: string): SuppressionRules<K> {
+  const { until, maxRecords = Infinity, maxBytes = Infinity } = options;
+  const untilClose = until === "close";
+  const { whenFull = untilClose ? "stop" : "emit" } = options;
+  const common = { maxRecords, maxBytes, whenFull };
+  if (!untilClose) {
+    const waitMs = millisecondsOf(until, `${name}: until`);
+    return { ...common, timeOf: ({ timestamp }) => timestamp, waitMs, dropsDeletes: false };
+  }
+  if (whenFull === "emit") {
+    throw new TypeError(
+      `${name}: a result that goes on before its window closes is not the last one: use whenFull: "stop", or a duration`,
+    );
+  }
+  const waitMs = graceBefore(before);
+  if (waitMs === undefined || waitMs === Infinity) {
+    throw new TypeError(`${name} waits for windows to close, and there are none before it that do`);
+  }
+  const timeOf = ({ key }: { readonly key: K }): number => {
+    const { end } = key as Partial<Windowed<unknown>>;
+    if (typeof end === "number") return end;
+    throw new TypeError(
+      "suppress waits for windows to close, and these keys are none any more: group rows by { ...key, key: group }, written as timeWindowed()",
+    );
+  };
+  return { ...common, timeOf, waitMs, dropsDeletes: true };
+}
+
+/** The longest of the windowed aggregations that the updates come from. */
+function graceBefore({ graceMs, parents }: PlanStep): number | undefined {
+  if (graceMs !== undefined) return graceMs;
+  const graces = parents.map(graceBefore);
+  return graces.includes(undefined) || graces.length === 0
+    ? undefined
+    : Math.max(...graces.map((each) => each!));
+}

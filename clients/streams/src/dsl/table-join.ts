@@ -1,0 +1,93 @@
+// Joins of tables by their keys.
+
+import { passing } from "../operators/stateless.ts";
+import { TableJoin } from "../operators/table-join.ts";
+import { TableMapping } from "../operators/table-mapping.ts";
+import { serdeOf } from "../serdes.ts";
+import { checkOptions } from "../check-options.ts";
+import { JoinedRows } from "./joined-rows.ts";
+import type { Flow } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { Table, TableOptions } from "./table.ts";
+import type { TableRows } from "./table-rows.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
+
+export type TableJoining<K, V1, V2, V> = {
+  readonly left: Table<K, V1>;
+  readonly right: Table<K, V2>;
+  /** `inner`: both sides have to have a row. `left`: the left one. `outer`: one of them. */
+  readonly kind: "inner" | "left" | "outer";
+  /** `null`: there is no joined row. */
+  readonly join: (left: V1 | null, right: V2 | null, key: K) => V | null;
+  readonly options: TableOptions<V>;
+};
+
+export type Joined<K, V> = { readonly flow: Flow<K, V>; readonly rows: TableRows<K, V> };
+
+export function joinedTables<K, V1, V2, V>({
+  left,
+  right,
+  kind,
+  join,
+  options,
+}: TableJoining<K, V1, V2, V>): Joined<K, V> {
+  checkOptions("a join of tables", options, ["store", "history"]);
+  const { plan, key } = left.flow;
+  const { name: given, value, history } = options;
+  const storeName = isUnnamedMaterialized(options)
+    ? plan.names.materialized("KTABLE-MERGE-")
+    : options.store;
+  const merge = plan.names.operator("KTABLE-MERGE-", given);
+  const ofLeft = plan.names.operator("KTABLE-JOINTHIS-", given && `${given}-join-this`);
+  const ofRight = plan.names.operator("KTABLE-JOINOTHER-", given && `${given}-join-other`);
+  const store =
+    storeName === undefined
+      ? undefined
+      : tableStore(storeName, {
+          key: knownSerde(key, "key", merge),
+          value: knownSerde(value, "value", merge),
+          history,
+        });
+  // Where one side is enough, a delete that finds no row on the other side has to know whether there was one on its own.
+  if (kind !== "inner") left.rows.tellOldValues(true);
+  if (kind === "outer") right.rows.tellOldValues(true);
+  const [leftView, rightView] = [left.rows.view(), right.rows.view()];
+  const rows = new JoinedRows({ left: left.rows, right: right.rows, join, store });
+  const tellsOldValues = (): boolean => rows.tellsOldValues;
+  const parents = [left.flow.step, right.flow.step] as const;
+  const step = plan.add({
+    name: merge,
+    parents,
+    write: (topology) => {
+      topology.addProcessor(ofLeft, {
+        parents: [parents[0].name],
+        create: () =>
+          new TableJoin({ other: rightView, join, needsOther: kind === "inner", tellsOldValues }),
+        stores: rightView.stores,
+      });
+      topology.addProcessor(ofRight, {
+        parents: [parents[1].name],
+        create: () =>
+          new TableJoin<K, V2, V1, V>({
+            other: leftView,
+            join: (own, other, of) => join(other, own, of),
+            needsOther: kind !== "outer",
+            tellsOldValues,
+          }),
+        stores: leftView.stores,
+      });
+      if (store !== undefined) topology.addStore(store);
+      const open = () => (_: K, joined: V | null) => joined;
+      const mapping = { open, store, tellsOldValues: true, skipsAbsent: false };
+      topology.addProcessor(merge, {
+        parents: [ofLeft, ofRight],
+        create: store === undefined ? passing() : () => new TableMapping(mapping),
+        stores: store === undefined ? [] : [store.name],
+      });
+    },
+  });
+  plan.copartition(left.flow.sources, right.flow.sources);
+  const sources = [...new Set([...left.flow.sources, ...right.flow.sources])];
+  const flow = { plan, step, key, value: serdeOf(value), isMarked: false, sources };
+  return { flow, rows };
+}

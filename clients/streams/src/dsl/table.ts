@@ -1,0 +1,305 @@
+// A table: the latest value of each key. Its updates go from operator to operator.
+
+import { keepingNumberTexts, withNumberTexts } from "../json-numbers.ts";
+import type { OperatorContext } from "../operator-context.ts";
+import { stateless } from "../operators/stateless.ts";
+import type { RowMapper } from "../operators/table-mapping.ts";
+import { TableMapping } from "../operators/table-mapping.ts";
+import { TableSelection } from "../operators/table-selection.ts";
+import type { KeptByKey } from "../operators/table-view.ts";
+import type { ProcessorContext } from "../processor.ts";
+import type { Change } from "../record.ts";
+import type { SerdeOf } from "../serdes.ts";
+import { serdeOf } from "../serdes.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { checked, checkOptions } from "../check-options.ts";
+import { joinedByForeignKey } from "./foreign-key-join.ts";
+import { GroupedTable } from "./grouped-table.ts";
+import type { KeyOption, Stream, ValueOption } from "./stream.ts";
+import type { SuppressOptions } from "./suppress.ts";
+import { suppressed } from "./suppress.ts";
+import type { Flow, Named } from "./surroundings.ts";
+import { knownSerde } from "./surroundings.ts";
+import type { TableJoining } from "./table-join.ts";
+import { joinedTables } from "./table-join.ts";
+import type { TableRows } from "./table-rows.ts";
+import { MappedRows } from "./table-rows.ts";
+import type { HistoryOption, StoreOption } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
+import { checkFunctions } from "./untyped.ts";
+
+export type TableRow<K, V> = { readonly key: K; readonly value: V };
+
+/** With `store` its rows are kept under that name, and can be asked; otherwise they are made when somebody needs them. */
+export type TableOptions<V> = Named &
+  StoreOption &
+  HistoryOption & {
+    readonly value?: SerdeOf<V>;
+  };
+
+export type GroupedRow<K, V> = { readonly key: K | null; readonly value: V | null };
+
+/** `name` is that of the topic by way of which the rows of a group meet. */
+export type GroupOptions<K, V> = Named & KeyOption<K> & ValueOption<V>;
+
+/** One for each task. It also gets the rows that are deleted, as `null`. */
+export interface RowTransformer<K, V, V2> {
+  init?(context: ProcessorContext): void;
+  transform(key: K, value: V | null): V2 | null;
+}
+
+export type RowTransformerSupplier<K, V, V2> = {
+  readonly create: () => RowTransformer<K, V, V2>;
+  readonly stores?: readonly StoreDefinition[];
+};
+
+type Mapping<K, V, V2> = {
+  readonly prefix: string;
+  readonly open: (context: OperatorContext) => RowMapper<K, V, V2>;
+  readonly skipsAbsent?: boolean;
+  readonly stores?: readonly StoreDefinition[];
+};
+
+export class Table<K, V> {
+  /** For the other parts of the DSL. */
+  readonly flow: Flow<K, V>;
+  readonly rows: TableRows<K, V>;
+
+  constructor(flow: Flow<K, V>, rows: TableRows<K, V>) {
+    this.flow = flow;
+    this.rows = rows;
+  }
+
+  /** Its own, if it has one. Tables without a name for it may get one only when an operator behind them needs it. */
+  get store(): StoreDefinition<KeptByKey<K, V>> | undefined {
+    return this.rows.store;
+  }
+
+  /** The rows for which the test holds. */
+  filter(test: (row: TableRow<K, V>) => boolean, options: TableOptions<V> = {}): Table<K, V> {
+    checkFunctions("filter(test)", { test });
+    const map: RowMapper<K, V, V> = (key, value) =>
+      value !== null && test({ key, value }) ? value : null;
+    const { value = this.flow.value } = options;
+    return this.#mapped<V>(
+      { prefix: "KTABLE-FILTER-", open: () => map, skipsAbsent: true },
+      { ...options, ...(value && { value }) },
+    );
+  }
+
+  filterNot(test: (row: TableRow<K, V>) => boolean, options: TableOptions<V> = {}): Table<K, V> {
+    checkFunctions("filterNot(test)", { test });
+    return this.filter((row) => !test(row), options);
+  }
+
+  /** Other values; `null` means that there is no such row. */
+  mapValues<V2>(
+    to: (row: TableRow<K, V>) => V2 | null,
+    options: TableOptions<V2> = {},
+  ): Table<K, V2> {
+    checkFunctions("mapValues(to)", { to });
+    const map: RowMapper<K, V, V2> = (key, value) =>
+      value === null ? null : withNumberTexts(to({ key, value }), value);
+    return this.#mapped<V2>({ prefix: "KTABLE-MAPVALUES-", open: () => map }, options);
+  }
+
+  /** As `mapValues`, by something that has stores. Without a store of its own it may be asked for a row several times. */
+  transformValues<V2>(
+    { create, stores = [] }: RowTransformerSupplier<K, V, V2>,
+    options: TableOptions<V2> = {},
+  ): Table<K, V2> {
+    checkFunctions("transformValues({ create: () => transformer })", { create });
+    checked("transformValues", { stores }, ["stores"]);
+    const open = (context: OperatorContext): RowMapper<K, V, V2> => {
+      const transformer = create();
+      transformer.init?.(context);
+      return (key, value) => transformer.transform(key, value);
+    };
+    return this.#mapped<V2>({ prefix: "KTABLE-TRANSFORMVALUES-", open, stores }, options);
+  }
+
+  /** Each update as a record; a row that was deleted as one whose value is `null`. */
+  toStream(options: Named = {}): Stream<K, V> {
+    const { name } = checked("toStream", options);
+    const { plan, step: before } = this.flow;
+    const own = plan.names.operator("KTABLE-TOSTREAM-", name);
+    const create = stateless((record, context) => {
+      const { newValue } = record.value as Change<unknown>;
+      const { key, timestamp, headers } = record;
+      context.forward({ key, value: newValue, timestamp, headers });
+    });
+    const step = plan.add({
+      name: own,
+      parents: [before],
+      write: (topology) => topology.addProcessor(own, { parents: [before.name], create }),
+    });
+    return plan.streamOf({ ...this.flow, step });
+  }
+
+  /** Holds updates back: `{ until: "close" }` for one result of each window, `{ until: "10s" }` for fewer updates. */
+  suppress(options: SuppressOptions): Table<K, V> {
+    return new Table(...suppressed(this.flow, this.rows, options));
+  }
+
+  /** Rows by another key, for `count`, `reduce` and `aggregate`. A row whose key or value is `null` belongs to no group. */
+  groupBy<K2, V2>(
+    to: (row: TableRow<K, V>) => GroupedRow<K2, V2>,
+    options: GroupOptions<K2, V2>,
+  ): GroupedTable<K2, V2> {
+    checkFunctions("groupBy(to, { key, value })", { to });
+    checked("groupBy", options);
+    const { plan, step: before } = this.flow;
+    this.rows.tellOldValues(true);
+    const name = plan.names.operator("KTABLE-SELECT-", options.name);
+    const key = knownSerde(options.key, "key", `groupBy of ${before.name}`);
+    const value = serdeOf(options.value);
+    const step = plan.add({
+      name,
+      parents: [before],
+      write: (topology) => {
+        const create = () => new TableSelection(to, key);
+        topology.addProcessor(name, { parents: [before.name], create });
+      },
+    });
+    return new GroupedTable({
+      flow: { ...this.flow, step, key, value },
+      topic: options.name,
+      tableOf: (flow, rows) => new Table(flow, rows),
+    });
+  }
+
+  /** Rows that both tables have. */
+  join<V2, VOut>(
+    other: Table<K, V2>,
+    join: (left: V, right: V2, key: K) => VOut | null,
+    options: TableOptions<VOut> = {},
+  ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
+    return this.#joined<V2, VOut>(other, "inner", options, (left, right, key) =>
+      left === null || right === null ? null : join(left, right, key),
+    );
+  }
+
+  /** All rows of this table, with those that the other one has for them. */
+  leftJoin<V2, VOut>(
+    other: Table<K, V2>,
+    join: (left: V, right: V2 | null, key: K) => VOut | null,
+    options: TableOptions<VOut> = {},
+  ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
+    return this.#joined<V2, VOut>(other, "left", options, (left, right, key) =>
+      left === null ? null : join(left, right, key),
+    );
+  }
+
+  /** Rows that one of the tables has. */
+  outerJoin<V2, VOut>(
+    other: Table<K, V2>,
+    join: (left: V | null, right: V2 | null, key: K) => VOut | null,
+    options: TableOptions<VOut> = {},
+  ): Table<K, VOut> {
+    this.#checkJoin(other, { join });
+    return this.#joined<V2, VOut>(other, "outer", options, (left, right, key) =>
+      left === null && right === null ? null : join(left, right, key),
+    );
+  }
+
+  /**
+   * Rows together with those that they refer to, such as orders with their customers: `foreignKey` gives the other table's
+   * key. The joined table has the keys of this one.
+   */
+  joinByForeignKey<K2, V2, VOut>(
+    other: Table<K2, V2>,
+    foreignKey: (row: TableRow<K, V>) => K2 | null,
+    join: (left: V, right: V2, key: K) => VOut | null,
+    options: TableOptions<VOut> = {},
+  ): Table<K, VOut> {
+    this.#checkJoin(other, { foreignKey, join });
+    const { flow, rows } = joinedByForeignKey<K, V, K2, V2, VOut>({
+      left: this,
+      right: other,
+      foreignKey,
+      join: (left, right, key) => (left === null || right === null ? null : join(left, right, key)),
+      isLeft: false,
+      options,
+    });
+    return new Table(flow, rows);
+  }
+
+  /** The same, with all rows of this table. */
+  leftJoinByForeignKey<K2, V2, VOut>(
+    other: Table<K2, V2>,
+    foreignKey: (row: TableRow<K, V>) => K2 | null,
+    join: (left: V, right: V2 | null, key: K) => VOut | null,
+    options: TableOptions<VOut> = {},
+  ): Table<K, VOut> {
+    this.#checkJoin(other, { foreignKey, join });
+    const { flow, rows } = joinedByForeignKey<K, V, K2, V2, VOut>({
+      left: this,
+      right: other,
+      foreignKey,
+      join: (left, right, key) => (left === null ? null : join(left, right, key)),
+      isLeft: true,
+      options,
+    });
+    return new Table(flow, rows);
+  }
+
+  #checkJoin(other: unknown, functions: Readonly<Record<string, unknown>>): void {
+    if (!(other instanceof Table)) throw new TypeError("a table can be joined only with a table");
+    this.flow.plan.mustBeOf(other.flow.plan);
+    checkFunctions(`join(other, ${Object.keys(functions).join(", ")}, options)`, functions);
+  }
+
+  #joined<V2, VOut>(
+    right: Table<K, V2>,
+    kind: TableJoining<K, V, V2, VOut>["kind"],
+    options: TableOptions<VOut>,
+    join: TableJoining<K, V, V2, VOut>["join"],
+  ): Table<K, VOut> {
+    const { flow, rows } = joinedTables({
+      left: this,
+      right,
+      kind,
+      join: keepingNumberTexts(join),
+      options,
+    });
+    return new Table(flow, rows);
+  }
+
+  #mapped<V2>(mapping: Mapping<K, V, V2>, options: TableOptions<V2>): Table<K, V2> {
+    const { plan, step: before, sources, key } = this.flow;
+    const { prefix, open, skipsAbsent = false, stores = [] } = mapping;
+    checkOptions("a table made of another", options, ["store", "history"]);
+    const skipsNumber = isUnnamedMaterialized(options) && prefix !== "KTABLE-TRANSFORMVALUES-";
+    if (skipsNumber) plan.names.materialized(prefix);
+    const name = plan.names.operator(prefix, options.name);
+    const { value, history } = options;
+    const store =
+      options.store === undefined
+        ? undefined
+        : tableStore(options.store, {
+            key: knownSerde(key, "key", name),
+            value: knownSerde(value, "value", name),
+            history,
+          });
+    const rows = new MappedRows(this.rows, open, store);
+    // A filter that knows what was there before need not delete what was never sent.
+    if (skipsAbsent) rows.tellOldValues(false);
+    const step = plan.add({
+      name,
+      parents: [before],
+      write: (topology) => {
+        const all = store === undefined ? stores : [store, ...stores];
+        for (const each of all) topology.addStore(each);
+        const { tellsOldValues } = rows;
+        const isQuiet = skipsAbsent && tellsOldValues && this.rows.historyMs === undefined;
+        const create = () =>
+          new TableMapping({ open, store, tellsOldValues, skipsAbsent: isQuiet });
+        const used = all.map((each) => each.name);
+        topology.addProcessor(name, { parents: [before.name], create, stores: used });
+      },
+    });
+    return new Table({ plan, step, key, value: serdeOf(value), isMarked: false, sources }, rows);
+  }
+}

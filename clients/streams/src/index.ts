@@ -1,0 +1,114 @@
+// `gofka/streams`: stream processing with the semantics of Kafka Streams.
+
+import * as comlink from "comlink";
+import { tcpDialer } from "../../../protocol/src/adapters/tcp.ts";
+import { realClock } from "../../../protocol/src/adapters/clock.ts";
+import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
+import { interning } from "../../../protocol/src/adapters/interning.ts";
+import { realRandom } from "../../../protocol/src/adapters/random.ts";
+import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
+import { bootIdAt } from "../../../protocol/src/adapters/boot-id.ts";
+import type { StreamsOptions, StreamsPorts } from "./app/streams.ts";
+import { StreamsOver } from "./app/streams.ts";
+import { JsonNumber } from "./json-numbers.ts";
+import type { JsonOptions, JsonSerde } from "./serdes.ts";
+import { jsonSerde } from "./serdes.ts";
+import type { StreamThread } from "./threads/thread-messages.ts";
+import type { ThreadedOptions } from "./threads/threaded-streams.ts";
+import { StreamThreads } from "./threads/threaded-streams.ts";
+import type { Topology } from "./topology/topology.ts";
+import { joinStateDirectory, openStateDirectory } from "./state/disk/state-directory.ts";
+import { MemoryStateDirectory } from "./state/memory-back-end.ts";
+
+const nothing = (): void => {};
+const warn = (text: string): void => process.emitWarning(text, "StreamsWarning");
+const ports: StreamsPorts = {
+  sockets: tcpDialer,
+  clock: realClock,
+  random: realRandom,
+  forgetsWritten: true,
+  logger: { debug: nothing, info: nothing, warn, error: warn },
+  openStates: ({ path, applicationId, ...options }) =>
+    path === undefined
+      ? new MemoryStateDirectory()
+      : openStateDirectory(path, applicationId, { ...options, kernelAt: bootIdAt }),
+};
+
+/** An application that runs a topology, beside others of the same `applicationId` that share its work. */
+export class Streams extends StreamsOver {
+  /** Throws for options that cannot be meant; connects to nobody. */
+  constructor(topology: Topology, options: StreamsOptions, identity?: StreamsPorts["identity"]) {
+    super(topology, options, identity === undefined ? ports : portsOfThread(identity));
+  }
+}
+
+/** The directory is its process's already. */
+function portsOfThread(identity: NonNullable<StreamsPorts["identity"]>): StreamsPorts {
+  const openStates: StreamsPorts["openStates"] = ({ path, warn: warned }) =>
+    path === undefined
+      ? new MemoryStateDirectory()
+      : joinStateDirectory(path, {
+          processId: identity.processId,
+          warn: warned,
+          kernelAt: bootIdAt,
+        });
+  return { ...ports, identity, openStates };
+}
+
+/** The same on several threads, each of which imports the module with the topology. */
+export class ThreadedStreams extends StreamThreads {
+  constructor(module: URL, options: ThreadedOptions) {
+    super(module, options, {
+      entry: new URL(siblingUrl(import.meta.url, "streams-thread-main")),
+      takeProcess: ({ stateDirectory: path, applicationId }) => {
+        const processId = Buffer.from(realRandom.bytes(16)).toString("hex");
+        const states = ports.openStates({ path, applicationId, processId, warn });
+        return { processId: states.processId ?? processId, close: () => states.close() };
+      },
+      reach: (port) => comlink.wrap<StreamThread>(controlEndpoint(port)),
+    });
+  }
+}
+
+const numberOf = interning((text) => new JsonNumber(text));
+
+/** JSON in UTF-8; numbers keep their digits. Nothing checks that what other programs have written is a `T`. */
+export function json<T>(options: JsonOptions = {}): JsonSerde<T> {
+  return jsonSerde(options, numberOf);
+}
+
+export type { ThreadedOptions } from "./threads/threaded-streams.ts";
+
+export type { StreamsOptions, StreamsState } from "./app/streams.ts";
+export type { Processor, ProcessorContext, Punctuator, Schedule } from "./processor.ts";
+export type { RecordHeader, RecordPlace, StreamRecord } from "./record.ts";
+export type { JsonOptions, JsonSerde, Serde, SerdeOf } from "./serdes.ts";
+export { bytes, float64, int64, text } from "./serdes.ts";
+export { StreamsError } from "./streams-error.ts";
+export type { Duration } from "./duration.ts";
+export type { Windowed } from "./windowed.ts";
+export { sessionWindowed, timeWindowed } from "./windowed.ts";
+export type { SessionWindows, SlidingWindows, TimeWindows } from "./windows.ts";
+export { hopping, session, sliding, tumbling, unlimited } from "./windows.ts";
+export { CogroupedStream } from "./dsl/cogrouped-stream.ts";
+export { GroupedStream } from "./dsl/grouped-stream.ts";
+export { GroupedTable } from "./dsl/grouped-table.ts";
+export { GlobalTable } from "./dsl/global-table.ts";
+export { Stream } from "./dsl/stream.ts";
+export { StreamsBuilder } from "./dsl/streams-builder.ts";
+export type { RowTransformer, TableOptions, TableRow } from "./dsl/table.ts";
+export { Table } from "./dsl/table.ts";
+export type { StreamJoinOptions } from "./dsl/stream-stream-join.ts";
+export type { SuppressOptions } from "./dsl/suppress.ts";
+export type { LateRecord } from "./operators/late-records.ts";
+export type { WindowedOptions } from "./dsl/windowed-table.ts";
+export { SessionStream, WindowedStream } from "./dsl/windowed-stream.ts";
+export type { TestDriverOptions } from "./driver/topology-test-driver.ts";
+export { TopologyTestDriver } from "./driver/topology-test-driver.ts";
+export { keyValueStore } from "./state/key-value-store.ts";
+export type { KeyValueStore } from "./state/key-value-store.ts";
+export type { VersionedStore } from "./state/versioned-store.ts";
+export { versionedStore } from "./state/versioned-store.ts";
+export { sessionStore, windowStore } from "./state/window-store.ts";
+export type { WindowStore } from "./state/window-store.ts";
+export { Topology } from "./topology/topology.ts";

@@ -1,0 +1,44 @@
+// Lets the first record with an id through, and none that repeats it soon.
+
+import type { OperatorContext } from "../operator-context.ts";
+import type { Processor } from "../processor.ts";
+import type { StreamRecord } from "../record.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { WindowStore } from "../state/window-store.ts";
+
+export type DeduplicationOptions<K, V> = {
+  /** Ids by the time of the record that went on. */
+  readonly store: StoreDefinition<WindowStore<Uint8Array, Uint8Array>>;
+  /** `null`: the record has none, and is never a repeat. */
+  readonly idOf: (record: StreamRecord<K, V>) => Uint8Array | null;
+  readonly withinMs: number;
+};
+
+const NOTHING = new Uint8Array();
+
+export class Deduplication<K, V> implements Processor<K, V, K, V> {
+  readonly #options: DeduplicationOptions<K, V>;
+  #context!: OperatorContext<K, V>;
+  #store!: WindowStore<Uint8Array, Uint8Array>;
+
+  constructor(options: DeduplicationOptions<K, V>) {
+    this.#options = options;
+  }
+
+  init(context: OperatorContext<K, V>): void {
+    this.#context = context;
+    this.#store = context.store(this.#options.store);
+  }
+
+  process(record: StreamRecord<K, V>): void {
+    const { idOf, withinMs } = this.#options;
+    const id = idOf(record);
+    if (id !== null) {
+      const { timestamp } = record;
+      const range = { fromMs: Math.max(0, timestamp - withinMs), toMs: timestamp + withinMs };
+      for (const _ of this.#store.windowsOf(id, range)) return;
+      this.#store.put({ key: id, start: timestamp, end: timestamp }, NOTHING, timestamp);
+    }
+    this.#context.forward(record);
+  }
+}

@@ -1,0 +1,155 @@
+// One side of a join of two streams. A record meets those of the other side that are near enough in time, and each pair
+// is joined when its second record comes. In left and outer joins those without a partner wait until none can come. A
+// record that has gone on alone is removed from its store, so that a late partner can't give it a second result.
+
+import type { OperatorContext } from "../operator-context.ts";
+import type { Processor } from "../processor.ts";
+import type { StreamRecord } from "../record.ts";
+import type { JoinStore } from "../state/join-store.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { Side, UnmatchedStore } from "../state/unmatched-store.ts";
+
+/** A right record belongs to a left one from so long before it until so long after it. */
+export type JoinWindow = {
+  readonly beforeMs: number;
+  readonly afterMs: number;
+  readonly graceMs: number;
+};
+
+export type Joiner<K, L, R, V> = (left: L, right: R, key: K) => V;
+
+/** Keeps the records of a side for the other one. */
+export class JoinWindowing<K, V> implements Processor<K, V, K, V> {
+  readonly #definition: StoreDefinition<JoinStore<K, V>>;
+  readonly #isOuter: boolean;
+  #context!: OperatorContext<K, V>;
+  #store!: JoinStore<K, V>;
+
+  /** `isOuter`: stores each record before it goes on, because the join may remove it at once. */
+  constructor(definition: StoreDefinition<JoinStore<K, V>>, isOuter: boolean) {
+    this.#definition = definition;
+    this.#isOuter = isOuter;
+  }
+
+  init(context: OperatorContext<K, V>): void {
+    this.#context = context;
+    this.#store = context.store(this.#definition);
+  }
+
+  process(record: StreamRecord<K, V>): void {
+    if (!this.#isOuter) this.#context.forward(record);
+    const { key, value, timestamp } = record;
+    if (key !== null) this.#store.add(key, value, timestamp);
+    if (this.#isOuter) this.#context.forward(record);
+  }
+}
+
+export type StreamJoinSide<K, V> = {
+  readonly side: Side;
+  readonly window: JoinWindow;
+  readonly joiner: Joiner<K, unknown, unknown, V>;
+  /** The other side's records. */
+  readonly partners: StoreDefinition<JoinStore<K, unknown>>;
+  /** Left out in inner joins. */
+  readonly unmatched: StoreDefinition<UnmatchedStore<K, unknown, unknown>> | undefined;
+  /** Records of this side go on without a partner if they find none. */
+  readonly isOuter: boolean;
+};
+
+export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
+  readonly #given: StreamJoinSide<K, V>;
+  /** From a record of this side: how far its partners may lie before and after it. */
+  readonly #beforeMs: number;
+  readonly #afterMs: number;
+  #context!: OperatorContext<K, V>;
+  #partners!: JoinStore<K, unknown>;
+  #unmatched: UnmatchedStore<K, unknown, unknown> | undefined;
+
+  constructor(given: StreamJoinSide<K, V>) {
+    const { side, window } = given;
+    this.#given = given;
+    this.#beforeMs = side === "left" ? window.beforeMs : window.afterMs;
+    this.#afterMs = side === "left" ? window.afterMs : window.beforeMs;
+  }
+
+  init(context: OperatorContext<K, V>): void {
+    const { partners, unmatched } = this.#given;
+    this.#context = context;
+    this.#partners = context.store(partners);
+    this.#unmatched = unmatched && context.store(unmatched);
+    if (this.#unmatched === undefined) return;
+    this.#unmatched.joinStores[this.#otherSide] = this.#partners;
+    this.#unmatched.advance(this.#partners.recordTimeMs);
+    this.#waitForTime(this.#unmatched);
+  }
+
+  get #otherSide(): Side {
+    return this.#given.side === "left" ? "right" : "left";
+  }
+
+  #waitForTime(unmatched: UnmatchedStore<K, unknown, unknown>): void {
+    const { beforeMs, afterMs, graceMs } = this.#given.window;
+    this.#context.waitForTime({
+      dueMs: () =>
+        Math.min(unmatched.firstMs("left") + afterMs, unmatched.firstMs("right") + beforeMs) +
+        graceMs +
+        1,
+      pass: (streamTimeMs) => {
+        unmatched.advance(streamTimeMs);
+        this.#sendClosed();
+      },
+    });
+  }
+
+  process(record: StreamRecord<K, unknown>): void {
+    const { key, value, timestamp } = record;
+    const { isOuter, window } = this.#given;
+    this.#unmatched?.advance(timestamp);
+    if (key === null && value !== null && isOuter) return this.#sendAlone(record);
+    if (key === null || value === null) return this.#context.drop("it has no key or no value");
+    if (timestamp === this.#unmatched?.streamTimeMs) this.#sendClosed();
+    if (this.#sendPairs(record) || !isOuter) return;
+    // Kafka Streams leaves out the grace here, and so reports "no partner" while one can still come.
+    const isLate = timestamp + this.#afterMs + window.graceMs < this.#unmatched!.streamTimeMs;
+    if (isLate) this.#sendAlone(record);
+    else this.#unmatched!.add(this.#given.side, record);
+  }
+
+  #sendPairs(record: StreamRecord<K, unknown>): boolean {
+    const { key, value, timestamp, headers } = record;
+    const { side } = this.#given;
+    const range = {
+      fromMs: Math.max(0, timestamp - this.#beforeMs),
+      toMs: timestamp + this.#afterMs,
+    };
+    let hasPartner = false;
+    for (const partner of this.#partners.partnersOf(key, range)) {
+      hasPartner = true;
+      this.#unmatched?.remove(this.#otherSide, key, partner.timestamp);
+      const joined = this.#join(side, value, partner.value, key);
+      const later = Math.max(timestamp, partner.timestamp);
+      this.#context.forward({ key, value: joined, timestamp: later, headers });
+    }
+    return hasPartner;
+  }
+
+  /** Those of both sides whose partners could not come any more without being late. */
+  #sendClosed(): void {
+    const { beforeMs, afterMs, graceMs } = this.#given.window;
+    const openMs = this.#unmatched!.streamTimeMs - graceMs;
+    const closed = this.#unmatched!.takeBefore(openMs - afterMs, openMs - beforeMs);
+    for (const { side, ...record } of closed) this.#sendAlone(record, side);
+  }
+
+  #sendAlone(record: StreamRecord<K, unknown>, side = this.#given.side): void {
+    if (record.key !== null)
+      this.#unmatched!.joinStores[side]!.remove(record.key, record.timestamp);
+    const value = this.#join(side, record.value, null, record.key);
+    this.#context.forward({ ...record, value });
+  }
+
+  #join(side: Side, value: unknown, partner: unknown, key: K): V {
+    const { joiner } = this.#given;
+    return side === "left" ? joiner(value, partner, key) : joiner(partner, value, key);
+  }
+}

@@ -1,0 +1,184 @@
+// Values by key with their past: what was valid at a moment can be looked up for as long as the history goes back. Each
+// version is a row of its own, deletes too.
+
+import type { Duration } from "../duration.ts";
+import { millisecondsOf } from "../duration.ts";
+import { checkStore } from "../check-options.ts";
+import type { Serde } from "../serdes.ts";
+import { canonicalSerde } from "../serdes.ts";
+import type { StoredRow, KeyRange, KeyValueStore, TimedValue } from "./key-value-store.ts";
+import type { Row, Rows } from "./rows.ts";
+import type { StoreDefinition } from "./store-definition.ts";
+import { behind } from "./key-value-store.ts";
+import { keyOfVersion, timeOfVersion, versionKey, versionLayout } from "./version-layout.ts";
+
+/** `value` is `null` where the row was deleted. */
+export type Version<V> = { readonly value: V | null; readonly timestamp: number };
+
+export interface VersionedStore<K, V> extends KeyValueStore<K, V> {
+  getAsOf(key: K, timestamp: number): TimedValue<V> | undefined;
+  newest(key: K): Version<V> | undefined;
+  /** An update with this timestamp would not be kept. */
+  isTooOld(timestamp: number): boolean;
+}
+
+export type VersionedStoreDefinition<K, V> = StoreDefinition<VersionedStore<K, V>> & {
+  readonly historyMs: number;
+};
+
+const DAY_MS = 86_400_000;
+
+export function versionedStore<K, V>(
+  name: string,
+  given: {
+    readonly key: Serde<K>;
+    readonly value: Serde<V>;
+    /** For how long what is not valid any more can be looked up. */
+    readonly history: Duration;
+  },
+): VersionedStoreDefinition<K, V> {
+  checkStore("versionedStore", name, given);
+  const historyMs = millisecondsOf(given.history, `the history of ${name}`);
+  return {
+    name,
+    historyMs,
+    changelog: {
+      cleanupPolicy: "compact",
+      // What the history needs must not be compacted away.
+      settings: { "min.compaction.lag.ms": String(historyMs + DAY_MS) },
+    },
+    layout: versionLayout,
+    open: ({ rows }) => new VersionedRows(rows, canonicalSerde(given.key), given.value, historyMs),
+  };
+}
+
+export function isVersioned<K, V>(
+  store: StoreDefinition<Pick<KeyValueStore<K, V>, "get">> | undefined,
+): store is VersionedStoreDefinition<K, V> {
+  return store !== undefined && "historyMs" in store;
+}
+
+export function historyOf<K, V>(
+  store: StoreDefinition<Pick<KeyValueStore<K, V>, "get">> | undefined,
+): number | undefined {
+  return isVersioned(store) ? store.historyMs : undefined;
+}
+
+/** After so many updates so many rows are looked at, whether their time is over. */
+const SWEEP_EVERY = 1024;
+const SWEEP_ROWS = 4096;
+
+class VersionedRows<K, V> implements VersionedStore<K, V> {
+  readonly #rows: Rows;
+  readonly #key: Serde<K>;
+  readonly #value: Serde<V>;
+  readonly #historyMs: number;
+  #putCount = 0;
+  /** Where the next look at old rows begins. */
+  #sweepFrom: Uint8Array | undefined;
+
+  constructor(rows: Rows, key: Serde<K>, value: Serde<V>, historyMs: number) {
+    this.#rows = rows;
+    this.#key = key;
+    this.#value = value;
+    this.#historyMs = historyMs;
+  }
+
+  get(key: K): TimedValue<V> | undefined {
+    return present(this.newest(key));
+  }
+
+  newest(key: K): Version<V> | undefined {
+    return this.#newestUntil(this.#key.serialize(key), Number.MAX_SAFE_INTEGER);
+  }
+
+  getAsOf(key: K, timestamp: number): TimedValue<V> | undefined {
+    const written = this.#key.serialize(key);
+    const version = this.#newestUntil(written, timestamp);
+    if (version === undefined || !this.isTooOld(timestamp)) return present(version);
+    // Before the history only what is still valid today is known for sure.
+    const newest = this.#newestUntil(written, Number.MAX_SAFE_INTEGER);
+    return newest?.timestamp === version.timestamp ? present(version) : undefined;
+  }
+
+  isTooOld(timestamp: number): boolean {
+    return timestamp < this.#rows.latestMs - this.#historyMs;
+  }
+
+  put(key: K, value: V | null, timestamp: number): void {
+    const written = value === null ? null : this.#value.serialize(value);
+    const rowKey = versionKey(this.#key.serialize(key), timestamp);
+    this.#rows.put(rowKey, versionLayout.rowValue(written), timestamp);
+    this.#putCount += 1;
+    if (this.#putCount % SWEEP_EVERY === 0) this.#sweep();
+  }
+
+  *range({ from, to, isDescending = false }: KeyRange<K> = {}): Iterable<StoredRow<K, V>> {
+    const range = {
+      ...(from !== undefined && { from: versionKey(this.#key.serialize(from), 0) }),
+      ...(to !== undefined && { to: versionKey(behind(this.#key.serialize(to)), 0) }),
+      isDescending,
+    };
+    // Ascending, the newest version of a key is its last one; descending, its first.
+    let last: Row | undefined;
+    for (const row of this.#rows.range(range)) {
+      const isNextKey = last === undefined || !isSameKey(last, row);
+      const done = isDescending ? row : last;
+      if (isNextKey && done !== undefined) yield* this.#present(done);
+      last = row;
+    }
+    if (!isDescending && last !== undefined) yield* this.#present(last);
+  }
+
+  *#present(row: Row): Iterable<StoredRow<K, V>> {
+    const { value, timestamp } = this.#read(row);
+    if (value === null) return;
+    yield { key: this.#key.deserialize(keyOfVersion(row.key)), value, timestamp };
+  }
+
+  #newestUntil(key: Uint8Array, timestamp: number): Version<V> | undefined {
+    const from = versionKey(key, 0);
+    const to = behind(versionKey(key, timestamp));
+    for (const row of this.#rows.range({ from, to, isDescending: true })) return this.#read(row);
+    return undefined;
+  }
+
+  #read({ value, timestamp }: Row): Version<V> {
+    const written = versionLayout.changelogValue(value);
+    return { value: written === null ? null : this.#value.deserialize(written), timestamp };
+  }
+
+  /** Forgets versions that were over before the history begins, some at a time. */
+  #sweep(): void {
+    const beginMs = this.#rows.latestMs - this.#historyMs;
+    const old: Row[] = [];
+    let last: Row | undefined;
+    let count = 0;
+    for (const row of this.#rows.range(this.#sweepFrom ? { from: this.#sweepFrom } : {})) {
+      if (last !== undefined && isOver(last, row, beginMs)) old.push(last);
+      last = row;
+      count += 1;
+      if (count > SWEEP_ROWS) break;
+    }
+    const isAtEnd = count <= SWEEP_ROWS;
+    if (isAtEnd && last !== undefined && isOver(last, undefined, beginMs)) old.push(last);
+    this.#sweepFrom = isAtEnd ? undefined : last?.key;
+    for (const { key } of old) this.#rows.forget({ from: key, to: behind(key) });
+  }
+}
+
+function present<V>(version: Version<V> | undefined): TimedValue<V> | undefined {
+  return version === undefined || version.value === null
+    ? undefined
+    : { value: version.value, timestamp: version.timestamp };
+}
+
+function isSameKey(a: Row, b: Row): boolean {
+  return Buffer.compare(a.key.subarray(0, -8), b.key.subarray(0, -8)) === 0;
+}
+
+/** The next version was valid when the history began, or the row was deleted by then. */
+function isOver(row: Row, next: Row | undefined, beginMs: number): boolean {
+  if (next !== undefined && isSameKey(row, next)) return timeOfVersion(next.key) <= beginMs;
+  return timeOfVersion(row.key) <= beginMs && versionLayout.changelogValue(row.value) === null;
+}

@@ -1,0 +1,172 @@
+// Values by key and window, for as long as windows are of interest. A session store is the same for sessions.
+
+import type { Duration } from "../duration.ts";
+import { millisecondsOf } from "../duration.ts";
+import { checkStore } from "../check-options.ts";
+import type { Serde } from "../serdes.ts";
+import { canonicalSerde } from "../serdes.ts";
+import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
+import type { Windowed } from "../windowed.ts";
+import type { StoredRow, TimedValue } from "./key-value-store.ts";
+import type { Row } from "./rows.ts";
+import type { TimeRange } from "./segmented-rows.ts";
+import { KeysInSegments, SegmentedRows } from "./segmented-rows.ts";
+import type { StoreDefinition } from "./store-definition.ts";
+
+type Entry<K, V> = StoredRow<Windowed<K>, V>;
+
+/** For those who may look and not touch. */
+export interface ReadableWindowStore<K, V> {
+  get(key: Windowed<K>): TimedValue<V> | undefined;
+  /** The windows of a key that begin in this time (sessions: that end in it), in this order. */
+  windowsOf(key: K, range?: TimeRange): Iterable<Entry<K, V>>;
+  all(): Iterable<Entry<K, V>>;
+}
+
+export interface WindowStore<K, V> extends ReadableWindowStore<K, V> {
+  /** `null` deletes. */
+  put(key: Windowed<K>, value: V | null, timestamp: number): void;
+  /** The latest timestamp of a record that was put; -1 before the first. */
+  readonly recordTimeMs: number;
+  /** The bytes by which windows of the same time are in order. */
+  keyBytes(key: Windowed<K>): Uint8Array;
+}
+
+export type WindowStoreOptions<K, V> = {
+  readonly key: Serde<K>;
+  readonly value: Serde<V>;
+  /** For how long after its time a window can be looked up. */
+  readonly retention: Duration;
+  /** Without a changelog the store begins empty wherever its task is started. */
+  readonly hasChangelog?: boolean;
+};
+
+export function windowStore<K, V>(
+  name: string,
+  { size, ...options }: WindowStoreOptions<K, V> & { readonly size: Duration },
+): StoreDefinition<WindowStore<K, V>> {
+  checkStore("windowStore", name, options);
+  const sizeMs = size === Infinity ? size : millisecondsOf(size, `the size of windows in ${name}`);
+  return defined(name, options, {
+    // A sequence number follows, which is 0 where each window has one value.
+    tailBytes: TIME_BYTES + 4,
+    spanMs: sizeMs,
+    timeOf: ({ start }) => start,
+    writeRest: (to, at) => to.fill(0, at),
+    timesOf: (start) => ({ start, end: start + sizeMs }),
+  });
+}
+
+export function sessionStore<K, V>(
+  name: string,
+  options: WindowStoreOptions<K, V>,
+): StoreDefinition<WindowStore<K, V>> {
+  checkStore("sessionStore", name, options);
+  return defined(name, options, {
+    tailBytes: 2 * TIME_BYTES,
+    spanMs: 0,
+    timeOf: ({ end }) => end,
+    writeRest: (to, at, { start }) => writeTime(to, at, start),
+    timesOf: (end, rowKey, at) => ({ start: readTime(rowKey, at), end }),
+  });
+}
+
+type Times = { readonly start: number; readonly end: number };
+
+/** How a window's times lie in a key. */
+type Format = {
+  readonly tailBytes: number;
+  /** How far the time that is in the key may lie before that of a record. */
+  readonly spanMs: number;
+  readonly timeOf: (times: Times) => number;
+  readonly writeRest: (to: Uint8Array, at: number, times: Times) => void;
+  readonly timesOf: (timeMs: number, rowKey: Uint8Array, restAt: number) => Times;
+};
+
+function defined<K, V>(
+  name: string,
+  { key, value, retention, hasChangelog = true }: WindowStoreOptions<K, V>,
+  format: Format,
+): StoreDefinition<WindowStore<K, V>> {
+  const isKept = retention === Infinity;
+  const retentionMs = isKept ? retention : millisecondsOf(retention, `the retention of ${name}`, 1);
+  const layout = new KeysInSegments(retentionMs, format.tailBytes);
+  const changelog = isKept
+    ? ({ cleanupPolicy: "compact" } as const)
+    : { cleanupPolicy: "compact,delete" as const, retentionMs };
+  return {
+    name,
+    changelog: hasChangelog ? changelog : undefined,
+    layout,
+    open: ({ rows }) =>
+      new WindowRows(new SegmentedRows(rows, layout, format.spanMs), layout, {
+        key: canonicalSerde(key),
+        value,
+        format,
+      }),
+  };
+}
+
+class WindowRows<K, V> implements WindowStore<K, V> {
+  readonly #rows: SegmentedRows;
+  readonly #keys: KeysInSegments;
+  readonly #key: Serde<K>;
+  readonly #value: Serde<V>;
+  readonly #format: Format;
+  /** Who has looked a window up puts it next. */
+  #last: { readonly key: Windowed<K>; readonly rowKey: Uint8Array } | undefined;
+
+  constructor(
+    rows: SegmentedRows,
+    keys: KeysInSegments,
+    given: { readonly key: Serde<K>; readonly value: Serde<V>; readonly format: Format },
+  ) {
+    this.#rows = rows;
+    this.#keys = keys;
+    this.#key = given.key;
+    this.#value = given.value;
+    this.#format = given.format;
+  }
+
+  get recordTimeMs(): number {
+    return this.#rows.recordTimeMs;
+  }
+
+  get(key: Windowed<K>): TimedValue<V> | undefined {
+    const row = this.#rows.get(this.#rowKeyOf(key));
+    return row && { value: this.#value.deserialize(row.value), timestamp: row.timestamp };
+  }
+
+  put(key: Windowed<K>, value: V | null, timestamp: number): void {
+    const written = value === null ? null : this.#value.serialize(value);
+    this.#rows.put(this.#rowKeyOf(key), written, timestamp);
+  }
+
+  keyBytes(key: Windowed<K>): Uint8Array {
+    return this.#keys.keyOf(this.#rowKeyOf(key));
+  }
+
+  *windowsOf(key: K, range: TimeRange = {}): Iterable<Entry<K, V>> {
+    for (const row of this.#rows.ofKey(this.#key.serialize(key), range)) yield this.#read(row, key);
+  }
+
+  *all(): Iterable<Entry<K, V>> {
+    for (const row of this.#rows.all()) {
+      yield this.#read(row, this.#key.deserialize(this.#keys.keyOf(row.key)));
+    }
+  }
+
+  #rowKeyOf(key: Windowed<K>): Uint8Array {
+    if (this.#last?.key === key) return this.#last.rowKey;
+    const rowKey = this.#keys.rowKeyOf(this.#key.serialize(key.key), this.#format.timeOf(key));
+    this.#format.writeRest(rowKey, this.#keys.restOf(rowKey), key);
+    this.#last = { key, rowKey };
+    return rowKey;
+  }
+
+  #read({ key: rowKey, value, timestamp }: Row, key: K): Entry<K, V> {
+    const rest = this.#keys.restOf(rowKey);
+    const times = this.#format.timesOf(this.#keys.timeOf(rowKey), rowKey, rest);
+    return { key: { key, ...times }, value: this.#value.deserialize(value), timestamp };
+  }
+}

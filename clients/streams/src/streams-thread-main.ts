@@ -1,0 +1,53 @@
+// What a thread of an application begins with: it imports the module with the topology, and runs it as one more member
+// of the application's group. Its end is the thread's end, with the error that it ended by.
+//
+// Runs on: worker threads of other programs.
+
+import { workerData } from "node:worker_threads";
+import type { MessagePort } from "node:worker_threads";
+import * as comlink from "comlink";
+import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
+import { Streams } from "./index.ts";
+import type { StreamsOptions, Topology } from "./index.ts";
+import type { StreamThread, ThreadTask } from "./threads/thread-messages.ts";
+
+type Question = (app: Streams, ...parameters: readonly unknown[]) => unknown;
+
+type TopologyModule = {
+  readonly default?: Topology;
+  readonly options?: Partial<StreamsOptions>;
+  readonly questions?: Readonly<Record<string, Question>>;
+};
+
+const { task, control } = workerData as { task: ThreadTask; control: MessagePort };
+
+async function begin(): Promise<void> {
+  const module: TopologyModule = await import(task.module);
+  const { default: topology, options, questions = {} } = module;
+  if (typeof topology?.subtopologies !== "function") {
+    throw new TypeError(`${task.module} has to export its topology by default`);
+  }
+  const given = { ...task.options, ...options } as StreamsOptions;
+  const app = new Streams(topology, given, { processId: task.processId, thread: task.thread });
+  const thread: StreamThread = {
+    start: () => app.start(),
+    close: () => app.close(),
+    pause: async () => app.pause(),
+    resume: async () => app.resume(),
+    state: async () => app.state,
+    metrics: async () => app.metrics(),
+    ask: async (name, parameters) => {
+      const question = questions[name];
+      if (question !== undefined) return question(app, ...parameters);
+      const names = Object.keys(questions).join(", ") || "none";
+      throw new RangeError(`${task.module} has no question ${name}, only ${names}`);
+    },
+  };
+  comlink.expose(thread, controlEndpoint(control));
+  await app.finished();
+  // Whatever the module has left running ends with it.
+  process.exit();
+}
+
+// One that fails ends the thread, and tells the one that started it.
+void begin();

@@ -1,0 +1,188 @@
+// An operator at work in a task: it gets records, keeps to its processor, and hands on what comes of them.
+
+import { aNumberFrom, checkEntry, oneOf } from "../../../node/src/api/given-options.ts";
+import type { CallRequest, OperatorContext, Updates, Waiting } from "../operator-context.ts";
+import type { Processor, PunctuationTime, Punctuator, Schedule } from "../processor.ts";
+import type { RecordPlace, StreamRecord } from "../record.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { Failure, TaskSurroundings } from "./surroundings.ts";
+
+/** The task that the operator works in. */
+export interface Host {
+  readonly surroundings: TaskSurroundings;
+  readonly place: RecordPlace | undefined;
+  readonly streamTimeMs: number;
+  /** Returns when the record is to be dropped, and throws when the application has to stop. */
+  failed(kind: Failure["kind"], reason: unknown, operator: string): void;
+  updatesFrom<K, V>(
+    node: RunningNode,
+    isCached: boolean,
+    store: StoreDefinition | undefined,
+  ): Updates<K, V>;
+  updatesOf<K, V>(store: StoreDefinition): Updates<K, V> | undefined;
+  call(node: RunningNode, request: CallRequest): void;
+  keepTime(name: string, timeOf: () => number | undefined): number | undefined;
+  waitForTime(operator: string, waiting: Waiting): void;
+  keepDeadLetter(reason: Error, operator: string): void;
+  /** The name that a store is kept under. */
+  storeNameOf(name: string): string;
+  /** One that every instance has whole. */
+  globalStore(name: string): unknown;
+  schedule(
+    time: PunctuationTime,
+    startMs: number | undefined,
+    everyMs: number,
+    call: Punctuator,
+  ): () => void;
+}
+
+const scheduleRules = {
+  everyMs: aNumberFrom(0),
+  time: oneOf("stream", "wall-clock"),
+  startMs: aNumberFrom(0),
+};
+
+export class RunningNode implements OperatorContext {
+  readonly name: string;
+  readonly #host: Host;
+  readonly #processor: Processor;
+  readonly #stores: ReadonlyMap<string, unknown>;
+  readonly #failureKind: Failure["kind"];
+  readonly #children: RunningNode[] = [];
+  /** So that the usual case walks no list. */
+  #only: RunningNode | undefined;
+
+  constructor(
+    name: string,
+    host: Host,
+    processor: Processor,
+    stores: ReadonlyMap<string, unknown>,
+    failureKind: Failure["kind"] = "processing",
+  ) {
+    this.name = name;
+    this.#host = host;
+    this.#processor = processor;
+    this.#stores = stores;
+    this.#failureKind = failureKind;
+  }
+
+  follow(child: RunningNode): void {
+    this.#children.push(child);
+    this.#only = this.#children.length === 1 ? child : undefined;
+  }
+
+  init(): void {
+    this.#processor.init?.(this);
+  }
+
+  close(): void {
+    this.#processor.close?.();
+  }
+
+  receive(record: StreamRecord): void {
+    try {
+      this.#processor.process(record);
+    } catch (reason) {
+      this.#host.failed(this.#failureKind, reason, this.name);
+    }
+  }
+
+  // ------------------------------------------------------------ for its processor
+
+  forward(record: StreamRecord, child?: string): void {
+    if (child !== undefined) return this.#childNamed(child).receive(record);
+    if (this.#only !== undefined) return this.#only.receive(record);
+    for (const each of this.#children) each.receive(record);
+  }
+
+  #childNamed(name: string): RunningNode {
+    const child = this.#children.find((each) => each.name === name);
+    if (child !== undefined) return child;
+    const names = this.#children.map((each) => each.name).join(", ") || "nothing";
+    throw new RangeError(`${this.name} forwards to ${name}, but is followed by ${names}`);
+  }
+
+  store<S>(definition: StoreDefinition<S>): S {
+    const name = this.#host.storeNameOf(definition.name);
+    const store = this.#stores.get(name) ?? this.#host.globalStore(name);
+    if (store === undefined) {
+      throw new RangeError(
+        `${this.name} asks for the store ${definition.name}: connect them first`,
+      );
+    }
+    // What `open` of this very definition has returned.
+    return store as S;
+  }
+
+  updates<K, V>(isCached: boolean, store?: StoreDefinition): Updates<K, V> {
+    return this.#host.updatesFrom(this, isCached, store);
+  }
+
+  updatesOf<K, V>(store: StoreDefinition): Updates<K, V> | undefined {
+    return this.#host.updatesOf(store);
+  }
+
+  schedule(when: Schedule, punctuator: Punctuator): () => void {
+    checkEntry("schedule", when, scheduleRules);
+    const { everyMs, time, startMs } = when;
+    return this.#host.schedule(time, startMs, everyMs, this.#guarded(punctuator));
+  }
+
+  waitForTime({ dueMs, pass }: Waiting): void {
+    this.#host.waitForTime(this.name, { dueMs, pass: this.#guarded(pass) });
+  }
+
+  #guarded(call: Punctuator): Punctuator {
+    return (timestampMs) => {
+      try {
+        call(timestampMs);
+      } catch (reason) {
+        this.#host.failed("punctuation", reason, this.name);
+      }
+    };
+  }
+
+  call(request: CallRequest): void {
+    this.#host.call(this, request);
+  }
+
+  keepTime(name: string, timeOf: () => number | undefined): number | undefined {
+    return this.#host.keepTime(this.#host.storeNameOf(name), timeOf);
+  }
+
+  get emitIntervalMs(): number {
+    return this.#host.surroundings.emitIntervalMs ?? 0;
+  }
+
+  drop(reason: string): void {
+    this.#host.surroundings.dropped(reason, this.name, this.place);
+  }
+
+  keepDeadLetter(reason: Error): void {
+    this.#host.keepDeadLetter(reason, this.name);
+  }
+
+  commit(): void {
+    this.#host.surroundings.commitWanted();
+  }
+
+  get applicationId(): string {
+    return this.#host.surroundings.applicationId;
+  }
+
+  get taskId(): string {
+    return this.#host.surroundings.taskId;
+  }
+
+  get place(): RecordPlace | undefined {
+    return this.#host.place;
+  }
+
+  get streamTimeMs(): number {
+    return this.#host.streamTimeMs;
+  }
+
+  get wallTimeMs(): number {
+    return this.#host.surroundings.wallTimeMs();
+  }
+}

@@ -1,0 +1,321 @@
+// A part of a topology at work for one partition number: it takes the records of its partitions by their timestamps,
+// leads each through the operators, and tells how far it has come. It does no I/O, so that the runtime, the test driver
+// and the simulator run the same code.
+
+import type { CallRequest, Updates, Waiting } from "../operator-context.ts";
+import type { PunctuationTime, Punctuator } from "../processor.ts";
+import type { Change, RecordPlace, StreamRecord } from "../record.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { StreamsError } from "../streams-error.ts";
+import type { SourceNode } from "../topology/nodes.ts";
+import type { Topology } from "../topology/topology.ts";
+import { AsyncCalls } from "./async-calls.ts";
+import { CachedUpdates } from "./cached-updates.ts";
+import { PartitionQueue } from "./partition-queue.ts";
+import { Punctuations } from "./punctuations.ts";
+import type { Host } from "./running-node.ts";
+import { RunningNode } from "./running-node.ts";
+import { SinkProcessor } from "./sink-processor.ts";
+import type { Failure, SourceRecord, TaskSurroundings } from "./surroundings.ts";
+import { WaitingOperators } from "./waiting-operators.ts";
+
+const WAY_OUT =
+  '. To skip such records, set onFailure: "continue"; to keep them, set deadLetterTopic too';
+
+export class Task implements Host {
+  readonly surroundings: TaskSurroundings;
+  /** By name; what processors call their store. */
+  readonly stores = new Map<string, unknown>();
+  /** The latest timestamp that was processed. */
+  streamTimeMs: number;
+  /** How far records were behind it, added up. */
+  latenessMs = 0;
+  place: RecordPlace | undefined;
+  readonly #topology: Topology;
+  readonly #nodes = new Map<string, RunningNode>();
+  readonly #queues = new Map<string, PartitionQueue>();
+  readonly #caches: { flush(): void; clear(): void }[] = [];
+  readonly #cachesByStore = new Map<string, unknown>();
+  readonly #calls = new Map<RunningNode, AsyncCalls>();
+  readonly #byStreamTime = new Punctuations();
+  readonly #byWallTime = new Punctuations();
+  readonly #keptTimes = new Map<string, () => number | undefined>();
+  readonly #waiting = new WaitingOperators();
+  #source: SourceRecord | undefined;
+
+  /** `nodes`: those of its subtopology. */
+  constructor(topology: Topology, nodes: readonly string[], surroundings: TaskSurroundings) {
+    this.#topology = topology;
+    this.surroundings = surroundings;
+    this.streamTimeMs = surroundings.streamTimeMs ?? -1;
+    for (const name of nodes) this.#addNode(name);
+    for (const node of this.#nodes.values()) node.init();
+  }
+
+  #addNode(name: string): void {
+    const definition = this.#topology.nodes.get(name)!;
+    const stores = new Map<string, unknown>();
+    if (definition.kind === "processor") {
+      for (const store of definition.stores) stores.set(store, this.#openStore(store));
+    }
+    const processor =
+      definition.kind === "processor"
+        ? definition.create()
+        : definition.kind === "sink"
+          ? new SinkProcessor(definition, this.#topology.repartitionTopics, this.surroundings)
+          : passOn();
+    const kind = definition.kind === "sink" ? "production" : "processing";
+    const node = new RunningNode(name, this, processor, stores, kind);
+    this.#nodes.set(name, node);
+    if (definition.kind === "source") return;
+    for (const parent of definition.parents) this.#nodes.get(parent)!.follow(node);
+  }
+
+  #openStore(name: string): unknown {
+    if (!this.stores.has(name)) {
+      const definition = this.#topology.stores.get(name)!;
+      const rows = this.surroundings.rowsOf(definition);
+      this.stores.set(name, definition.open({ rows, streamTimeMs: () => this.streamTimeMs }));
+    }
+    return this.stores.get(name);
+  }
+
+  // ------------------------------------------------------------ records
+
+  /** `topic`: without the application's id if it is one of its own. */
+  addPartition(topic: string, partition: number, node = this.#sourceOf(topic)): PartitionQueue {
+    const queue = new PartitionQueue(topic, partition, node, {
+      failed: (reason, place, source) => {
+        this.place = place;
+        this.#source = source;
+        try {
+          this.failed("deserialization", reason, node.name);
+        } finally {
+          // It is not to blame for what comes next, such as a timer of a processor.
+          this.place = undefined;
+          this.#source = undefined;
+        }
+      },
+      dropped: (reason, place) => this.surroundings.dropped(reason, node.name, place),
+    });
+    this.#queues.set(`${topic}-${partition}`, queue);
+    return queue;
+  }
+
+  #sourceOf(topic: string): SourceNode {
+    for (const name of this.#nodes.keys()) {
+      const node = this.#topology.nodes.get(name)!;
+      if (node.kind === "source" && node.topics.includes(topic)) return node;
+    }
+    throw new RangeError(`no operator of the task ${this.surroundings.taskId} reads ${topic}`);
+  }
+
+  get queues(): Iterable<PartitionQueue> {
+    return this.#queues.values();
+  }
+
+  get hasRecords(): boolean {
+    for (const queue of this.#queues.values()) if (queue.size > 0) return true;
+    return false;
+  }
+
+  /** The record with the least timestamp at the head of a queue. False: there is none. */
+  processNext(): boolean {
+    let next: PartitionQueue | undefined;
+    let leastMs = Infinity;
+    for (const queue of this.#queues.values()) {
+      const timestamp = queue.head?.record.timestamp ?? Infinity;
+      if (timestamp >= leastMs) continue;
+      next = queue;
+      leastMs = timestamp;
+    }
+    const head = next?.take();
+    if (next === undefined || head === undefined) return false;
+    const { topic, partition, node } = next;
+    this.place = { topic, partition, offset: head.source.offset };
+    this.#source = head.source;
+    const { timestamp } = head.record;
+    if (timestamp >= this.streamTimeMs) this.streamTimeMs = timestamp;
+    else this.latenessMs += this.streamTimeMs - timestamp;
+    this.#nodes.get(node.name)!.receive(head.record);
+    this.place = undefined;
+    this.#source = undefined;
+    return true;
+  }
+
+  // ------------------------------------------------------------ time
+
+  schedule(
+    time: PunctuationTime,
+    startMs: number | undefined,
+    everyMs: number,
+    call: Punctuator,
+  ): () => void {
+    if (time === "stream") return this.#byStreamTime.add(startMs ?? 0, everyMs, call);
+    const firstMs = startMs ?? this.surroundings.wallTimeMs() + everyMs;
+    return this.#byWallTime.add(firstMs, everyMs, call);
+  }
+
+  punctuateStreamTime(): boolean {
+    return this.streamTimeMs >= 0 && this.#byStreamTime.run(this.streamTimeMs);
+  }
+
+  punctuateWallTime(): boolean {
+    return this.#byWallTime.run(this.surroundings.wallTimeMs());
+  }
+
+  /** When somebody next wants to be called; Infinity: nobody does. */
+  get nextWallTimeMs(): number {
+    return this.#byWallTime.nextMs;
+  }
+
+  waitForTime(operator: string, waiting: Waiting): void {
+    this.#waiting.add(operator, waiting);
+  }
+
+  /** The stream time at which something next happens by itself; Infinity: nothing does. */
+  get dueMs(): number {
+    return Math.min(this.#waiting.dueMs, this.#byStreamTime.nextMs);
+  }
+
+  /** Stream time goes on to here without a record. `operators`: only for these. */
+  passTime(streamTimeMs: number, operators?: ReadonlySet<string>): void {
+    this.streamTimeMs = Math.max(this.streamTimeMs, streamTimeMs);
+    this.#waiting.pass(this.streamTimeMs, () => this.flush(), operators);
+    this.punctuateStreamTime();
+  }
+
+  // ------------------------------------------------------------ commits
+
+  /** Before a commit: what waits in caches goes on, those of earlier operators first. */
+  flush(): void {
+    for (const cache of this.#caches) cache.flush();
+  }
+
+  updatesFrom<K, V>(
+    node: RunningNode,
+    isCached: boolean,
+    store: StoreDefinition | undefined,
+  ): Updates<K, V> {
+    const forward = (update: StreamRecord<K, Change<V>>): void => node.forward(update);
+    const room = this.surroundings.cache?.results;
+    if (!isCached || room === undefined) return { forward };
+    const updates = new CachedUpdates<K, V>(forward, room);
+    this.#caches.push(updates);
+    if (store !== undefined) this.#cachesByStore.set(store.name, updates);
+    return updates;
+  }
+
+  updatesOf<K, V>({ name }: StoreDefinition): Updates<K, V> | undefined {
+    // Whoever names the store knows what is in it.
+    return this.#cachesByStore.get(name) as Updates<K, V> | undefined;
+  }
+
+  // ------------------------------------------------------------ functions that take their time
+
+  call(node: RunningNode, { concurrency, timeoutMs, ...call }: CallRequest): void {
+    let calls = this.#calls.get(node);
+    if (calls === undefined) {
+      const { wallTimeMs, monotonicMs = wallTimeMs, callEnded } = this.surroundings;
+      calls = new AsyncCalls({ concurrency, timeoutMs }, monotonicMs, () => callEnded?.());
+      this.#calls.set(node, calls);
+    }
+    calls.add({ ...call, cause: { place: this.place, source: this.#source } });
+  }
+
+  /** Of records that were taken, and have not come to their end. */
+  get callsUnderWay(): number {
+    let count = 0;
+    for (const calls of this.#calls.values()) count += calls.underWay;
+    return count;
+  }
+
+  /** Records have to wait until some calls have ended. */
+  get isHeldUp(): boolean {
+    for (const calls of this.#calls.values()) if (calls.isFull) return true;
+    return false;
+  }
+
+  /** What has ended goes on. False: nothing has. */
+  finishCalls(): boolean {
+    let hasEnded = false;
+    for (const [node, calls] of this.#calls) {
+      for (const call of calls.take()) {
+        hasEnded = true;
+        this.place = call.cause.place;
+        this.#source = call.cause.source;
+        if (call.ok) call.ended(call.result);
+        else this.failed("processing", call.reason, node.name);
+      }
+    }
+    this.place = undefined;
+    this.#source = undefined;
+    return hasEnded;
+  }
+
+  keepTime(name: string, timeOf: () => number | undefined): number | undefined {
+    this.#keptTimes.set(name, timeOf);
+    const { keptTimes } = this.surroundings;
+    return keptTimes === undefined ? -1 : keptTimes.get(name);
+  }
+
+  /** For its next life, beside its place in its input. */
+  get keptTimes(): ReadonlyMap<string, number> {
+    const kept = new Map<string, number>();
+    for (const [name, timeOf] of this.#keptTimes) {
+      const timeMs = timeOf();
+      if (timeMs !== undefined) kept.set(name, timeMs);
+    }
+    return kept;
+  }
+
+  storeNameOf(name: string): string {
+    return this.#topology.storeNameOf(name);
+  }
+
+  globalStore(name: string): unknown {
+    return this.surroundings.globalStores?.get(name);
+  }
+
+  close(): void {
+    for (const cache of this.#caches) cache.clear();
+    for (const calls of this.#calls.values()) calls.drop();
+    for (const node of this.#nodes.values()) node.close();
+  }
+
+  // ------------------------------------------------------------ what goes wrong
+
+  keepDeadLetter(reason: Error, operator: string): void {
+    const { place } = this;
+    const source = this.#source;
+    this.surroundings.keepDeadLetter?.({ reason, kind: "processing", operator, place, source });
+  }
+
+  failed(kind: Failure["kind"], reason: unknown, operator: string): void {
+    // One that an operator further on has met, and that was judged there.
+    if (reason instanceof StreamsError) throw reason;
+    const { place } = this;
+    const verdict = this.surroundings.failed({
+      reason,
+      kind,
+      operator,
+      place,
+      source: this.#source,
+    });
+    if (verdict === "continue") return this.surroundings.dropped("it failed", operator, place);
+    const where = place && ` with the record ${place.topic}-${place.partition}@${place.offset}`;
+    const told = reason instanceof Error ? reason.message : String(reason);
+    const wayOut = place === undefined ? "" : WAY_OUT;
+    throw new StreamsError(`${operator} failed${where ?? ""}: ${told}${wayOut}`, { cause: reason });
+  }
+}
+
+function passOn(): { init(context: RunningNode): void; process(record: StreamRecord): void } {
+  let node: RunningNode | undefined;
+  return {
+    init: (context) => {
+      node = context;
+    },
+    process: (record) => node!.forward(record),
+  };
+}

@@ -1,0 +1,49 @@
+// Gofka 0.1.0 numbered some stores and topics differently from Kafka Streams. An application that has state under those
+// names runs a copy of its topology that has them: in topics, on disk and beside committed offsets.
+
+import type { TopologyNode } from "./nodes.ts";
+import type { Topology } from "./topology.ts";
+
+/** Generated names end in ten digits. Derived names add to them: `-store`, `-repartition`. */
+const GENERATED = /^.*-\d{10}/;
+
+/** Undefined: the program has given one of the legacy names to another store or topic, so 0.1.0 can't have run it. */
+export function withLegacyNames(topology: Topology): Topology | undefined {
+  const legacy = (name: string): string =>
+    name.replace(GENERATED, (generated) => topology.legacyNames.get(generated) ?? generated);
+  // Global stores have no topics of their own and aren't kept on disk.
+  const globals = new Set(topology.globalStores.map(({ store }) => store.name));
+  const storeOf = (name: string): string => (globals.has(name) ? name : legacy(name));
+  const topicOf = (name: string): string =>
+    topology.repartitionTopics.has(name) ? legacy(name) : name;
+  const copy = topology.copy((node) => renamed(node, storeOf, topicOf));
+  copy.stores.clear();
+  for (const [name, store] of topology.stores) {
+    const kept = storeOf(name);
+    copy.stores.set(kept, kept === name ? store : { ...store, name: kept });
+    copy.storeAliases.set(name, kept);
+  }
+  copy.repartitionTopics.clear();
+  for (const [name, topic] of topology.repartitionTopics) {
+    copy.repartitionTopics.set(legacy(name), { ...topic, name: legacy(name) });
+  }
+  copy.sourceChangelogs.clear();
+  for (const [store, topic] of topology.sourceChangelogs) {
+    copy.sourceChangelogs.set(storeOf(store), topic);
+  }
+  const sizeOf = (each: Topology): number => each.stores.size + each.repartitionTopics.size;
+  return sizeOf(copy) === sizeOf(topology) ? copy : undefined;
+}
+
+type Rename = (name: string) => string;
+
+function renamed(node: TopologyNode, storeOf: Rename, topicOf: Rename): TopologyNode {
+  switch (node.kind) {
+    case "source":
+      return { ...node, topics: node.topics.map(topicOf) };
+    case "processor":
+      return { ...node, stores: node.stores.map(storeOf) };
+    case "sink":
+      return typeof node.topic === "string" ? { ...node, topic: topicOf(node.topic) } : node;
+  }
+}

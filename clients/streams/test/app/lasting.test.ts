@@ -1,0 +1,45 @@
+// Applications that errors do not end, and those that they do.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Application, ApplicationEvents } from "../../src/app/application.ts";
+import { LastingApplication } from "../../src/app/lasting-application.ts";
+import type { ErrorPolicy } from "../../src/app/settings.ts";
+
+/** With an application that does nothing, and a clock that stands still. */
+function lasting(policy: ErrorPolicy) {
+  const timers = new Set<unknown>();
+  const clock = {
+    ...{ wallMs: () => 0, monotonicMs: () => 0, soon: () => {} },
+    startTimer(_: number, run: () => void) {
+      timers.add(run);
+      return { timer: run };
+    },
+    stopTimer: ({ timer }: { readonly timer: unknown }) => void timers.delete(timer),
+  };
+  const made: ApplicationEvents[] = [];
+  const failures: unknown[] = [];
+  const make = (events: ApplicationEvents) => {
+    made.push(events);
+    const nothing = { start() {}, pause() {}, close: (done: () => void) => done() };
+    return nothing as unknown as Application;
+  };
+  const events = { running() {}, warn() {}, failed: (reason: unknown) => failures.push(reason) };
+  const application = new LastingApplication(make, policy, clock, events);
+  return { application, timers, made, failures };
+}
+
+test("one that is closed before it begins anew leaves no timer, which would keep its process", () => {
+  const { application, timers, made } = lasting("restart");
+  made[0]!.failed(new Error("x"));
+  assert.equal(timers.size, 1);
+  application.close(() => {});
+  assert.equal(timers.size, 0);
+});
+
+test("a function that only looks at the error lets it stop the application", () => {
+  const { made, timers, failures } = lasting((() => {}) as unknown as ErrorPolicy);
+  made[0]!.failed(new Error("x"));
+  assert.equal(failures.length, 1);
+  assert.equal(timers.size, 0);
+});

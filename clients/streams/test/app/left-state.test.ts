@@ -1,0 +1,38 @@
+// State of tasks that have gone elsewhere does not stay for ever.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { LeftState } from "../../src/app/left-state.ts";
+import { MemoryStateDirectory } from "../../src/state/memory-back-end.ts";
+
+test("the state of a task is removed ten minutes after the task has gone, and no sooner", () => {
+  let nowMs = 0;
+  let fire = (): void => {};
+  const clock = {
+    ...{ wallMs: () => 0, monotonicMs: () => nowMs, soon: () => {}, stopTimer: () => {} },
+    startTimer(_: number, run: () => void) {
+      fire = run;
+      return { timer: run };
+    },
+  };
+  const states = new MemoryStateDirectory();
+  for (const task of ["0_0", "0_1", "0_2"]) states.open(task);
+  const used = new Set(["0_0", "0_1"]);
+  new LeftState(clock, states, (task) => used.has(task)).start();
+  const passMinutes = (count: number): string[] => {
+    for (let minute = 0; minute < count; minute++) {
+      nowMs += 60_000;
+      fire();
+    }
+    return states.taskIds();
+  };
+  assert.deepEqual(passMinutes(5), ["0_0", "0_1", "0_2"]);
+  used.delete("0_1");
+  assert.deepEqual(passMinutes(6), ["0_0", "0_1"]);
+  // It comes back in between.
+  used.add("0_1");
+  passMinutes(1);
+  used.delete("0_1");
+  assert.deepEqual(passMinutes(10), ["0_0", "0_1"]);
+  assert.deepEqual(passMinutes(1), ["0_0"]);
+});

@@ -1,0 +1,35 @@
+// What the builders of an example's nodes are given. Keys are text, values text or counts.
+
+import type { StreamsBuilder } from "../../src/index.ts";
+import { text } from "../../src/index.ts";
+import type { ExampleNode } from "./example.ts";
+
+export type Building = {
+  readonly builder: StreamsBuilder;
+  readonly node: ExampleNode;
+  /** `from`, and `with`. */
+  readonly part: (id: string | undefined) => unknown;
+  readonly keep: (id: string, part: unknown) => void;
+};
+
+/** Builds a node; what it returns goes by the node's id. */
+export type Build = (building: Building) => unknown;
+
+export const texts = { key: text, value: text };
+
+export function named(node: ExampleNode): { readonly name?: string } {
+  return node.name === undefined ? {} : { name: node.name };
+}
+
+export function stored(node: ExampleNode): { readonly store?: string } {
+  return node.store === undefined ? {} : { store: node.store };
+}
+
+export function given(
+  node: ExampleNode,
+  field: "key" | "value" | "test" | "add" | "topic",
+): string {
+  const value = node[field];
+  if (value === undefined) throw new RangeError(`${node.op} needs ${field}`);
+  return value;
+}

@@ -1,0 +1,351 @@
+// A task's state against a plain map: through commits, aborted transactions, crashes at every step, power cuts and full
+// disks, with its changelog beside it.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { Prng } from "../../../../src/base/prng.ts";
+import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
+import { cacheRoom } from "../../src/cache-room.ts";
+import type { ChangelogRecord } from "../../src/state/changelog-format.ts";
+import { MemoryBackEnd } from "../../src/state/memory-back-end.ts";
+import type { KeyValueStore } from "../../src/state/key-value-store.ts";
+import { keyValueStore } from "../../src/state/key-value-store.ts";
+import type { StoreDefinition } from "../../src/state/store-definition.ts";
+import { windowStore } from "../../src/state/window-store.ts";
+import { TaskState } from "../../src/state/task-state.ts";
+import { int64, text } from "../../src/serdes.ts";
+
+const counts = keyValueStore("counts", { key: text, value: int64 });
+const reversed = {
+  ...keyValueStore("reversed", { key: text, value: int64 }),
+  layout: {
+    rowOrder: "reversed",
+    rowKey: (key: Uint8Array) => key.toReversed(),
+    changelogKey: (key: Uint8Array) => key.toReversed(),
+  },
+};
+const definitions = [counts, reversed];
+
+const byKey = ([one]: [string, number], [other]: [string, number]) => (one < other ? -1 : 1);
+
+/** An application with one task, whose process ends now and then, and what must be there. */
+class Life {
+  readonly random: Prng;
+  readonly isCached: boolean;
+  readonly directory = new SimStateDirectory();
+  /** By store: committed records. An offset is a place in it. */
+  readonly changelogs = new Map<string, ChangelogRecord[]>();
+  /** By store, of committed writes. */
+  readonly model = new Map<string, Map<string, number>>();
+  restored = 0;
+  /** How likely the process ends after each step of a restore. */
+  restoreEnds = 0;
+  state!: TaskState;
+  readonly stores = new Map<string, KeyValueStore<string, number>>();
+  transaction: { store: string; record: ChangelogRecord }[] = [];
+  writes: { store: string; key: string; value: number | null }[] = [];
+
+  constructor(seed: number) {
+    this.random = new Prng(seed, "life");
+    this.isCached = this.random.chance(0.5);
+    for (const { name } of definitions) {
+      this.changelogs.set(name, []);
+      this.model.set(name, new Map());
+    }
+    this.start();
+  }
+
+  start(): void {
+    this.transaction = [];
+    this.writes = [];
+    this.state = new TaskState({
+      stores: definitions,
+      backEnd: this.directory.open("0_0"),
+      changed: (store, record) => this.transaction.push({ store, record }),
+      cache: cacheRoom(this.isCached ? 1_000 : 0),
+      bytesMax: 4_000,
+    });
+    for (const definition of definitions) {
+      const { name } = definition;
+      const rows = this.state.rowsOf(definition);
+      this.stores.set(name, definition.open({ rows, streamTimeMs: () => 0 }));
+      const changelog = this.changelogs.get(name)!;
+      const bounds = { startOffset: 0, endOffset: changelog.length };
+      for (let at = this.state.restoreFrom(name, bounds); at < changelog.length;) {
+        const records = changelog.slice(at, at + this.random.between(1, 20));
+        at += records.length;
+        this.restored += records.length;
+        this.state.restore(name, records, at);
+        if (this.random.chance(this.restoreEnds)) return this.startAgain();
+      }
+    }
+    this.state.restored();
+  }
+
+  startAgain(): void {
+    if (this.random.chance(0.5)) this.directory.powerCut(this.random);
+    else this.directory.close();
+    this.start();
+  }
+
+  process(): void {
+    for (const definition of definitions) {
+      const store = this.stores.get(definition.name)!;
+      for (let count = this.random.below(10); count > 0; count--) {
+        const key = `k${this.random.below(60)}`;
+        const value = this.random.chance(0.3) ? null : this.random.below(1_000);
+        store.put(key, value, this.random.below(100));
+        this.writes.push({ store: definition.name, key, value });
+      }
+    }
+  }
+
+  /** Ends the process after some step, if there is one left. */
+  commit(steps = 3): void {
+    if (steps === 0) return;
+    this.state.flush();
+    if (steps === 1) return;
+    for (const { store, record } of this.transaction) this.changelogs.get(store)!.push(record);
+    for (const { store, key, value } of this.writes) {
+      if (value === null) this.model.get(store)!.delete(key);
+      else this.model.get(store)!.set(key, value);
+    }
+    this.transaction = [];
+    this.writes = [];
+    if (steps === 2) return;
+    this.state.commit(new Map([...this.changelogs].map(([name, { length }]) => [name, length])));
+  }
+
+  abort(): void {
+    this.transaction = [];
+    this.writes = [];
+    this.state.discard();
+  }
+
+  check(what: string): void {
+    for (const definition of definitions) {
+      const store = this.stores.get(definition.name)!;
+      const expected = [...this.model.get(definition.name)!].sort(byKey);
+      const found = [...store.range()].map(({ key, value }): [string, number] => [key, value]);
+      if (definition === reversed) found.sort(byKey);
+      assert.deepEqual(found, expected, `${definition.name} ${what}`);
+      for (const [key, value] of expected) assert.equal(store.get(key)?.value, value);
+    }
+  }
+}
+
+describe("the state of a task", () => {
+  it("is what was committed, whatever ends its process", () => {
+    for (let seed = 0; seed < 80; seed++) {
+      const life = new Life(seed);
+      life.restoreEnds = 0.03;
+      for (let round = 0; round < 25; round++) {
+        life.directory.isFull = life.random.chance(0.2);
+        life.process();
+        const fate = life.random.below(10);
+        if (fate < 6) life.commit();
+        else if (fate === 6) life.abort();
+        else {
+          life.commit(life.random.between(0, 2));
+          life.directory.isFull = false;
+          life.startAgain();
+        }
+        life.check(`of seed ${seed} after round ${round}`);
+      }
+    }
+  });
+
+  it("restores only what it lacks", () => {
+    const life = new Life(1);
+    for (let round = 0; round < 200; round++) {
+      life.process();
+      life.commit();
+    }
+    life.restored = 0;
+    life.directory.close();
+    life.start();
+    const all = [...life.changelogs.values()].reduce((sum, { length }) => sum + length, 0);
+    assert.ok(life.restored < all / 5, `${life.restored} of ${all}`);
+    life.check("after a restart");
+  });
+
+  it("tells the back end of a restore that brings everything, or much", () => {
+    const told: string[] = [];
+    class BackEnd extends MemoryBackEnd {
+      override beginRestore = () => void told.push("begin");
+      override endRestore = () => void told.push("end");
+    }
+    const backEnd = new BackEnd();
+    const restore = (mebibytes: number): string => {
+      const state = new TaskState({ stores: [counts], backEnd, changed() {} });
+      const key = Buffer.from("k");
+      for (let at = 0; at < mebibytes; at++) {
+        state.restore("counts", [{ key, value: new Uint8Array(2 ** 20), timestamp: 0 }], at + 1);
+      }
+      state.restored();
+      return [...new Set(told.splice(0))].join();
+    };
+    assert.equal(restore(10), "begin,end");
+    assert.equal(restore(60), "end");
+    assert.equal(restore(80), "begin,end");
+  });
+
+  it("shows a range as it was when it began", () => {
+    const { state } = new Life(2);
+    const store = counts.open({ rows: state.rowsOf(counts), streamTimeMs: () => 0 });
+    for (let at = 100; at < 200; at++) store.put(`a${at}`, at, at);
+    let seen = 0;
+    for (const { key, value } of store.range({ from: "a" })) {
+      seen += 1;
+      store.put(key, null, 0);
+      store.put(`a${value + 1}`, -1, 0);
+      store.put(`${key}x`, 0, 0);
+    }
+    assert.equal(seen, 100);
+  });
+
+  it("asks once for a commit when much is waiting", () => {
+    let asked = 0;
+    const state = new TaskState({
+      stores: [counts],
+      backEnd: new MemoryBackEnd(),
+      changed() {},
+      bytesMax: 10_000,
+      full: () => (asked += 1),
+    });
+    const rows = state.rowsOf(counts);
+    for (let at = 0; at < 100; at++) rows.put(Buffer.from(`${at}`), new Uint8Array(1_000), 0);
+    assert.equal(asked, 1);
+    state.commit(new Map([["counts", 100]]));
+    for (let at = 0; at < 100; at++) rows.put(Buffer.from(`${at}`), new Uint8Array(1_000), 0);
+    assert.equal(asked, 2);
+  });
+
+  it("waits in memory while the disk is full, and has no more room at last", () => {
+    const directory = new SimStateDirectory();
+    const warnings: string[] = [];
+    const given = { stores: [counts], changed() {}, bytesMax: 10_000 };
+    const state = new TaskState({
+      ...given,
+      backEnd: directory.open("0_0"),
+      warn: (told) => warnings.push(told),
+    });
+    const rows = state.rowsOf(counts);
+    directory.isFull = true;
+    for (let at = 0; state.hasRoom; at++) {
+      assert.ok(at < 100);
+      rows.put(Buffer.from(`${at}`), new Uint8Array(1_000), 0);
+      state.commit(new Map([["counts", at + 1]]));
+    }
+    assert.equal(warnings.length, 1);
+    assert.match(warnings.join(), /the disk is full/);
+    directory.isFull = false;
+    state.save();
+    assert.ok(state.hasRoom);
+    state.close();
+    const again = new TaskState({ ...given, backEnd: directory.open("0_0") });
+    assert.equal([...again.rowsOf(counts).range({})].length, again.nextOffsetOf("counts"));
+  });
+
+  it("names a changelog that has lost records, and goes on where it has only let go of old ones", () => {
+    const directory = new SimStateDirectory();
+    const open = () => {
+      return new TaskState({ stores: [counts], backEnd: directory.open("0_0"), changed() {} });
+    };
+    const first = open();
+    assert.equal(first.restoreFrom("counts", { startOffset: 3, endOffset: 9, topicId: "A" }), 3);
+    first.restore("counts", [{ key: Buffer.from("a"), value: Buffer.alloc(8), timestamp: 5 }], 9);
+    first.close();
+    const second = open();
+    assert.equal(second.rowsOf(counts).latestMs, 5);
+    assert.equal(second.restoreFrom("counts", { startOffset: 0, endOffset: 20, topicId: "A" }), 9);
+    const shorter = { startOffset: 0, endOffset: 8, topicId: "A" };
+    assert.throws(() => second.restoreFrom("counts", shorter), /ends at offset 8.*up to 9.*remove/);
+    const other = { startOffset: 0, endOffset: 20, topicId: "B" };
+    assert.throws(
+      () => second.restoreFrom("counts", other),
+      /changelog of the store counts is another topic/,
+    );
+    const later = { startOffset: 10, endOffset: 20, topicId: "A" };
+    assert.equal(second.restoreFrom("counts", later), 10);
+    assert.deepEqual([...second.rowsOf(counts).range({})], []);
+  });
+
+  it("begins anew where its changelog may have forgotten what was deleted since", () => {
+    const directory = new SimStateDirectory();
+    const open = (idleHours: number) => {
+      const backEnd = directory.open("0_0");
+      Object.defineProperty(backEnd, "idleMs", { value: idleHours * 3_600_000 });
+      return new TaskState({ stores: [counts], backEnd, changed() {} });
+    };
+    const bounds = (endOffset: number) => ({ startOffset: 0, endOffset });
+    const first = open(0);
+    first.restoreFrom("counts", bounds(9));
+    first.restore("counts", [{ key: Buffer.from("a"), value: Buffer.alloc(8), timestamp: 5 }], 9);
+    first.close();
+    const second = open(23);
+    assert.equal(second.restoreFrom("counts", bounds(20)), 9);
+    second.close();
+    // The end of a transaction is all that it lacks.
+    const third = open(25);
+    assert.equal(third.restoreFrom("counts", bounds(10)), 9);
+    third.close();
+    // It goes before it is restored: nobody would know how old it is.
+    open(25).close();
+    const last = open(0);
+    assert.equal(last.restoreFrom("counts", bounds(20)), 0);
+    assert.deepEqual([...last.rowsOf(counts).range({})], []);
+    last.restore("counts", [], 15);
+    assert.equal(last.restoreFrom("counts", bounds(20)), 15);
+  });
+
+  it("lets go of stores that the topology has no more, and keeps the others", () => {
+    const directory = new SimStateDirectory();
+    const open = (stores: StoreDefinition[]) => {
+      return new TaskState({ stores, backEnd: directory.open("0_0"), changed() {} });
+    };
+    const put = (state: TaskState, store: StoreDefinition) =>
+      state.rowsOf(store).put(Buffer.from("k"), Buffer.alloc(8), 0);
+    const both = open(definitions);
+    put(both, counts);
+    put(both, reversed);
+    both.commit(
+      new Map([
+        ["counts", 1],
+        ["reversed", 1],
+      ]),
+    );
+    both.close();
+    open([reversed]).close();
+    const again = open(definitions);
+    assert.equal(again.nextOffsetOf("counts"), undefined);
+    assert.deepEqual([...again.rowsOf(counts).range({})], []);
+    assert.equal([...again.rowsOf(reversed).range({})].length, 1);
+  });
+
+  it("restores rows that lie in another order now, and refuses those of another kind of store", () => {
+    const directory = new SimStateDirectory();
+    const open = (store: StoreDefinition) => {
+      return new TaskState({ stores: [store], backEnd: directory.open("0_0"), changed() {} });
+    };
+    const options = { key: text, value: int64, size: 1_000 };
+    const short = windowStore("counts", { ...options, retention: 3_600_000 });
+    const first = open(short);
+    const store = short.open({ rows: first.rowsOf(short), streamTimeMs: () => 0 });
+    store.put({ key: "a", start: 0, end: 1_000 }, 1, 5);
+    first.commit(new Map([["counts", 1]]));
+    first.close();
+    const same = open(short);
+    assert.equal(same.nextOffsetOf("counts"), 1);
+    same.close();
+    const long = open(windowStore("counts", { ...options, retention: 86_400_000 }));
+    assert.equal(long.nextOffsetOf("counts"), undefined);
+    assert.deepEqual([...long.rowsOf(short).range({})], []);
+    long.restoreFrom("counts", { startOffset: 0, endOffset: 0 });
+    long.close();
+    assert.throws(
+      () => open(counts),
+      /store counts was one of another kind.*another name, or reset/,
+    );
+  });
+});

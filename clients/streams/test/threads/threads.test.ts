@@ -1,0 +1,100 @@
+// One application on several threads: each works on some of the partitions, and an error in one is everybody's.
+
+import assert from "node:assert/strict";
+import { after, before, describe, test } from "node:test";
+import { Gofka } from "../../../../src/library/index.ts";
+import { ThreadedStreams } from "../../src/index.ts";
+import { Bench } from "../app/bench.ts";
+
+const module = new URL("words.ts", import.meta.url);
+
+describe("an application on two threads", () => {
+  let node: Gofka;
+  let bench: Bench;
+  const running = async (applicationId: string, options = {}) => {
+    const settings = { applicationId, threads: 2, commitIntervalMs: 50, ...bench.options };
+    const app = new ThreadedStreams(module, { ...settings, ...options });
+    await app.start();
+    return app;
+  };
+
+  before(async () => {
+    node = await Gofka.start();
+    bench = new Bench(node);
+    await bench.client.createTopic({ name: "words", partitions: 4 });
+    await bench.client.createTopic({ name: "counts", partitions: 1 });
+  });
+  after(async () => {
+    bench.close();
+    await node.stop();
+  });
+
+  test("counts on both, and answers for both", async () => {
+    const app = await running("counting");
+    const words = Array.from({ length: 40 }, (_, index) => `word-${index % 10}`);
+    await bench.write(
+      "words",
+      words.map((word) => ({ key: word, value: word })),
+    );
+    await bench.until(
+      "counts",
+      (counts) => counts.size === 10 && [...counts.values()].every((count) => count === 4),
+    );
+    assert.equal(await app.ask("countOf", "word-7"), 4);
+    assert.equal(await app.ask("countOf", "nobody"), undefined);
+    await assert.rejects(app.ask("howMany"), /no question howMany, only never, countOf/);
+    const threads = (await app.metrics()).filter(({ name }) => name === "alive-stream-threads");
+    assert.equal(threads.length, 2);
+    // Whoever still waits for an answer when the threads end gets none.
+    const asked = app.ask("never");
+    await app.close();
+    assert.equal(await asked, undefined);
+    await app.finished();
+    assert.equal(await app.state(), "NOT_RUNNING");
+  });
+
+  test("stops as a whole when a function throws, and says where", async () => {
+    const app = await running("failing");
+    await bench.write("words", [{ key: "x", value: "unspeakable" }]);
+    await assert.rejects(
+      app.finished(),
+      /KSTREAM-PEEK-0000000001 failed .*words-\d@\d+: that word/,
+    );
+    assert.equal(await app.state(), "ERROR");
+  });
+
+  test("replaces a thread as often as it is told to", async () => {
+    let errors = 0;
+    const onUncaughtError = () => ((errors += 1) < 3 ? "replace-thread" : "stop");
+    // The word is there already: the last error may come before all threads have started, or after that.
+    const ended = running("replacing", { onUncaughtError }).then((app) => app.finished());
+    await assert.rejects(ended, /that word/);
+    assert.equal(errors, 3);
+  });
+
+  test("has not started while none of its threads can", async () => {
+    let errors = 0;
+    const onUncaughtError = () => ((errors += 1) < 2 ? "replace-thread" : "stop");
+    const options = { applicationId: "nowhere", threads: 1, ...bench.options };
+    const nowhere = new URL("nowhere.ts", import.meta.url);
+    const app = new ThreadedStreams(nowhere, { ...options, onUncaughtError });
+    await assert.rejects(app.start(), /Cannot find module/);
+    assert.equal(errors, 2);
+  });
+
+  test("refuses what no thread can be sent", () => {
+    const options = { applicationId: "a", ...bench.options, brokers: () => [""] };
+    const make = (more: object) => () =>
+      new ThreadedStreams(module, { threads: 2, ...options, ...more });
+    assert.throws(
+      make({}),
+      /brokers is a function.*export it from .*words\.ts, as options\.brokers/,
+    );
+    const sasl = { mechanism: "oauthbearer", oauthBearerProvider: () => ({ value: "" }) };
+    assert.throws(
+      make({ brokers: "a:1", sasl }),
+      /sasl\.oauthBearerProvider is a function.* as options\.sasl/,
+    );
+    assert.throws(make({ threads: 0 }), /threads has to be a number from 1 to 1024, not 0/);
+  });
+});

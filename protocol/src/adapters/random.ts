@@ -1,0 +1,42 @@
+// The real Random port: the system's generator, drawn from in pages so that one number costs little.
+
+import type { Random } from "../ports.ts";
+
+/** Loaded when the first number is drawn: no start has to wait for it. */
+const fill = (into: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> =>
+  process.getBuiltinModule("node:crypto").randomFillSync(into);
+
+const PAGE_BYTES = 4096;
+
+/** More at a time is not worth a page. */
+const BYTES_OF_PAGE_MAX = 256;
+
+const page = new Uint8Array(PAGE_BYTES);
+const words = new DataView(page.buffer);
+let used = PAGE_BYTES;
+
+/** Where the next so many bytes of the page begin; nobody gets them twice. */
+function draw(count: number): number {
+  if (used + count > PAGE_BYTES) {
+    fill(page);
+    used = 0;
+  }
+  used += count;
+  return used - count;
+}
+
+function uint32(): number {
+  return words.getUint32(draw(4), true);
+}
+
+function bytes(length: number): Uint8Array<ArrayBuffer> {
+  if (length > BYTES_OF_PAGE_MAX) return fill(new Uint8Array(length));
+  const at = draw(length);
+  return page.slice(at, at + length);
+}
+
+export const realRandom: Random = {
+  uint32,
+  float: Math.random,
+  bytes,
+};

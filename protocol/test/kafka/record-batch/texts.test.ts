@@ -1,0 +1,35 @@
+// Texts are written into a batch as their UTF-8, whatever room there is and however long they become.
+
+import { strict as assert } from "node:assert";
+import { test } from "node:test";
+import fc from "fast-check";
+import { BatchBuilder, buildBatch } from "../../../src/kafka/record-batch.ts";
+
+const text = fc.oneof(
+  fc.string({ unit: "grapheme", maxLength: 80 }),
+  fc.string({ unit: "binary", maxLength: 300 }),
+  fc.constantFrom("é".repeat(63), "é".repeat(64), "x".repeat(8_191), "€".repeat(5_000)),
+);
+const record = fc.record({ key: fc.option(text), value: fc.option(text), timestampMs: fc.nat() });
+
+test("a batch of texts is the batch of their bytes", () => {
+  fc.assert(
+    fc.property(
+      fc.array(record, { minLength: 1, maxLength: 80 }),
+      fc.nat(20_000),
+      (records, room) => {
+        const builder = new BatchBuilder({}, Buffer.alloc(room, 0xff));
+        for (const { key, value, timestampMs } of records) {
+          builder.write(key, value, undefined, timestampMs);
+        }
+        const bytesOf = (content: string | null) =>
+          content === null ? null : Buffer.from(content);
+        const expected = records.map(({ key, value, timestampMs }) => {
+          return { key: bytesOf(key), value: bytesOf(value), timestampMs };
+        });
+        assert.deepEqual(builder.build(), buildBatch(expected));
+      },
+    ),
+    { numRuns: 200 },
+  );
+});

@@ -1,0 +1,60 @@
+// Replicas of a partition have the same bytes, batch for batch, wherever both have something: from the later log
+// start to the high watermark. How they are cut into segments is each one's own affair.
+
+import {
+  baseOffsetOf,
+  batchSizeAt,
+  nextOffsetOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
+import { pathsOfPartition } from "../data-directories.ts";
+import type { SimDisk } from "../disk.ts";
+import type { Verdict } from "../verdict.ts";
+
+type Batches = ReadonlyMap<number, Uint8Array>;
+
+/** `name` is the partition's (`orders-0`), `end` its high watermark. */
+export function checkEqualReplicas(
+  verdict: Verdict,
+  name: string,
+  disks: ReadonlyMap<number, SimDisk>,
+  end: number,
+): void {
+  const replicas = [...disks].map(([nodeId, disk]) => [nodeId, batchesOf(disk, name)] as const);
+  const start = Math.max(...replicas.map(([, batches]) => Math.min(...batches.keys())));
+  const [first, ...others] = replicas.map(
+    ([nodeId, batches]) =>
+      [nodeId, [...batches].filter(([at]) => at >= start && at < end)] as const,
+  );
+  for (const [nodeId, batches] of others) {
+    const at = batches.findIndex(([offset, bytes], place) => {
+      const [otherOffset, otherBytes] = first![1][place] ?? [];
+      return offset !== otherOffset || !isSame(bytes, otherBytes!);
+    });
+    verdict.hold(
+      at < 0 && batches.length === first![1].length,
+      "replicas have the same bytes below the high watermark",
+      () => `${name}: nodes ${first![0]} and ${nodeId} from ${batches[at]?.[0] ?? "the end"} on`,
+    );
+  }
+}
+
+function batchesOf(disk: SimDisk, partition: string): Batches {
+  const batches = new Map<number, Uint8Array>();
+  const files = pathsOfPartition(disk, partition).flatMap((path) => disk.contentsOf(path));
+  for (const [name, bytes] of files) {
+    if (!name.endsWith(".log")) continue;
+    for (let at = 0; at < bytes.length;) {
+      const size = batchSizeAt(bytes, at);
+      if (size <= 0) break;
+      if (nextOffsetOf(bytes, at) > baseOffsetOf(bytes, at)) {
+        batches.set(baseOffsetOf(bytes, at), bytes.subarray(at, at + size));
+      }
+      at += size;
+    }
+  }
+  return batches;
+}
+
+function isSame(one: Uint8Array, other: Uint8Array): boolean {
+  return one.length === other.length && one.every((byte, at) => byte === other[at]);
+}

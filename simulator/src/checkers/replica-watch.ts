@@ -1,0 +1,257 @@
+// What must hold of the replicas of the records topic at every moment, held against what is surely on their
+// disks (for topics that sync before they acknowledge):
+//
+//   what is acknowledged to acks=all is on min.insync.replicas disks; whoever leads, joins those in sync or is
+//   eligible has all of it, on the disk that it is registered with; two logs that have a batch of one epoch at one
+//   offset have the same.
+
+import { CommittedImage } from "../../../src/actors/controller/committed-image.ts";
+import { need } from "../../../protocol/src/base/outcome.ts";
+import type { MetadataImage, PartitionRegistration } from "../../../src/metadata/image.ts";
+import { crcOf, leaderEpochOf } from "../../../protocol/src/kafka/record-batch.ts";
+import type { Routine } from "../../../src/runtime/routine.ts";
+import { attempt } from "../../../src/runtime/routine.ts";
+import type { Batch } from "../../../src/storage/log.ts";
+import { Log } from "../../../src/storage/log.ts";
+import { pathsOfPartition } from "../data-directories.ts";
+import type { SimDisk } from "../disk.ts";
+import type { DurableBatch } from "../durable-log.ts";
+import { durableBatches } from "../durable-log.ts";
+import { checkEqualReplicas } from "./equal-replicas.ts";
+import { RegisteredDisks } from "./registered-disk.ts";
+import { replaceMethod } from "../replace-method.ts";
+import type { Verdict } from "../verdict.ts";
+
+export type Replicated = {
+  readonly topic: string;
+  readonly minInSync: number;
+  /** What counts is on disk; else only the logs are compared. */
+  readonly isSynced: boolean;
+  /** Every disk that the node has had, the latest last. */
+  readonly disksOf: (nodeId: number) => readonly SimDisk[];
+  /** It has stopped uncleanly, or its disk has failed. */
+  readonly mayLackRecords: (nodeId: number) => boolean;
+  readonly nodeCount: number;
+  readonly nowMs: () => number;
+};
+
+type Led = { readonly leader: number; readonly leaderEpoch: number; readonly sinceMs: number };
+
+type Acked = { readonly offset: number; readonly crc: number };
+
+const NO_LEADER = -1;
+
+export class ReplicaWatch {
+  readonly #verdict: Verdict;
+  readonly #about: Replicated;
+  /** The latest of each partition. */
+  readonly #acked = new Map<number, Acked>();
+  readonly #seen = new Map<number, PartitionRegistration>();
+  readonly #led = new Map<number, Led>();
+  readonly #registered: RegisteredDisks;
+  /** Checksums by directory, epoch and offset. */
+  readonly #batches = new Map<string, number>();
+
+  constructor(verdict: Verdict, about: Replicated) {
+    this.#verdict = verdict;
+    this.#about = about;
+    this.#registered = new RegisteredDisks(about.disksOf);
+  }
+
+  /** Watches until it is told not to. */
+  begin(): () => void {
+    // oxlint-disable-next-line typescript/no-this-alias
+    const watch = this;
+    const mends = [
+      replaceMethod(
+        CommittedImage.prototype,
+        "advance",
+        (advance: CommittedImage["advance"]) =>
+          function watched(this: CommittedImage, ...args: Parameters<typeof advance>) {
+            const delta = advance.apply(this, args);
+            watch.committed(this.image);
+            return delta;
+          },
+      ),
+      replaceMethod(
+        Log.prototype,
+        "append",
+        (append: Log["append"]) =>
+          function watched(this: Log, ...args: Parameters<typeof append>) {
+            const [bytes, info] = args;
+            return watch.#writing(this, [{ bytes, info }], append.apply(this, args));
+          },
+      ),
+      replaceMethod(
+        Log.prototype,
+        "appendAll",
+        (appendAll: Log["appendAll"]) =>
+          function watched(this: Log, ...args: Parameters<typeof appendAll>) {
+            return watch.#writing(this, args[0], appendAll.apply(this, args));
+          },
+      ),
+    ];
+    return () => mends.forEach((mend) => mend());
+  }
+
+  /** A node has come so far in the committed metadata. */
+  committed(image: MetadataImage): void {
+    this.#registered.look(image);
+    const topic = image.topicByName(this.#about.topic);
+    for (const partition of topic?.partitions ?? []) this.#changed(image, partition);
+  }
+
+  /** Every replica of every partition is in sync, and somebody leads each. */
+  get isWhole(): boolean {
+    return [...this.#seen.values()].every(
+      ({ leader, isr, replicas }) => leader !== NO_LEADER && isr.length === replicas.length,
+    );
+  }
+
+  /** Below `end` of a partition, when nothing is written any more. */
+  mustBeEqual(partition: number, end: number): void {
+    const replicas = this.#seen.get(partition)?.replicas ?? [];
+    const disks = new Map(replicas.map((id) => [id, this.#about.disksOf(id).at(-1)!]));
+    checkEqualReplicas(this.#verdict, this.#nameOf(partition), disks, end);
+  }
+
+  #nameOf(partition: number): string {
+    return `${this.#about.topic}-${partition}`;
+  }
+
+  /** A batch that doesn't fit on a full disk leaves its offset to the next one. */
+  *#writing(log: Log, batches: readonly Batch[], append: Routine<void>): Routine<void> {
+    const name = log.directory.slice(log.directory.lastIndexOf("/") + 1);
+    if (!name.startsWith(`${this.#about.topic}-`)) return yield* append;
+    const added = new Map<string, number>();
+    for (const { bytes, info } of batches) {
+      const key = `${name} ${leaderEpochOf(bytes, 0)}@${info.baseOffset}`;
+      const crc = crcOf(bytes, 0);
+      const known = this.#batches.get(key);
+      if (known === undefined) added.set(key, info.baseOffset);
+      this.#batches.set(key, crc);
+      this.#verdict.hold((known ?? crc) === crc, "one leader writes in an epoch", () => {
+        return `${key} has the checksum ${crc}, and ${known} elsewhere`;
+      });
+    }
+    const appended = yield* attempt(append);
+    if (!appended.ok && appended.fault === "ENOSPC") {
+      for (const [key, offset] of added) if (offset >= log.logEndOffset) this.#batches.delete(key);
+    }
+    need(appended);
+  }
+
+  /** Who leads by the latest metadata that any node has, and since when. */
+  leaderOf(partition: number): Led | undefined {
+    return this.#led.get(partition);
+  }
+
+  /** A client may read it. */
+  visible(partition: number, offset: number): void {
+    const { isSynced, minInSync } = this.#about;
+    if (!isSynced) return;
+    const [, count = 0] = this.#copiesOf(partition, offset)[0] ?? [];
+    const what = "what clients may read is on min.insync.replicas disks";
+    this.#verdict.hold(count >= minInSync, what, () => `${partition}@${offset} is on ${count}`);
+  }
+
+  /** A client has heard it. */
+  acknowledged(partition: number, offset: number): void {
+    const { isSynced, minInSync } = this.#about;
+    if (!isSynced) return;
+    const [best] = this.#copiesOf(partition, offset);
+    const count = best?.[1] ?? 0;
+    this.#verdict.hold(
+      count >= minInSync,
+      "what is acknowledged is on min.insync.replicas disks",
+      () => `${partition}@${offset} is on ${count}`,
+    );
+    const known = this.#acked.get(partition);
+    if (best !== undefined && (known === undefined || known.offset < offset)) {
+      this.#acked.set(partition, { offset, crc: best[0] });
+    }
+  }
+
+  /** On how many disks each batch is that is there at this offset, the most first. */
+  #copiesOf(partition: number, offset: number): readonly (readonly [number, number])[] {
+    const { nodeCount, disksOf } = this.#about;
+    const name = this.#nameOf(partition);
+    const copies = new Map<number, number>();
+    for (let nodeId = 1; nodeId <= nodeCount; nodeId++) {
+      const crcs = new Set(disksOf(nodeId).map((disk) => crcAt(disk, name, offset)));
+      for (const crc of crcs) {
+        if (crc !== undefined) copies.set(crc, (copies.get(crc) ?? 0) + 1);
+      }
+    }
+    return [...copies].sort(([, a], [, b]) => b - a);
+  }
+
+  #changed(image: MetadataImage, partition: PartitionRegistration): void {
+    const before = this.#seen.get(partition.partitionId);
+    if (before !== undefined && before.partitionEpoch >= partition.partitionEpoch) return;
+    this.#seen.set(partition.partitionId, partition);
+    const { leader: leads, leaderEpoch } = partition;
+    if (before?.leaderEpoch !== leaderEpoch) {
+      const sinceMs = this.#about.nowMs();
+      this.#led.set(partition.partitionId, { leader: leads, leaderEpoch, sinceMs });
+    }
+    if (!this.#about.isSynced || before === undefined) return;
+    const { leader, isr, eligibleLeaderReplicas } = partition;
+    const isNew = leader !== NO_LEADER && leader !== before.leader;
+    const added = isr.filter((id) => !before.isr.includes(id) && !(isNew && id === leader));
+    this.#isRemembered(before, partition);
+    const mustHaveAll = (id: number, who: string): void => {
+      this.#mustHaveAll(partition, id, this.#registered.of(image, id), who);
+    };
+    for (const id of added) mustHaveAll(id, "whoever joins the in-sync set");
+    if (isNew) mustHaveAll(leader, "whoever leads");
+    for (const id of eligibleLeaderReplicas ?? []) mustHaveAll(id, "whoever is eligible");
+  }
+
+  /** Whoever leaves those in sync while they are too few lacks nothing, unless it has stopped uncleanly or a disk has failed. */
+  #isRemembered(before: PartitionRegistration, partition: PartitionRegistration): void {
+    const { isr, eligibleLeaderReplicas, partitionId, partitionEpoch } = partition;
+    // Of several changes at once only the last is seen: who left with an earlier one is not judged.
+    if (partitionEpoch !== before.partitionEpoch + 1) return;
+    if (isr.length >= this.#about.minInSync) return;
+    if (partition.replicas.length < before.replicas.length) return;
+    const forgotten = before.isr.find(
+      (id) =>
+        !isr.includes(id) &&
+        eligibleLeaderReplicas?.includes(id) !== true &&
+        !this.#about.mayLackRecords(id),
+    );
+    this.#verdict.hold(
+      forgotten === undefined,
+      "whoever leaves the in-sync set below min.insync.replicas is eligible",
+      () => `node ${forgotten}, ${partitionId} in partition epoch ${partitionEpoch}`,
+    );
+  }
+
+  #mustHaveAll(
+    { partitionId, partitionEpoch }: PartitionRegistration,
+    id: number,
+    disks: readonly SimDisk[],
+    who: string,
+  ): void {
+    const acked = this.#acked.get(partitionId);
+    if (acked === undefined) return;
+    const { offset, crc } = acked;
+    const name = this.#nameOf(partitionId);
+    const has = disks.some((disk) => crcAt(disk, name, offset) === crc);
+    const what = `${who} has all that is acknowledged`;
+    this.#verdict.hold(has, what, () => {
+      return `node ${id} lacks ${partitionId}@${offset}, partition epoch ${partitionEpoch}`;
+    });
+  }
+}
+
+function crcAt(disk: SimDisk, name: string, offset: number): number | undefined {
+  const holds = (batch: DurableBatch): boolean =>
+    batch.baseOffset <= offset && offset < batch.nextOffset;
+  for (const path of pathsOfPartition(disk, name)) {
+    const batch = durableBatches(disk, path).find(holds);
+    if (batch !== undefined) return batch.crc;
+  }
+  return undefined;
+}

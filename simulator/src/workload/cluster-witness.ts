@@ -1,0 +1,126 @@
+// One client that asks again and again where the partitions of the records topic end, and commits a number that
+// grows as an offset of its group. What it was told must stay true: a high watermark never goes back, whoever
+// leads, and a commit that was answered is there in the end.
+
+import { CoordinatorLink } from "../../../clients/node/src/group/coordinator-link.ts";
+import { GroupOffsets } from "../../../clients/node/src/group/group-offsets.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import {
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
+import type { Verdict } from "../verdict.ts";
+import type { ClusterClient } from "./cluster-clients.ts";
+import { RECORDS_TOPIC } from "./cluster-clients.ts";
+import { commitAlone } from "./lone-commit.ts";
+
+const PAUSE_MS = 60;
+const LATEST = -1n;
+const GROUP = "witness";
+const listApi = { request: ListOffsetsRequest, response: ListOffsetsResponse };
+
+type Mark = { readonly end: number; readonly leaderEpoch: number; readonly atMs: number };
+
+export type Witnessed = {
+  readonly verdict: Verdict;
+  readonly nowMs: () => number;
+  /** Acknowledged records of this partition may have been lost since then. */
+  readonly mayGoBack: (partition: number, sinceMs: number) => boolean;
+};
+
+export class ClusterWitness {
+  /** How often it was told of an end, and that a commit is done. */
+  told = 0;
+  committed = 0;
+  readonly #client: ClusterClient;
+  readonly #about: Witnessed;
+  readonly #link: CoordinatorLink;
+  readonly #marks = new Map<number, Mark>();
+  #asked = 0;
+  #next = 0;
+
+  constructor(client: ClusterClient, about: Witnessed) {
+    this.#client = client;
+    this.#about = about;
+    this.#link = new CoordinatorLink(client.cluster, GROUP);
+  }
+
+  begin(): void {
+    this.#client.cluster.refresh([RECORDS_TOPIC], () => {
+      this.#look();
+      this.#commit();
+    });
+  }
+
+  end(): void {
+    this.#client.life.end();
+  }
+
+  // ------------------------------------------------------------ where partitions end
+
+  #look(): void {
+    const { life, cluster } = this.#client;
+    const partitions = cluster.topic(RECORDS_TOPIC)?.partitions;
+    const partitionIndex = this.#next++ % (partitions?.size || 1);
+    const { leaderId = -1, leaderEpoch = -1 } = partitions?.get(partitionIndex) ?? {};
+    const again = (): void => void life.after(PAUSE_MS, "witness", () => this.#look());
+    const known = this.#marks.get(partitionIndex);
+    // A node that lags behind has told of a leader of before.
+    const isOld = leaderEpoch < (known?.leaderEpoch ?? 0);
+    if (leaderId < 0 || isOld) return cluster.refresh([RECORDS_TOPIC], again);
+    const asked = { partitionIndex, currentLeaderEpoch: leaderEpoch, timestamp: LATEST };
+    const body = {
+      replicaId: -1,
+      isolationLevel: 0,
+      topics: [{ name: RECORDS_TOPIC, partitions: [asked] }],
+    };
+    cluster.callBroker(leaderId, listApi, body, (outcome) => {
+      const answer = outcome.ok ? outcome.value.topics[0]?.partitions[0] : undefined;
+      if (answer?.errorCode !== ErrorCode.NONE) return cluster.refresh([RECORDS_TOPIC], again);
+      this.#hear(partitionIndex, { end: answer.offset, leaderEpoch, atMs: this.#about.nowMs() });
+      again();
+    });
+  }
+
+  #hear(partition: number, mark: Mark): void {
+    const { verdict, mayGoBack } = this.#about;
+    const known = this.#marks.get(partition);
+    this.told += 1;
+    this.#marks.set(partition, mark);
+    if (known === undefined || mayGoBack(partition, known.atMs)) return;
+    verdict.hold(known.end <= mark.end, "the high watermark that was told never goes back", () => {
+      const of = ({ end, leaderEpoch }: Mark): string => `${end} in epoch ${leaderEpoch}`;
+      return `partition ${partition}: from ${of(known)} to ${of(mark)}`;
+    });
+  }
+
+  // ------------------------------------------------------------ commits
+
+  #commit(): void {
+    const { life, cluster } = this.#client;
+    const offset = ++this.#asked;
+    const commit = { groupId: GROUP, topic: RECORDS_TOPIC, offset };
+    commitAlone(cluster, this.#link, commit, (isAcked) => {
+      if (isAcked) this.committed = offset;
+      life.after(PAUSE_MS, "witness commits", () => this.#commit());
+    });
+  }
+
+  /** Asks by another client, until there is an answer. */
+  checkCommits({ cluster, life }: ClusterClient, done: () => void): void {
+    const offsets = new GroupOffsets(cluster, new CoordinatorLink(cluster, GROUP), GROUP);
+    const at = { topic: RECORDS_TOPIC, partition: 0 };
+    const ask = (): void =>
+      offsets.committed([at], undefined, (outcome) => {
+        if (!outcome.ok) return void life.after(PAUSE_MS, "ask again", ask);
+        const found = [...outcome.value.values()][0]?.offset ?? 0;
+        this.#about.verdict.hold(
+          this.committed <= found && found <= this.#asked,
+          "a group keeps what it has committed",
+          () => `${found} is told, ${this.committed} was acknowledged, ${this.#asked} asked for`,
+        );
+        done();
+      });
+    cluster.refresh([RECORDS_TOPIC], ask);
+  }
+}

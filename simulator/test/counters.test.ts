@@ -1,0 +1,61 @@
+// A simulated node counts what its clients did: the same numbers for a seed each time, times included.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import type { NodeCounts } from "../../src/actors/front-door/counters/reading.ts";
+import { Admin } from "../../clients/node/src/admin.ts";
+import { Cluster } from "../../clients/node/src/cluster.ts";
+import { Producer } from "../../clients/node/src/producer.ts";
+import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
+import { SimulatedNode, simulatedAddress } from "../../test/support/simulated-node.ts";
+
+const CLIENTS = 6;
+const RECORDS = 50;
+
+/** What a node of three workers has counted when each client has had its records acked. */
+function counted(seed: number): NodeCounts {
+  const resolved = resolveBrokerSettings({
+    "node.id": "1",
+    listeners: "PLAINTEXT://node:9092",
+    "log.dirs": "/data",
+  });
+  assert.ok("settings" in resolved);
+  const sim = new SimulatedNode(seed, resolved.settings, 3);
+  const clusters = Array.from({ length: CLIENTS }, (_, n) => {
+    const options = { bootstrap: [simulatedAddress], clientId: `client ${n}` };
+    return new Cluster(sim.ports, options);
+  });
+  let isCreated = false;
+  new Admin(clusters[0]!).createTopics([{ name: "orders", partitions: CLIENTS }], ({ ok }) => {
+    isCreated = ok;
+  });
+  sim.until("the topic is there", () => isCreated);
+  let acked = 0;
+  for (const [index, cluster] of clusters.entries()) {
+    const producer = new Producer(cluster, {});
+    for (let n = 0; n < RECORDS; n++) {
+      const record = { value: Buffer.from("value"), timestampMs: 1_700_000_000_000 };
+      producer.send("orders", index, record, ({ kind }) => {
+        if (kind === "ok") acked += 1;
+      });
+    }
+  }
+  sim.until("all is acked", () => acked === CLIENTS * RECORDS);
+  let counts: NodeCounts | undefined;
+  sim.node.count((told) => {
+    counts = told;
+  });
+  sim.until("its workers have told", () => counts !== undefined);
+  return counts!;
+}
+
+describe("a simulated node", () => {
+  it("counts what its workers did, and the same again for the same seed", () => {
+    const counts = counted(1);
+    assert.equal(counts.topics.get("orders")!.messagesIn, CLIENTS * RECORDS);
+    assert.equal(counts.clients.length, CLIENTS);
+    const produced = counts.apis.find(({ apiKey }) => apiKey === 0)!;
+    assert.ok(produced.time("totalUs").percentile(0.5) > 0);
+    assert.deepEqual(counted(1), counts);
+  });
+});

@@ -1,0 +1,82 @@
+// A group's coordinator in whose place there is another one, and which has not heard of that. What it knows of offsets is
+// old: who began a transaction from there would write again what has been committed.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { CoordinatorLink } from "../../clients/node/src/group/coordinator-link.ts";
+import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
+import {
+  OffsetFetchRequest,
+  OffsetFetchResponse,
+} from "../../protocol/src/kafka/messages/09-offset-fetch.ts";
+import {
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+} from "../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import { commitAlone } from "../src/workload/lone-commit.ts";
+import { SimCluster } from "../../test/support/sim-cluster.ts";
+
+const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
+const offsetsApi = { request: OffsetFetchRequest, response: OffsetFetchResponse };
+
+/** Three nodes, a group that has read up to 1, and how to go on with it. */
+function stage() {
+  const settings = { "offsets.topic.replication.factor": "3" };
+  const cluster = new SimCluster({ nodes: 3, settings });
+  const client = cluster.client(1);
+  cluster.createTopic(client, "orders", 1);
+  let isKnown = false;
+  client.cluster.refresh(["orders"], () => (isKnown = true));
+  cluster.until("the topic is known", () => isKnown);
+  const link = new CoordinatorLink(client.cluster, "g");
+  const commit = (offset: number): void => {
+    let isAcked = false;
+    const again = (): void =>
+      commitAlone(client.cluster, link, { groupId: "g", topic: "orders", offset }, (is) => {
+        isAcked = is;
+        if (!is) client.life.after(100, "again", again);
+      });
+    again();
+    cluster.until(`${offset} is committed`, () => isAcked);
+  };
+  commit(1);
+  const finding = { keyType: 0, coordinatorKeys: ["g"] };
+  const coordinatorId = cluster.ask(client, findApi, finding).coordinators[0]!.nodeId;
+  const reader = cluster.client(coordinatorId);
+  /** Asks the first coordinator; what it gives hears the answer. */
+  const read = (requireStable = false): (() => string) => {
+    const groups = [{ groupId: "g", topics: null }];
+    let told: string | undefined;
+    reader.cluster.callAny(offsetsApi, { groups, requireStable }, (outcome) => {
+      const [group] = outcome.ok ? outcome.value.groups : [];
+      const offset = group?.topics[0]?.partitions[0]?.committedOffset;
+      told = group?.errorCode === 0 ? `offset ${offset}` : `error ${group?.errorCode}`;
+    });
+    return () => {
+      cluster.until("an answer", () => told !== undefined);
+      return told!;
+    };
+  };
+  assert.equal(read()(), "offset 1");
+  return { cluster, coordinatorId, commit, read };
+}
+
+test("a coordinator that stood still tells of no offsets before it has asked who leads by now", () => {
+  const { cluster, coordinatorId, commit, read } = stage();
+  cluster.node(coordinatorId).pause();
+  commit(2);
+  const first = read();
+  cluster.pass(10);
+  cluster.node(coordinatorId).resume();
+  assert.equal(first(), `error ${ErrorCode.NOT_COORDINATOR}`);
+});
+
+test("a coordinator that is cut off tells of no offsets to who needs the latest", () => {
+  const { cluster, coordinatorId, commit, read } = stage();
+  assert.equal(read(true)(), "offset 1");
+  cluster.cutOff(coordinatorId, 60_000);
+  commit(2);
+  assert.equal(read(true)(), `error ${ErrorCode.NOT_COORDINATOR}`);
+  // Others hear what it knows, as of every coordinator of Kafka.
+  assert.equal(read()(), "offset 1");
+});

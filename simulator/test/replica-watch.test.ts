@@ -1,0 +1,152 @@
+// What the checker of replicas makes of a disk that is lost while its node is joining the in-sync set.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { MetadataImage } from "../../src/metadata/image.ts";
+import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
+import {
+  decodeMetadataRecord,
+  encodeMetadataRecord,
+} from "../../protocol/src/kafka/records/metadata-record.ts";
+import { disk } from "../../src/runtime/routine.ts";
+import { ReplicaWatch } from "../src/checkers/replica-watch.ts";
+import type { SimDisk } from "../src/disk.ts";
+import { Verdict } from "../src/verdict.ts";
+import { encodeMetaProperties, META_PROPERTIES_FILE } from "../../src/storage/meta-properties.ts";
+import { batchOf, benchOf } from "../../test/support/log-fixtures.ts";
+
+const TOPIC = "records";
+const topicId = "TTTTTTTTTTTTTTTTTTTTTA";
+const directoryIds = {
+  first: "AAAAAAAAAAAAAAAAAAAAAA",
+  second: "BBBBBBBBBBBBBBBBBBBBBA",
+  third: "CCCCCCCCCCCCCCCCCCCCCA",
+  another: "DDDDDDDDDDDDDDDDDDDDDA",
+};
+const JOINS = "whoever joins the in-sync set has all that is acknowledged";
+
+function decoded(kind: MetadataRecord["kind"], value: object): MetadataRecord {
+  const record = decodeMetadataRecord(encodeMetadataRecord({ kind, value } as never));
+  assert.ok(record.kind !== "unknown");
+  return record;
+}
+
+const registered = (brokerId: number, directoryId: string): MetadataRecord =>
+  decoded("RegisterBrokerRecord", {
+    brokerId,
+    incarnationId: directoryId,
+    brokerEpoch: brokerId,
+    endPoints: [],
+    features: [],
+    rack: null,
+    logDirs: [directoryId],
+  });
+
+/** A node's disk, with the first record of the partition or without. */
+function diskOf(nodeId: number, directoryId: string, hasRecord: boolean): SimDisk {
+  const { sim, start } = benchOf(nodeId);
+  const { run } = start();
+  const write = (path: string, bytes: Uint8Array): void => {
+    run(disk("create", { path }));
+    run(disk("write", { path, position: 0, chunks: [bytes] }));
+    run(disk("datasync", { path }));
+  };
+  const properties = encodeMetaProperties({ clusterId: "cluster", nodeId, directoryId });
+  write(`/data/${META_PROPERTIES_FILE}`, properties);
+  const directory = `/data/${TOPIC}-0`;
+  run(disk("makeDirectory", { path: directory }));
+  if (hasRecord) write(`${directory}/00000000000000000000.log`, batchOf(0).bytes);
+  run(disk("syncDirectory", { path: directory }));
+  run(disk("syncDirectory", { path: "/data" }));
+  return sim;
+}
+
+/** Three nodes, of which the third is not in sync, and lacks the record that the others have acknowledged or not. */
+class Stage {
+  readonly disks: readonly SimDisk[][];
+  readonly #image = new MetadataImage();
+  readonly #verdict = new Verdict(() => 0);
+  readonly #watch: ReplicaWatch;
+  #offset = 0;
+
+  constructor(thirdHasRecord: boolean) {
+    this.disks = [
+      [diskOf(1, directoryIds.first, true)],
+      [diskOf(2, directoryIds.second, true)],
+      [diskOf(3, directoryIds.third, thirdHasRecord)],
+    ];
+    this.#watch = new ReplicaWatch(this.#verdict, {
+      topic: TOPIC,
+      minInSync: 2,
+      isSynced: true,
+      disksOf: (nodeId) => this.disks[nodeId - 1]!,
+      mayLackRecords: () => false,
+      nodeCount: 3,
+      nowMs: () => 0,
+    });
+    this.commit(
+      registered(1, directoryIds.first),
+      registered(2, directoryIds.second),
+      registered(3, directoryIds.third),
+      decoded("TopicRecord", { name: TOPIC, topicId }),
+      decoded("PartitionRecord", {
+        partitionId: 0,
+        topicId,
+        replicas: [1, 2, 3],
+        isr: [1, 2],
+        removingReplicas: [],
+        addingReplicas: [],
+        leader: 1,
+        leaderEpoch: 0,
+        partitionEpoch: 0,
+        directories: [],
+      }),
+    );
+    this.#watch.acknowledged(0, 0);
+    assert.equal(this.broken, undefined);
+  }
+
+  get broken(): string | undefined {
+    return this.#verdict.violation?.invariant;
+  }
+
+  commit(...records: readonly MetadataRecord[]): void {
+    this.#offset += records.length;
+    this.#image.advance({ records, lastOffset: this.#offset - 1 });
+    this.#watch.committed(this.#image);
+  }
+
+  thirdLosesDisk(): void {
+    this.disks[2]!.push(diskOf(3, directoryIds.another, false));
+  }
+
+  thirdJoins(): void {
+    this.commit(decoded("PartitionChangeRecord", { partitionId: 0, topicId, isr: [1, 2, 3] }));
+  }
+}
+
+describe("whoever joins the in-sync set", () => {
+  it("has what is acknowledged, or the checker says so", () => {
+    const able = new Stage(true);
+    able.thirdJoins();
+    assert.equal(able.broken, undefined);
+    const lacking = new Stage(false);
+    lacking.thirdJoins();
+    assert.equal(lacking.broken, JOINS);
+  });
+
+  it("may lose its disk before that is committed", () => {
+    const stage = new Stage(true);
+    stage.thirdLosesDisk();
+    stage.thirdJoins();
+    assert.equal(stage.broken, undefined);
+  });
+
+  it("must have it on its new disk once it is registered with that", () => {
+    const stage = new Stage(true);
+    stage.thirdLosesDisk();
+    stage.commit(registered(3, directoryIds.another));
+    stage.thirdJoins();
+    assert.equal(stage.broken, JOINS);
+  });
+});

@@ -1,0 +1,21 @@
+// Worlds whose clients log in, and whose nodes show certificates: they are as good as the others.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import { drawCluster } from "../src/cluster-plan.ts";
+import { runPlan } from "../src/cluster-run.ts";
+
+it("a world whose clients log in keeps what it answered", () => {
+  const replication = {
+    replicas: 3,
+    minInSync: 2,
+    flushPolicy: "auto",
+    offsetsReplicas: 3,
+    lagTimeMaxMs: 5_000,
+  } as const;
+  const odds = { nodes: 3, faultyMs: 8_000, replication, isSecured: true, hasWitness: true };
+  const means = { kill: 2_000, tear: 2_000 };
+  const result = runPlan(drawCluster(1, { ...odds, means, producers: 2, administrators: 1 }));
+  assert.equal(result.violation, undefined);
+  assert.ok(result.records > 0, "nobody has written anything");
+});

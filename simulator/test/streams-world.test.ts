@@ -1,0 +1,38 @@
+// Applications of streams in worlds where they fail while nodes do: each word counts once, and known bugs are found.
+
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { drawCluster, drawStreamsCluster } from "../src/cluster-plan.ts";
+import { runCluster, runPlan } from "../src/cluster-run.ts";
+import { streamsBugs } from "../src/planted-streams-bugs.ts";
+
+const SEEDS = 3;
+const BUG_SEEDS_MAX = 50;
+
+describe("worlds with an application of streams", () => {
+  it("count each word once", () => {
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const { violation } = runPlan(drawStreamsCluster(seed));
+      const told = violation === undefined ? "" : `${violation.invariant}: ${violation.detail}`;
+      assert.equal(told, "", `seed ${seed}`);
+    }
+  });
+
+  it("lose no count at least once, when processes stand still", () => {
+    const { provoke } = streamsBugs.find(({ name }) => name === "writes-for-others")!;
+    for (let seed = 1; seed <= 2 * SEEDS; seed++) {
+      const { violation } = runPlan(drawCluster(seed, provoke));
+      assert.equal(violation?.detail, undefined, `seed ${seed}`);
+    }
+  });
+
+  for (const bug of streamsBugs) {
+    it(`find ${bug.name}: ${bug.what}`, (context) => {
+      // With the code around it the world of a seed changes: then another finds it.
+      const seeds = [bug.seed, ...Array.from({ length: BUG_SEEDS_MAX }, (_, at) => at + 1)];
+      const seed = seeds.find((each) => runCluster(each, bug).violation !== undefined);
+      assert.ok(seed !== undefined, `not found within ${BUG_SEEDS_MAX} seeds`);
+      if (seed !== bug.seed) context.diagnostic(`found by seed ${seed}, no more by ${bug.seed}`);
+    });
+  }
+});

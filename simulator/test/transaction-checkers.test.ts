@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { buildBatch } from "../../protocol/src/kafka/record-batch.ts";
+import type { Shown } from "../src/checkers/transactions.ts";
+import {
+  checkAgreement,
+  checkCopies,
+  checkMoney,
+  checkShown,
+  checkTransactions,
+} from "../src/checkers/transactions.ts";
+import { committedRecords } from "../src/transactions/committed-records.ts";
+import type { Transaction } from "../src/transactions/ledger.ts";
+import { Ledger } from "../src/transactions/ledger.ts";
+import { Verdict } from "../src/verdict.ts";
+
+function brokenBy(check: (verdict: Verdict) => void): string | undefined {
+  const verdict = new Verdict(() => 0);
+  check(verdict);
+  return verdict.violation?.invariant;
+}
+
+/** Two partitions with the records of some transactions, offset by offset. */
+function shownOf(first: readonly string[], second: readonly string[] = []): Shown[] {
+  return [first, second].map((texts, index) => ({
+    topic: "money",
+    index,
+    from: 0,
+    to: texts.length,
+    records: texts.map((text, offset) => ({ offset, text })),
+  }));
+}
+
+function transferIn(ledger: Ledger, end: "committed" | "aborted" | "unknown" | "open") {
+  const transaction = ledger.begin("mover");
+  const texts = [transaction.write("money", 0, -5), transaction.write("money", 1, 5)] as const;
+  if (end !== "open") transaction.commitAskedAtMs = 1;
+  if (end === "committed" || end === "aborted") transaction.settle(end);
+  return texts;
+}
+
+describe("what readers are shown of transactions", () => {
+  const check = (transactions: readonly Transaction[], all: readonly Shown[]) =>
+    brokenBy((verdict) => checkTransactions(verdict, transactions, all));
+
+  it("is all of those that were committed and nothing of the others", () => {
+    const ledger = new Ledger();
+    const [a, b] = transferIn(ledger, "committed");
+    const [c, d] = transferIn(ledger, "unknown");
+    const [e, f] = transferIn(ledger, "aborted");
+    const [g] = transferIn(ledger, "open");
+    const { transactions } = ledger;
+    assert.equal(check(transactions, shownOf([a], [b])), undefined);
+    assert.equal(check(transactions, shownOf([a, c], [b, d])), undefined);
+    assert.equal(check(transactions, shownOf([a])), "read_committed sees all that is committed");
+    assert.equal(check(transactions, shownOf([a, c], [b])), "no transaction is torn");
+    for (const [first, second] of [
+      [e, f],
+      [g, ""],
+    ] as const) {
+      const all = shownOf([a, first], second === "" ? [b] : [b, second]);
+      const broken = "read_committed sees nothing of a transaction that is not committed";
+      assert.equal(check(transactions, all), broken);
+    }
+  });
+
+  it("comes once, in order, and from somebody", () => {
+    const ledger = new Ledger();
+    const [a, b] = transferIn(ledger, "committed");
+    const [c, d] = transferIn(ledger, "committed");
+    const { transactions } = ledger;
+    assert.equal(
+      check(transactions, shownOf([a, c, c], [b, d])),
+      "a record of a transaction is there once",
+    );
+    assert.equal(
+      check(transactions, shownOf([c, a], [b, d])),
+      "transactions of a producer come in order",
+    );
+    assert.equal(check(transactions, shownOf([a, "9.0 3"])), "only what was written is read");
+    const record = { offset: 0, text: a.replace("-5", "-6") };
+    const place = { topic: "money", index: 0 };
+    const broken = brokenBy((verdict) => checkShown(verdict, transactions, place, record));
+    assert.equal(broken, "only what was written is read");
+  });
+
+  it("adds up to nothing", () => {
+    const sum = (all: readonly Shown[]) => brokenBy((verdict) => checkMoney(verdict, "money", all));
+    assert.equal(sum(shownOf(["0.0 -5", "1.0 7"], ["0.1 5", "1.1 -7"])), undefined);
+    assert.equal(sum(shownOf(["0.0 -5"], [])), "the sum of money never changes");
+  });
+
+  it("is the same for all who read it", () => {
+    const all = shownOf(["0.0 1", "1.0 2", "2.0 3"]);
+    const earlier = { ...all[0]!, from: 1, to: 2, records: [{ offset: 1, text: "1.0 2" }] };
+    const agree = (shown: Shown) => brokenBy((verdict) => checkAgreement(verdict, shown, all));
+    assert.equal(agree(earlier), undefined);
+    const broken = "all who read committed records read the same";
+    assert.equal(agree({ ...earlier, to: 3 }), broken);
+    assert.equal(agree({ ...earlier, records: [] }), broken);
+    assert.equal(agree({ ...earlier, records: [{ offset: 1, text: "1.0 4" }] }), broken);
+  });
+
+  it("has one copy of each record", () => {
+    const money = shownOf(["0.0 1", "1.0 2"]);
+    const copied = (texts: readonly string[]) => {
+      const copies = shownOf(texts).map((each) => ({ ...each, topic: "copies" }));
+      const topics = { from: "money", to: "copies" };
+      return brokenBy((verdict) => checkCopies(verdict, topics, [...money, ...copies]));
+    };
+    assert.equal(copied(["5.0 1 of 0.0 1", "6.0 2 of 1.0 2"]), undefined);
+    const broken = "each record has one committed copy";
+    assert.equal(copied(["5.0 1 of 0.0 1"]), broken);
+    assert.equal(copied(["5.0 1 of 0.0 1", "6.0 1 of 0.0 1", "7.0 2 of 1.0 2"]), broken);
+  });
+});
+
+describe("reading committed records", () => {
+  const batch = (producerId: number, baseOffset: number, text: string) =>
+    buildBatch([{ value: new TextEncoder().encode(text), timestampMs: 0 }], {
+      producerId,
+      producerEpoch: 0,
+      baseSequence: 0,
+      baseOffset,
+      transactional: true,
+    });
+  const marker = (producerId: number, baseOffset: number, isCommit: boolean) => {
+    const key = Uint8Array.of(0, 0, 0, isCommit ? 1 : 0);
+    const options = {
+      producerId,
+      producerEpoch: 0,
+      baseOffset,
+      transactional: true,
+      control: true,
+    };
+    return buildBatch([{ key, value: new Uint8Array(6), timestampMs: 0 }], options);
+  };
+
+  it("leaves out aborted transactions up to their markers", () => {
+    const bytes = Buffer.concat([
+      batch(1, 0, "aborted"),
+      batch(2, 1, "committed"),
+      marker(1, 2, false),
+      batch(1, 3, "later"),
+      marker(2, 4, true),
+      marker(1, 5, true),
+    ]);
+    const aborted = [{ producerId: 1, firstOffset: 0 }];
+    const { records, nextOffset } = committedRecords(bytes, 0, aborted);
+    assert.deepEqual(records, [
+      { offset: 1, text: "committed" },
+      { offset: 3, text: "later" },
+    ]);
+    assert.equal(nextOffset, 6);
+  });
+});

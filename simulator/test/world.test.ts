@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { describe, it } from "node:test";
+import { runSeed, transactionalConfigOf } from "../src/run.ts";
+
+const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
+
+/** What a fresh process says of one seed, without how long it took. */
+function inAnotherProcess(seed: number): string {
+  const { stdout, stderr } = spawnSync(process.execPath, [main, "--seed", String(seed)], {
+    encoding: "utf8",
+  });
+  const line = stdout.split("\n").find((each) => each.startsWith(`seed ${seed}: `));
+  assert.ok(line !== undefined, stdout + stderr);
+  return line.replace(/ \([\d.]+ s\)$/, "");
+}
+
+describe("simulated world", () => {
+  it("keeps every promise for some seeds", () => {
+    for (const seed of [1, 3, 6, 12]) {
+      const { violation, records, answers } = runSeed(seed);
+      assert.equal(violation, undefined, `seed ${seed}: ${JSON.stringify(violation)}`);
+      assert.ok(records > 0 && answers > records / 100);
+    }
+  });
+
+  it("keeps those of transactions", () => {
+    for (const seed of [2, 5, 12, 38]) {
+      const { violation, transactions } = runSeed(seed, { config: transactionalConfigOf(seed) });
+      assert.equal(violation, undefined, `seed ${seed}: ${JSON.stringify(violation)}`);
+      assert.match(transactions, /^[1-9]\d* committed/);
+    }
+  });
+
+  it("keeps them for seeds that once broke one", () => {
+    // 89: a worker died while it waited for its image before it opened its port.
+    for (const seed of [89]) assert.equal(runSeed(seed).violation, undefined, `seed ${seed}`);
+  });
+
+  it("is the same world for the same seed, in two processes", () => {
+    const seed = 16;
+    assert.equal(inAnotherProcess(seed), inAnotherProcess(seed));
+  });
+
+  it("is the same world again in one process", () => {
+    const [first, second] = [runSeed(13), runSeed(13)];
+    assert.equal(first.hash, second.hash);
+    assert.equal(first.events, second.events);
+    assert.notEqual(first.hash, runSeed(14).hash);
+  });
+
+  it("forbids the real clock and the real dice while it runs, and allows them again", () => {
+    const before = Date.now;
+    runSeed(6);
+    assert.equal(Date.now, before);
+    assert.ok(Math.random() >= 0);
+  });
+});

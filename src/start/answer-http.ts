@@ -1,0 +1,72 @@
+// Begins the HTTP thread and answers what it asks of the node. Loaded where `gofka.http.port` is set.
+//
+// Runs on: main thread.
+
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { success } from "../../protocol/src/base/outcome.ts";
+import type { Steps } from "../base/steps.ts";
+import { runSteps } from "../base/steps.ts";
+import type { BrokerSettings } from "../config/broker-config.ts";
+import type { HttpSettings } from "../config/http-config.ts";
+import type { NodeAnswers } from "../http/questions.ts";
+import type { HttpThread } from "../http/thread.ts";
+import { beginHttp } from "../http/thread.ts";
+import type { Node } from "../node/node.ts";
+import { buffersOf, isAlive, readNode, standingOf } from "../node/node-report.ts";
+import type { HistoryEvent } from "../../protocol/src/kafka/history-event.ts";
+import type { HistoryFound } from "../../protocol/src/kafka/history-query.ts";
+import type { Logger } from "../runtime/ports.ts";
+import { realClock } from "../../protocol/src/adapters/clock.ts";
+import { siblingUrl } from "../../protocol/src/adapters/sibling-url.ts";
+
+export async function answerHttp(
+  config: BrokerSettings,
+  settings: HttpSettings,
+  node: Node,
+  log: Logger,
+  isBackground: boolean,
+): Promise<HttpThread> {
+  const module = siblingUrl(import.meta.url, "http-main");
+  const certificates = await shownCertificates(config);
+  const answers: NodeAnswers = {
+    alive: () => asked(isAlive(node.asking)),
+    standing: () => asked(standingOf(node.asking)),
+    report: async () => {
+      const report = await asked(readNode(node.asking));
+      return report.ok ? { ...report, moves: buffersOf(report.value) } : report;
+    },
+    certificates: async () => success(certificates?.ends(realClock.wallMs()) ?? []),
+    history: async (query) => {
+      const found = await new Promise<Outcome<HistoryFound>>((resolve) =>
+        node.query("history", query, resolve),
+      );
+      // Nobody logs in here, so what takes rights over Kafka's protocol is left out.
+      if (!found.ok || config.authorizer === null) return found;
+      return success({ ...found.value, events: found.value.events.flatMap(forEverybody) });
+    },
+  };
+  return await beginHttp({ module, settings, answers, log, isBackground });
+}
+
+function asked<T>(steps: Steps<T>): Promise<Outcome<T>> {
+  return new Promise((resolve) => runSteps(steps, (value) => resolve(success(value))));
+}
+
+function forEverybody(event: HistoryEvent): readonly HistoryEvent[] {
+  if (event.what === "setting") return [];
+  const { by: _, ...rest } = event;
+  return [rest as HistoryEvent];
+}
+
+/** Those between nodes as well: where they have ended no node finds another. */
+async function shownCertificates({ listeners, quorum }: BrokerSettings) {
+  const all = listeners.flatMap(({ name: listener, security }) =>
+    security?.tls ? [{ listener, tls: security.tls }] : [],
+  );
+  if (quorum.tls !== null && quorum.listen !== null) {
+    all.push({ listener: quorum.tls.listener, tls: quorum.tls });
+  }
+  if (all.length === 0) return undefined;
+  const { ShownCertificates } = await import("../net/shown-certificates.ts");
+  return new ShownCertificates(all, realClock.wallMs());
+}

@@ -1,0 +1,15 @@
+// What the HTTP thread runs: the server with all of its routes. It is there only where `gofka.http.port` is set.
+//
+// Runs on: HTTP thread.
+
+import { workerData } from "node:worker_threads";
+import { serveHttp } from "../http/serve.ts";
+import type { HttpThreadData } from "../http/serve.ts";
+import { healthRoutes } from "../http/routes/health.ts";
+import { historyRoutes } from "../http/routes/history.ts";
+import { routesOfMetrics } from "../http/routes/metrics.ts";
+import { giveMemoryBack } from "../runtime/threads/memory-after-start.ts";
+
+const data = workerData as HttpThreadData;
+const metricsRoutes = routesOfMetrics(data.settings, giveMemoryBack);
+serveHttp(data, [...healthRoutes, ...historyRoutes, ...metricsRoutes]);

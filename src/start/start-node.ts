@@ -1,0 +1,386 @@
+// A node on the real ports: threads, sockets, clock, log and the lock of its data directory. Both the
+// command line and the embedding API start here.
+//
+// Runs on: main thread.
+
+import { nativePackages } from "../../protocol/src/codec/native.ts";
+import type { Outcome } from "../../protocol/src/base/outcome.ts";
+import { need } from "../../protocol/src/base/outcome.ts";
+import { StartRefused } from "../base/start-refused.ts";
+import { nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
+import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
+import { isNextTickFake } from "../../protocol/src/base/timers.ts";
+import type { NodeCounts } from "../actors/front-door/counters/reading.ts";
+import type { WorkerRequests, NodeQuery } from "../node/node-worker.ts";
+import type { RealWorkerSettings } from "./worker-main.ts";
+import type { HttpThread } from "../http/thread.ts";
+import { backgroundSockets, tcpSockets } from "../net/sockets.ts";
+import type { BrokerSettings } from "../config/broker-config.ts";
+import { knowsClients } from "../config/listener-security.ts";
+import type { NodeOptions, Opened, Refused } from "../node/node.ts";
+import { Node } from "../node/node.ts";
+import type { Clock, Logger, SocketAddress, Threads } from "../runtime/ports.ts";
+import { backgroundClock, realClock } from "../../protocol/src/adapters/clock.ts";
+import { JobPool } from "../runtime/threads/jobs.ts";
+import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
+import type { LogOptions } from "../runtime/threads/log.ts";
+import { createLog } from "../runtime/threads/log.ts";
+import { askForPoolThreads, poolThreads } from "../runtime/threads/pool-size.ts";
+import { siblingUrl } from "../../protocol/src/adapters/sibling-url.ts";
+import type { DirectoryLock } from "../storage/directory-lock/directory-lock.ts";
+import { lockDirectory } from "../storage/directory-lock/directory-lock.ts";
+import type { SharedLease } from "../storage/directory-lock/lease.ts";
+
+export type StartNodeOptions = {
+  readonly config: BrokerSettings;
+  /** 0: everything on the calling thread. */
+  readonly workers: number;
+  readonly inMemory: boolean;
+  readonly log: LogOptions;
+  /** Threads that were begun ahead; the node ends them. */
+  readonly ahead?: WorkerPool | undefined;
+  /** The node doesn't keep the process alive. Its start and its methods need `keepAliveDuring` then. */
+  readonly isBackground?: boolean;
+  /** Ends a start that is under way: it rejects when threads, port and directories are free. */
+  readonly cancel?: AbortSignal | undefined;
+  /** The node had to end by itself: no worker runs any more, the port and the directory are free. */
+  readonly onFailed: (reason: string) => void;
+};
+
+export type RunningNode = {
+  readonly address: SocketAddress;
+  /** Null: it does not answer HTTP. */
+  readonly http: SocketAddress | null;
+  /** Rejects when there is no answer. */
+  query<K extends NodeQuery>(
+    name: K,
+    args: WorkerRequests[K]["args"],
+  ): Promise<WorkerRequests[K]["reply"]>;
+  /** What clients have asked of it since it started. */
+  counts(): Promise<NodeCounts>;
+  /** Resolves to whether every log could be closed cleanly. */
+  stop(withinMs: number): Promise<boolean>;
+};
+
+const FAKE_NEXT_TICK =
+  "process.nextTick is a fake one, with which no socket of Node.js works: leave it out when you fake timers";
+
+/**
+ * For each worker and data directory: syncs take up to half of them, for as long as the device takes, and
+ * writes go on beside them. A thread that waits costs next to nothing.
+ */
+const POOL_THREADS_PER_LANE = 32;
+const POOL_THREADS_MAX = 128;
+/** Opening and recovering even a very large data directory; beyond it something is wrong. */
+const READY_WITHIN_MS = 10 * 60_000;
+
+export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
+  if (isNextTickFake()) throw new StartRefused(`cannot start: ${FAKE_NEXT_TICK}`);
+  const jobs = new JobPool({
+    jobModule: siblingUrl(import.meta.url, "job-main"),
+    threadsMax: 1,
+  });
+  makeRoomInPool(options);
+  // A thread takes longest to be there, so it begins before all that needs none.
+  const threading = await (options.workers === 0 ? inlineWorker : workerWorkers)(options, jobs);
+  const lock = new DirectoryLocks(options.log);
+  try {
+    if (!options.inMemory) await lock.take(options.config);
+    options.cancel?.throwIfAborted();
+    return await startLocked(options, threading, jobs, lock);
+  } catch (error) {
+    // Safe to call more than once, both of them.
+    await threading.end();
+    await lock.release();
+    throw error;
+  }
+}
+
+async function startLocked(
+  options: StartNodeOptions,
+  threading: Threading,
+  jobs: JobPool,
+  lock: DirectoryLocks,
+): Promise<RunningNode> {
+  const { config, workers, inMemory } = options;
+  const log = await createLog(options.log, { nodeId: config.nodeId });
+  for (const doubt of await listenerDoubts(config)) log.write("warn", doubt, {});
+  tellOfOpenListener(config, log);
+  const nodeTls = await nodeTlsOf(config);
+  if (nodeTls?.isNamed !== true) tellOfNamelessNodes(config, log);
+  const threads = threading.threads(log);
+  const ports = { threads, sockets: tcpSockets, clock: clockOf(options), log };
+  const workerExtras: Omit<RealWorkerSettings, "config" | "doorCount"> = {
+    inMemory,
+    nodeTls,
+    poolThreadsMax: poolThreadsMax(options, log),
+    leases: lock.leases,
+    warnedOf: new SharedArrayBuffer(nativePackages.length),
+  };
+  const nodeOptions: NodeOptions = {
+    config,
+    workerCount: Math.max(1, workers),
+    hasAside: hasAside(options),
+    readyWithinMs: READY_WITHIN_MS,
+    dataOutlivesWorkers: workers === 0 || !inMemory,
+    workerExtras,
+  };
+  let stopFollowing = (): void => {};
+  let http: HttpThread | null = null;
+  const release = async (): Promise<void> => {
+    stopFollowing();
+    await http?.end();
+    await new Promise<void>((resolve) => jobs.close(resolve));
+    await threading.end();
+    await lock.release();
+  };
+  const node = new Node(ports, nodeOptions, (reason) => {
+    void release().then(() => options.onFailed(reason));
+  });
+  http = await beginHttp(options, node, log);
+  stopFollowing = await followAllTokenKeys(config, node, log);
+  const opened = await new Promise<Opened | Refused>((resolve) => {
+    options.cancel?.addEventListener("abort", () => node.cancelStart(), { once: true });
+    if (options.cancel?.aborted === true) node.cancelStart();
+    node.start(resolve);
+  });
+  if (!opened.ok) {
+    await release();
+    throw new StartRefused(opened.reason);
+  }
+  return {
+    address: opened.address,
+    http: http?.address ?? null,
+    async query<K extends NodeQuery>(name: K, args: WorkerRequests[K]["args"]) {
+      type Answer = Outcome<WorkerRequests[K]["reply"]>;
+      return need(await new Promise<Answer>((resolve) => node.query(name, args, resolve)));
+    },
+    counts: () => new Promise((resolve) => node.count(resolve)),
+    async stop(withinMs) {
+      if (isNextTickFake()) throw new Error(`cannot stop: ${FAKE_NEXT_TICK}`);
+      const clean = await new Promise<boolean>((resolve) => node.stop(withinMs, resolve));
+      await release();
+      return clean;
+    },
+  };
+}
+
+/** Before the node starts: who watches over it wants to know how that goes. */
+async function beginHttp(
+  { config, isBackground = false }: StartNodeOptions,
+  node: Node,
+  log: Logger,
+): Promise<HttpThread | null> {
+  if (config.http === null) return null;
+  const { answerHttp } = await import("./answer-http.ts");
+  return await answerHttp(config, config.http, node, log, isBackground);
+}
+
+function clockOf({ isBackground }: StartNodeOptions): Clock {
+  return isBackground ? backgroundClock : realClock;
+}
+
+/** Of a node that speaks to others; one that runs on a single thread has no other to set aside. */
+function hasAside({ workers, config }: StartNodeOptions): boolean {
+  return workers > 0 && config.quorum.listen !== null;
+}
+
+/** One share is left to the metadata where it has a thread, or may have a disk, of its own. */
+function sharesOfPool(options: StartNodeOptions): number {
+  const { workers, config } = options;
+  const directories = config.logDirectories.length;
+  return directories * Math.max(1, workers) + (hasAside(options) || directories > 1 ? 1 : 0);
+}
+
+/** All workers share the process's pool of threads, and its size is settled when it is first used. */
+function makeRoomInPool(options: StartNodeOptions): void {
+  const shares = sharesOfPool(options);
+  if (options.workers === 0 && shares === 1) return;
+  askForPoolThreads(poolThreadsWanted(shares));
+}
+
+function poolThreadsWanted(shares: number): number {
+  return Math.min(POOL_THREADS_MAX, POOL_THREADS_PER_LANE * shares);
+}
+
+/** For each data directory of each worker. */
+function poolThreadsMax(options: StartNodeOptions, log: Logger): number {
+  const threads = poolThreads();
+  const shares = sharesOfPool(options);
+  const eachMax = Math.max(1, Math.floor(threads / shares));
+  const { workers, config } = options;
+  const heldByOne = Math.max(1, workers) * eachMax;
+  const isTooSmall = config.logDirectories.length > 1 && heldByOne >= threads;
+  if (isTooSmall || (hasAside(options) && shares > threads)) {
+    const why =
+      "there are too few threads for file operations, so that a disk that hangs may delay the others: " +
+      `set UV_THREADPOOL_SIZE=${poolThreadsWanted(shares)} in the environment that the process starts with`;
+    log.write("warn", why, { threads, workers });
+  }
+  return eachMax;
+}
+
+/** What the node shows to others and believes of them; throws when that cannot be used. */
+export async function nodeTlsOf({ nodeId, quorum }: BrokerSettings): Promise<NodeTls | null> {
+  if (quorum.tls === null || quorum.listen === null) return null;
+  const { checksHost, listener: _, ...listens } = quorum.tls;
+  const { readTls } = await import("../net/tls-material.ts");
+  const read = readTls(listens, realClock.wallMs());
+  if (!read.ok) throw new StartRefused(`TLS of the controller's listener: ${read.detail}`);
+  const named = nodeIdIn(read.value.certificate.raw);
+  const isNamed = named !== null;
+  if (isNamed && named !== nodeId) {
+    throw new StartRefused(
+      `the controller's listener has the certificate of node ${named}, and node.id is ${nodeId}`,
+    );
+  }
+  const { key, certificates, authorities, keyPassword } = listens;
+  const own = { key, certificates, keyPassword };
+  // A node that is known by its id may answer anywhere.
+  const dials = { authorities, own, checksHost: checksHost && !isNamed, isNode: isNamed };
+  return { listens, dials, isNamed };
+}
+
+/** Where clients have to prove who they are, so should nodes. */
+function tellOfNamelessNodes({ quorum, listeners }: BrokerSettings, log: Logger): void {
+  if (quorum.listen === null || !listeners.some(({ security }) => knowsClients(security))) return;
+  const event =
+    "other nodes need no certificate with their id, so that whoever reaches the controller's listener may pass for one; gofka secure makes such certificates";
+  log.write("warn", event, {});
+}
+
+/** Nobody waits for them: a client that shows a token before they are there does. */
+async function followAllTokenKeys(
+  { listeners }: BrokerSettings,
+  node: Node,
+  log: Logger,
+): Promise<() => void> {
+  const sources = listeners.flatMap(({ name, security }) => {
+    const tokens = security?.login?.tokens;
+    return tokens ? [{ name, tokens }] : [];
+  });
+  if (sources.length === 0) return () => {};
+  const { TokenKeyFollower } = await import("../net/token-keys.ts");
+  const followers = new Map(
+    sources.map(({ name, tokens }) => {
+      const follower = new TokenKeyFollower(tokens, {
+        read: (text) => node.tokenKeysRead(name, text),
+        failed: (reason) => {
+          const event =
+            "the keys that sign tokens cannot be fetched, and those fetched before stay in use";
+          log.write("error", event, { listener: name, url: tokens.jwksUrl, reason });
+        },
+      });
+      return [name, follower];
+    }),
+  );
+  node.followTokenKeys([...followers.keys()], (listener) => followers.get(listener)?.lookSoon());
+  return () => followers.forEach((follower) => follower.stop());
+}
+
+function tellOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
+  const open = listeners.find(
+    ({ host, security }) => !/^(127\.|::1$|localhost$)/i.test(host) && !knowsClients(security),
+  );
+  if (open === undefined) return;
+  const event =
+    "whoever reaches this listener can use it without a login; gofka secure --dir secrets makes what is needed for logins and TLS";
+  log.write("warn", event, { listener: open.name, host: open.host, port: open.port });
+}
+
+/**
+ * What clients may not like about the certificates that listeners show; throws when a listener has none that it can
+ * use. Workers read them anew: a file may be replaced while the node runs.
+ */
+export async function listenerDoubts({ listeners }: BrokerSettings): Promise<readonly string[]> {
+  const doubts: string[] = [];
+  for (const { name, security } of listeners) {
+    if (!security?.tls) continue;
+    const { readTls } = await import("../net/tls-material.ts");
+    const read = readTls(security.tls, realClock.wallMs());
+    if (!read.ok) throw new StartRefused(`TLS of the listener ${name}: ${read.detail}`);
+    if (read.value.doubt !== null) doubts.push(`listener ${name}: ${read.value.doubt}`);
+  }
+  return doubts;
+}
+
+type Threading = {
+  threads(log: Logger): Threads;
+  /** Frees what is left when no worker runs any more, or none was started. Safe to call again. */
+  end(): Promise<void>;
+};
+
+/** The workers' own modules are loaded where workers run: not here, unless they run here. */
+async function inlineWorker(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
+  const { createInlineThreads } = await import("../runtime/threads/inline.ts");
+  const { lastingWorker } = await import("./worker-main.ts");
+  const sockets = options.isBackground ? backgroundSockets : tcpSockets;
+  const { createWorker, close } = lastingWorker(options.config, options.inMemory, sockets);
+  const clock = clockOf(options);
+  return {
+    threads: (log) => createInlineThreads({ createWorker, workerCount: 1, log, jobs, clock }),
+    end: async () => close(),
+  };
+}
+
+/** Worker threads bring Piscina and Comlink along: loaded only where they are used. */
+async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
+  const { createThreads } = await import("../runtime/threads/threads.ts");
+  const workerModule = siblingUrl(import.meta.url, "worker-main");
+  const { workers: workerCount, log, ahead, isBackground = false } = options;
+  const threads = createThreads({
+    workerModule: new URL(workerModule),
+    workerCount,
+    hasAside: hasAside(options),
+    ahead,
+    log,
+    jobs,
+    isBackground,
+  });
+  return {
+    threads: () => threads,
+    end: () => new Promise((resolve) => threads.close(resolve)),
+  };
+}
+
+/** One in each data directory, that of the metadata log included. */
+class DirectoryLocks {
+  readonly #held: DirectoryLock[] = [];
+  readonly #logOptions: LogOptions;
+
+  constructor(logOptions: LogOptions) {
+    this.#logOptions = logOptions;
+  }
+
+  get leases(): SharedLease[] {
+    return this.#held.flatMap(({ lease }) => (lease === undefined ? [] : [lease]));
+  }
+
+  async take(config: BrokerSettings): Promise<void> {
+    const { logDirectories, logDirectory, metadataLogDirectory } = config;
+    for (const directory of new Set([...logDirectories, metadataLogDirectory])) {
+      const locked = await lockDirectory(directory, {
+        waits: (sentence) => void this.#tell("info", sentence),
+        lost: (sentence) => void this.#tell("fatal", sentence),
+      });
+      if (locked.ok) this.#held.push(locked.value);
+      // One that cannot be used is offline, which its log tells; the node needs the first, and the metadata's.
+      else if (
+        locked.fault === "refused" ||
+        directory === logDirectory ||
+        directory === metadataLogDirectory
+      ) {
+        throw new StartRefused(locked.detail);
+      }
+    }
+  }
+
+  /** Safe to call more than once. */
+  async release(): Promise<void> {
+    for (const lock of this.#held.splice(0)) await lock.release();
+  }
+
+  async #tell(level: "info" | "fatal", sentence: string): Promise<void> {
+    (await createLog(this.#logOptions)).write(level, sentence, {});
+  }
+}

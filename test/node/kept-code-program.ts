@@ -1,0 +1,15 @@
+// Loads a script twice, the second time for nothing, and says what came of it and whether there was anything
+// to keep. Then its start is over.
+//
+//   node kept-code-program.ts <folder> <name of the script>
+
+import assert from "node:assert/strict";
+import { startIsOver } from "../../src/runtime/threads/compile-cache.ts";
+import { loadKept } from "../../src/library/kept-code.ts";
+
+const [folder, name] = process.argv.slice(2);
+const exported = loadKept(folder!, name!);
+assert.equal(loadKept(folder!, name!), exported);
+const greet = exported["greet"] as (whom: string) => string;
+console.log(JSON.stringify({ said: greet("Ada"), isNew: startIsOver.hasSubscribers }));
+startIsOver.publish(undefined);
