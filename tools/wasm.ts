@@ -1,4 +1,4 @@
-// Writes protocol/src/codec/lz4-bytes.ts: the WebAssembly of tools/wasm/lz4.wat as the package carries it.
+// Assembles tools/wasm/*.wat into protocol/src/codec/wasm-bytes.ts.
 //
 //   node tools/wasm.ts
 
@@ -6,17 +6,18 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assemble } from "./wasm/assemble.ts";
 
-const source = join(import.meta.dirname, "wasm/lz4.wat");
-export const target = join(import.meta.dirname, "../protocol/src/codec/lz4-bytes.ts");
+export const target = join(import.meta.dirname, "../protocol/src/codec/wasm-bytes.ts");
 
-const head = `// What tools/wasm/lz4.wat comes to; \`node tools/wasm.ts\` writes this file, and a test compares them.
-
-`;
-
-export function lz4Bytes(): string {
-  const text = Buffer.from(assemble(readFileSync(source, "utf8"))).toString("base64");
+function constantFor(name: string): string {
+  const source = readFileSync(join(import.meta.dirname, `wasm/${name}.wat`), "utf8");
+  const text = Buffer.from(assemble(source)).toString("base64");
   const lines = text.match(/.{1,90}/g)!.map((line) => `  "${line}"`);
-  return `${head}export const lz4Wasm =\n${lines.join(" +\n")};\n`;
+  return `export const ${name}Wasm =\n${lines.join(" +\n")};\n`;
 }
 
-if (import.meta.main) writeFileSync(target, lz4Bytes());
+export function wasmBytes(): string {
+  const head = "// Generated from tools/wasm/*.wat by `node tools/wasm.ts`. Don't edit.\n";
+  return [head, ...["crc32c", "lz4"].map(constantFor)].join("\n");
+}
+
+if (import.meta.main) writeFileSync(target, wasmBytes());

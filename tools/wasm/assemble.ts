@@ -111,6 +111,7 @@ function code(node: Node, names: readonly string[], labels: readonly string[]): 
     const operands = typeof rest[0] === "string" ? rest.slice(1) : rest;
     return [...all(operands), ...memory[op]!, 0, ...unsigned(Number(told))];
   }
+  if (op === "v128.xor") return [...all(rest), 0xfd, 81];
   if (op === "i32.const") return [I32_CONST, ...signed(Number(rest[0]) | 0)];
   if (op !== "if") throw new Error(`${op} is not known here`);
   const [condition, then, otherwise] = rest;

@@ -4,6 +4,7 @@
 // Hot: once per produced batch.
 
 import { crc32cOf } from "../base/crc32c.ts";
+import { foldedCrc32c } from "./crc32c-folding.ts";
 import { nativeCrc32 } from "./native.ts";
 
 /** Measured: below about 250 bytes the table is faster (a native call costs 0.15 us). */
@@ -13,6 +14,6 @@ const nativeFromBytes = 256;
 export function crc32c(bytes: Uint8Array, start = 0, end = bytes.length): number {
   if (end - start < nativeFromBytes) return crc32cOf(bytes, start, end);
   const native = nativeCrc32();
-  if (native === null) return crc32cOf(bytes, start, end);
+  if (native === null) return foldedCrc32c(bytes, start, end);
   return native.crc32c(bytes.subarray(start, end));
 }

@@ -5,7 +5,9 @@
 //
 // Hot.
 
-import { lz4Wasm } from "./lz4-bytes.ts";
+import { lz4Wasm } from "./wasm-bytes.ts";
+import type { WasmMemory } from "./wasm.ts";
+import { wasmInstances } from "./wasm.ts";
 
 /** What `decodeBlock` says of a block that is not one. */
 export const lz4Corrupt = -1;
@@ -20,21 +22,13 @@ const MEMORY_BYTES_MAX = 2 ** 31 - PAGE_BYTES;
 /** A memory that had to grow beyond this is not kept. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 
-/** As much of the interface as is needed here; the types of Node have nothing of it. */
-type WebAssemblyInterface = {
-  readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object) => { readonly exports: Exports };
-};
-const { Module, Instance } = (globalThis as unknown as { WebAssembly: WebAssemblyInterface })
-  .WebAssembly;
-
 type Exports = {
-  readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
+  readonly memory: WasmMemory;
   decode(at: number, end: number, outAt: number, outEnd: number, windowStart: number): number;
   xxhash32(at: number, end: number): number;
 };
 
-let module: object | undefined;
+const instantiate = wasmInstances<Exports>(lz4Wasm);
 let kept: Lz4Memory | undefined;
 
 export class Lz4Memory {
@@ -45,8 +39,7 @@ export class Lz4Memory {
   outStart = 0;
 
   private constructor() {
-    module ??= new Module(Buffer.from(lz4Wasm, "base64"));
-    this.#code = new Instance(module).exports;
+    this.#code = instantiate();
     this.#bytes = this.#view();
   }
 

@@ -9,7 +9,7 @@ import { need } from "../../src/base/outcome.ts";
 import { lz4Compress, lz4Decompress, lz4DecompressBriefly } from "../../src/codec/lz4.ts";
 import { Lz4Memory, lz4Corrupt, lz4Full } from "../../src/codec/lz4-memory.ts";
 import { xxhash32 } from "../../src/codec/xxhash32.ts";
-import { lz4Bytes, target } from "../../../tools/wasm.ts";
+import { wasmBytes, target } from "../../../tools/wasm.ts";
 
 /** Block by block and byte by byte, as the format says it. */
 function decodePlainly(block: Uint8Array, room: number): number[] | number {
@@ -51,7 +51,7 @@ function decodeBlock(block: Uint8Array, room: number): number[] | number {
 }
 
 test("the bytes are those of the text (else: node tools/wasm.ts)", () => {
-  assert.equal(readFileSync(target, "utf8"), lz4Bytes());
+  assert.equal(readFileSync(target, "utf8"), wasmBytes());
 });
 
 test("matches at every distance, of every length", () => {

@@ -1,4 +1,8 @@
-// What tools/wasm/lz4.wat comes to; `node tools/wasm.ts` writes this file, and a test compares them.
+// Generated from tools/wasm/*.wat by `node tools/wasm.ts`. Don't edit.
+
+export const crc32cWasm =
+  "AGFzbQEAAAABCAFgA39/fwF/AwIBAAUDAQADBxECBm1lbW9yeQIABGZvbGQAAApVAVMBAH8DQCAAIAD9AAAAIAL9AA" +
+  "AA/VEgAv0AABwgAv0AAE79Uf1RIAL9AABsIAL9AACgAv1R/VH9CwAAIAJBEGohAiAAQRBqIQAgACABSQ0ACyAACw==";
 
 export const lz4Wasm =
   "AGFzbQEAAAABEAJgBX9/f39/AX9gAn9/AX8DAwIAAQUDAQABBx4DBm1lbW9yeQIABmRlY29kZQAACHh4aGFzaDMyAA" +
