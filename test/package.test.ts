@@ -312,6 +312,18 @@ describe("an older Node", () => {
   });
 });
 
+describe("the simulator in the package", () => {
+  it("runs a world", () => {
+    const { status, output } = project.run([
+      "node_modules/gofka/dist/simulator.js",
+      "--seeds",
+      "1",
+    ]);
+    assert.equal(status, 0, output);
+    assert.match(output, /no broken invariant/);
+  });
+});
+
 describe("a clone that another project installs", () => {
   it("is compiled as it is installed, and not for itself", (t) => {
     const clone = mkdtempSync(join(tmpdir(), "gofka-clone-"));

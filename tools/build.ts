@@ -5,6 +5,7 @@
 import { spawnSync } from "node:child_process";
 import {
   chmodSync,
+  copyFileSync,
   existsSync,
   mkdtempSync,
   readdirSync,
@@ -14,14 +15,28 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { parseArgs } from "node:util";
 import type { Plugin } from "esbuild";
 import { build } from "esbuild";
 import { gatherDeclarations } from "./declarations.ts";
 
-/** Where to; a folder that is made anew. */
-const dist = process.argv[2] ?? "dist";
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { client: { type: "boolean", default: false } },
+});
+const packageFolder = values.client ? "clients/node" : ".";
+/** The output folder. It's emptied first. */
+const dist = positionals[0] ?? join(packageFolder, "dist");
 
-type Manifest = { readonly name: string; readonly version: string; readonly dependencies?: object };
+type Manifest = {
+  readonly name: string;
+  readonly version: string;
+  readonly dependencies?: object;
+  readonly bin?: object;
+  readonly main: string;
+  readonly types: string;
+  readonly exports: object;
+};
 
 /**
  * What every start runs first, and what threads run: a script each, whose compiled code is kept
@@ -228,10 +243,12 @@ const moduleBanner =
   'import { pathToFileURL as urlOfOwnPath } from "node:url"; const importMetaUrl = import.meta.url ?? urlOfOwnPath(__filename).href;';
 
 /** The same as an ES module. Bundlers take it for `import` and `require` alike, by the export condition `module`. */
-async function bundleForBundlers(name: "client" | "streams"): Promise<readonly string[]> {
+async function bundleForBundlers(): Promise<readonly string[]> {
   const { metafile } = await build({
     ...common,
-    entryPoints: { [name]: clients[name] },
+    entryPoints: clients,
+    splitting: true,
+    chunkNames: "client-[hash]",
     outExtension: { ".js": ".mjs" },
     define: { "import.meta.url": "importMetaUrl" },
     banner: { js: moduleBanner },
@@ -265,6 +282,17 @@ async function bundleEntries(format: "esm" | "cjs"): Promise<readonly string[]> 
       define: { "import.meta.url": "importMetaUrl" },
       banner: { js: scriptBanner },
     }),
+  });
+  return Object.keys(metafile.inputs);
+}
+
+async function bundleSimulator(): Promise<readonly string[]> {
+  const { metafile } = await build({
+    ...common,
+    entryPoints: { simulator: "simulator/src/main.ts" },
+    external,
+    banner: { js: banner },
+    format: "esm",
   });
   return Object.keys(metafile.inputs);
 }
@@ -307,15 +335,16 @@ function writeTypes(): void {
     if (status !== 0) process.exit(status ?? 1);
     // Programs that compile for an older target have no `AsyncDisposable` of their own.
     const needed = '/// <reference lib="esnext.disposable" />\n';
-    const gathered = gatherDeclarations(join(compiled, "src/library/index.d.ts"));
-    writeFileSync(`${dist}/index.d.cts`, needed + gathered);
-    writeFileSync(`${dist}/index.d.ts`, 'export * from "./index.cjs";\n');
     // Keys and values are Node's buffers there.
     for (const [name, entry] of Object.entries(clients)) {
       const shared = gatherDeclarations(join(compiled, entry.replace(/\.ts$/, ".d.ts")));
       writeFileSync(`${dist}/${name}.d.cts`, `/// <reference types="node" />\n${needed}${shared}`);
       writeFileSync(`${dist}/${name}.d.ts`, `export * from "./${name}.cjs";\n`);
     }
+    if (values.client) return;
+    const gathered = gatherDeclarations(join(compiled, "src/library/index.d.ts"));
+    writeFileSync(`${dist}/index.d.cts`, needed + gathered);
+    writeFileSync(`${dist}/index.d.ts`, 'export * from "./index.cjs";\n');
     const testing = readFileSync(join(compiled, "src/library/testing.d.ts"), "utf8");
     const fromIndex = testing.replaceAll('"./index.ts"', '"./index.cjs"');
     for (const file of ["testing.d.ts", "testing.d.cts"])
@@ -333,29 +362,34 @@ function filesIn(exported: unknown): readonly string[] {
 
 rmSync(dist, { recursive: true, force: true });
 const bundles = [
-  bundleCommand(),
-  bundleEntries("esm"),
-  bundleEntries("cjs"),
-  bundleLibrary(),
   bundleShared("client"),
   bundleShared("streams"),
-  bundleForBundlers("client"),
-  bundleForBundlers("streams"),
+  bundleForBundlers(),
   bundleStreamsThread(),
-  bundleGrpc(),
-  bundleLoader(),
-  ...scripts.map(bundleScript),
 ];
+if (!values.client) {
+  bundles.push(
+    bundleCommand(),
+    bundleEntries("esm"),
+    bundleEntries("cjs"),
+    bundleLibrary(),
+    bundleGrpc(),
+    bundleLoader(),
+    bundleSimulator(),
+    ...scripts.map(bundleScript),
+  );
+}
 const inputs = (await Promise.all(bundles)).flat();
+if (values.client) copyFileSync("LICENSE", `${dist}/LICENSE`);
 writeFileSync(`${dist}/THIRD-PARTY-NOTICES.txt`, notices(inputs));
 writeTypes();
 
 /** By a manifest's name of it. */
 const made = (file: string): string => file.replace(/^\.\/dist(?=\/)/, dist);
-const { bin, main, types, exports: exported } = JSON.parse(readFileSync("package.json", "utf8"));
+const { bin = {}, main, types, exports: exported } = readManifest(packageFolder);
 const absent = filesIn({ bin, main, types, exported }).filter((file) => !existsSync(made(file)));
 if (absent.length > 0) {
   console.error(`package.json names files that the build did not make: ${absent.join(", ")}`);
   process.exit(1);
 }
-chmodSync(made(bin.gofka), 0o755);
+for (const file of filesIn(bin)) chmodSync(made(file), 0o755);

@@ -1,172 +1,122 @@
-// All that `npm test` runs, in order of cost: what a glance could find comes first, the unit tests
-// last, so that their summary closes the output. Steps of one stage share the cores; the first
-// failure prints what its step said and ends the run.
+// Runs the checks and tests.
+//
+//   npm test                   static checks, and all tests except the long ones
+//   npm test -- PATH ...       the tests of a product (see products.ts), a folder or a file
+//   npm test -- --changed      static checks, and the tests that your changes can break
+//   npm run test:long          *.long.test.ts, the simulator and the fuzzer; takes the same arguments
+//
+// `--changed` compares the working tree with the point where it left the upstream branch, or main.
+// `--list` prints the selection without running it.
 
-import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
-import { performance } from "node:perf_hooks";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { parseArgs } from "node:util";
 import { compileCache } from "../test/support/node-process.ts";
+import { affectedFiles } from "./check/affected.ts";
+import type { Step } from "./check/steps.ts";
+import { runStage, secondsSince, stages } from "./check/steps.ts";
+import { products, repositoryFiles, within } from "./products.ts";
 
-type Step = {
-  readonly name: string;
-  readonly command: readonly string[];
-  /** The step is skipped, aloud, while this file does not exist. */
-  readonly needs?: string;
-  readonly timeoutMinutes: number;
+type Selection = {
+  readonly hasStep: (step: Step) => boolean;
+  readonly hasTest: (file: string) => boolean;
 };
 
-const stages: readonly (readonly Step[])[] = [
-  [
-    {
-      name: "format",
-      command: ["oxfmt", "--check"],
-      timeoutMinutes: 5,
-    },
-    {
-      name: "lint",
-      command: ["oxlint", "--type-aware", "--deny-warnings"],
-      timeoutMinutes: 5,
-    },
-    { name: "types", command: ["tsc", "--noEmit"], timeoutMinutes: 5 },
-    {
-      name: "tidy",
-      command: ["node", "--test", "--test-reporter=dot", "test/tidy.test.ts"],
-      needs: "test/tidy.test.ts",
-      timeoutMinutes: 5,
-    },
-    {
-      // Installs them at the first run; the steps below use them.
-      name: "packages for the Python client's tests",
-      command: ["node", "tools/python.ts", "pip", "check"],
-      timeoutMinutes: 15,
-    },
-  ],
-  [
-    {
-      name: "simulator, 50 seeds",
-      command: ["node", "simulator/src/main.ts", "--seeds", "50"],
-      needs: "simulator/src/main.ts",
-      timeoutMinutes: 10,
-    },
-    {
-      // Always the same inputs; `npm run fuzz` draws others.
-      name: "fuzz, 60 s",
-      command: ["node", "protocol/test/kafka/fuzz/main.ts", "--minutes", "1", "--seed", "1"],
-      needs: "protocol/test/kafka/fuzz/main.ts",
-      timeoutMinutes: 5,
-    },
-    {
-      name: "clients, smoke",
-      command: ["node", "test/foreign/smoke.ts"],
-      needs: "src/main.ts",
-      timeoutMinutes: 5,
-    },
-    {
-      // Vitest and Jest come from npm.
-      name: "examples, by each test runner",
-      command: ["node", "test/foreign/test-runners.ts"],
-      timeoutMinutes: 15,
-    },
-    {
-      name: "Python client, smoke",
-      command: ["node", "test/foreign/python.ts"],
-      needs: "clients/python/tests/smoke.py",
-      timeoutMinutes: 5,
-    },
-  ],
-  [
-    {
-      name: "Python client, types",
-      command: ["node", "tools/python.ts", "mypy"],
-      timeoutMinutes: 10,
-    },
-    {
-      name: "Python client, unit tests",
-      command: ["node", "tools/python.ts", "pytest", "tests/unit"],
-      timeoutMinutes: 15,
-    },
-  ],
-];
+/** Folders of `test/` that start real processes. `npm test -- src` leaves them out. */
+const endToEnd = /^test\/(?:(?:bench|cli|contract|node|release|released)\/|[^/]+$)/;
 
-const unitTests = [
-  "--test",
-  "--test-reporter=spec",
-  "--test-concurrency=2",
-  "--test-timeout=300000",
-  "**/test/**/*.test.ts",
-];
-
-type Finished = { readonly step: Step; readonly failed: boolean; readonly output: string };
-
-function seconds(sinceMs: number): string {
-  return `${((performance.now() - sinceMs) / 1000).toFixed(1)} s`;
+function git(...words: readonly string[]): string {
+  return execFileSync("git", words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
 }
 
-const running = new Set<ReturnType<typeof spawn>>();
+function changedFiles(): readonly string[] {
+  const branch = git("branch", "--show-current").trim();
+  const upstream = git("for-each-ref", "--format=%(upstream)", `refs/heads/${branch}`).trim();
+  const base = git("merge-base", "HEAD", upstream || "main").trim();
+  const edited = git("diff", "-z", "--name-only", "--no-renames", base);
+  return (edited + git("ls-files", "-z", "--others", "--exclude-standard"))
+    .split("\0")
+    .filter(Boolean);
+}
 
-function runStep(step: Step): Promise<Finished> {
-  if (step.needs !== undefined && !existsSync(step.needs)) {
-    console.log(`skip  ${step.name}: there is no ${step.needs} yet`);
-    return Promise.resolve({ step, failed: false, output: "" });
-  }
-  const startedMs = performance.now();
-  const [command, ...args] = step.command;
-  const { promise, resolve } = Promise.withResolvers<Finished>();
-  const child = spawn(command!, args, {
-    stdio: ["ignore", "pipe", "pipe"],
-    timeout: step.timeoutMinutes * 60_000,
-    killSignal: "SIGKILL",
-  });
-  running.add(child);
-  let output = "";
-  const take = (chunk: Buffer): void => {
-    output += chunk.toString();
+function byChanges(files: readonly string[]): Selection {
+  const sources = new Map(files.map((file) => [file, readFileSync(file, "utf8")]));
+  const affected = affectedFiles(sources, changedFiles());
+  const isAffected = (place: string): boolean =>
+    affected.values().some((path) => within(path, place));
+  return {
+    hasStep: ({ covers }) => covers?.some(isAffected) ?? true,
+    // This one reads all pages, and much of the source.
+    hasTest: (file) => affected.has(file) || file === "test/docs.test.ts",
   };
-  child.stdout.on("data", take);
-  child.stderr.on("data", take);
-  child.on("error", (error) => {
-    output += String(error);
-  });
-  child.on("close", (code, signal) => {
-    running.delete(child);
-    const failed = code !== 0;
-    const how = signal === null ? "" : `, ended by ${signal} (limit ${step.timeoutMinutes} min)`;
-    console.log(`${failed ? "FAIL" : "ok  "}  ${step.name}  ${seconds(startedMs)}${how}`);
-    if (output.startsWith("skip ")) console.log(output.trimEnd());
-    resolve({ step, failed, output });
-  });
-  return promise;
 }
 
-/** Settles at the first failure, or when all steps are through. */
-async function runStage(steps: readonly Step[]): Promise<Finished | undefined> {
-  const finished = steps.map(runStep);
-  const firstFailure = finished.map(async (promise) => {
-    const result = await promise;
-    if (!result.failed) throw new Error("passed");
-    return result;
-  });
-  return Promise.any(firstFailure).catch(() => undefined);
+function byPaths(typed: readonly string[]): Selection {
+  const paths = typed.map((path) => posix.normalize(path.replaceAll("\\", "/")).replace(/\/$/, ""));
+  const missing = paths.find((path) => !existsSync(path));
+  if (missing !== undefined) throw new Error(`"${missing}" doesn't exist in the repository`);
+  const isIn = (file: string, path: string): boolean => {
+    const product = products.find(({ folder }) => folder === path);
+    return product === undefined
+      ? within(file, path)
+      : within(file, product.tests) && !endToEnd.test(file);
+  };
+  return {
+    hasStep: ({ covers }) => paths.some((path) => covers !== undefined && within(covers[0]!, path)),
+    hasTest: (file) => paths.some((path) => isIn(file, path)),
+  };
 }
 
-/** Each test file is a process that loads much of the sources: compiled once, they load in less time. */
-function runUnitTests(): Promise<number> {
-  const { promise, resolve } = Promise.withResolvers<number>();
+function runTests(files: readonly string[]): number {
+  const options = ["--test-reporter=spec", "--test-concurrency=2", "--test-timeout=300000"];
+  // Each test file is a process that loads much of the source, so they share compiled code.
   const env = { ...compileCache, ...process.env };
-  const child = spawn("node", unitTests, { stdio: ["ignore", "inherit", "inherit"], env });
-  child.on("close", (code) => resolve(code ?? 1));
-  return promise;
+  const stdio = ["ignore", "inherit", "inherit"] as const;
+  return (
+    spawnSync("node", ["--test", ...options, ...files], { stdio: [...stdio], env }).status ?? 1
+  );
 }
 
-const startedMs = performance.now();
-for (const stage of stages) {
-  const failure = await runStage(stage);
-  if (failure === undefined) continue;
-  for (const child of running) child.kill("SIGKILL");
-  console.log(`\n${failure.step.name}: ${failure.step.command.join(" ")}\n`);
-  console.log(failure.output.trimEnd());
-  console.log(`\nnpm test failed at: ${failure.step.name}`);
-  process.exit(1);
+async function check(): Promise<number> {
+  const flag = { type: "boolean", default: false } as const;
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { long: flag, changed: flag, list: flag },
+  });
+  if (values.changed && positionals.length > 0)
+    throw new Error("give paths or --changed, not both");
+  const files = repositoryFiles(".");
+  let selection: Selection = { hasStep: () => true, hasTest: () => true };
+  if (values.changed) selection = byChanges(files);
+  else if (positionals.length > 0) selection = byPaths(positionals);
+
+  const steps = stages.map((stage) =>
+    stage.filter((step) => (step.isLong ?? false) === values.long && selection.hasStep(step)),
+  );
+  const tests = files
+    .filter((file) => file.endsWith(".test.ts") && file !== "test/tidy.test.ts")
+    .filter((file) => file.endsWith(".long.test.ts") === values.long || positionals.includes(file))
+    .filter(selection.hasTest);
+  const names = [...steps.flat().map(({ name }) => name), ...tests];
+  if (names.length === 0 && !values.changed)
+    throw new Error(`no tests in ${positionals.join(", ")}`);
+  if (values.list) {
+    console.log(names.join("\n"));
+    return 0;
+  }
+
+  const startMs = performance.now();
+  for (const stage of steps) await runStage(stage);
+  if (tests.length === 0) return 0;
+  console.log(`${tests.length} test files, after ${secondsSince(startMs)}\n`);
+  return runTests(tests);
 }
-console.log(`ok    everything before the unit tests  ${seconds(startedMs)}\n`);
-process.exitCode = await runUnitTests();
+
+process.chdir(join(import.meta.dirname, ".."));
+try {
+  process.exitCode = await check();
+} catch (error) {
+  console.error(`\n${(error as Error).message}`);
+  process.exitCode = 1;
+}

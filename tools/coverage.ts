@@ -1,16 +1,16 @@
-// `npm run coverage`: which part of src/ and of the Python client the tests run, by folder. Fails when it is
-// less than `minimumPercent` of the lines of either, or when a test fails.
+// `npm run coverage`: reports the share of each product's lines that the tests run. Fails if a test
+// fails, or if a product is below `minimumPercent`.
 //
-// The tests run folder by folder, so that one can see how far it is. Every process and worker thread writes
-// down at its end what it ran, unless it is killed, and Node's test runner adds that up (coverage-sum.ts).
-// Files that no test loads count as not run.
+// Every process and worker thread records what it ran when it exits, unless it's killed. Node's test
+// runner adds that up (coverage-sum.ts). Files that no test loads count as uncovered.
 
 import { spawnSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import type { FileLines } from "./coverage-reporter.ts";
+import { isSource, products, repositoryFiles, within } from "./products.ts";
 import { pythonClient, pythonForTests } from "./python.ts";
 
 const minimumPercent = 70;
@@ -34,7 +34,8 @@ function hasCode(source: string): boolean {
 
 function unloaded(loaded: readonly FileLines[]): FileLines[] {
   const known = new Set(loaded.map(({ path }) => path));
-  return globSync("src/**/*.ts", { cwd: root })
+  return repositoryFiles(root)
+    .filter(isSource)
     .map((path) => join(root, path))
     .filter((path) => !known.has(path))
     .map((path) => ({ path, source: readFileSync(path, "utf8") }))
@@ -42,15 +43,15 @@ function unloaded(loaded: readonly FileLines[]): FileLines[] {
     .map(({ path, source }) => ({ path, lines: source.split("\n").length, run: 0 }));
 }
 
-/** They run the same code again for many seeds, and take minutes for it. */
-const manySeeds = ["cluster-world", "world", "zoo"].map((name) => `simulator/test/${name}.test.ts`);
-/** A few seeds in their place. */
+/** These tests run the same code for many seeds, which takes minutes. */
+const manySeeds = /^simulator\/test\/(?:cluster-world|world|zoo)\./;
+/** Runs in their place. */
 const fewSeeds = [
   ["simulator/src/main.ts", "--seeds", "5"],
   ["simulator/src/main.ts", "--cluster", "--seeds", "1"],
 ];
-/** They read the repository, and run next to nothing of it. */
-const readers = ["test/{bench,texts}/**", "test/{deploy,docs,package,tidy}.test.ts"];
+/** These tests read or build the repository, and run almost none of its source. */
+const readers = /^test\/(?:bench\/|[^/]+$)/;
 
 function coverNode(): { readonly passed: boolean; readonly files: readonly FileLines[] } {
   const written = join(scratch, "written");
@@ -63,8 +64,10 @@ function coverNode(): { readonly passed: boolean; readonly files: readonly FileL
     console.log(`${passed ? "passed" : "FAILED"} in ${seconds} s: ${what}`);
     return passed;
   };
-  const tests = globSync("test/**/*.test.ts", { cwd: root, exclude: [...manySeeds, ...readers] });
-  const folders = Map.groupBy(tests, (path) => path.split(/[/\\]/).slice(0, -1)[1] ?? "test");
+  const tests = repositoryFiles(root).filter(
+    (path) => path.endsWith(".test.ts") && !manySeeds.test(path) && !readers.test(path),
+  );
+  const folders = Map.groupBy(tests, (path) => path.split("/", 2).join("/"));
   const options = ["--test-concurrency=2", "--test-timeout=900000", "--test-reporter=dot"];
   const results = [
     ...fewSeeds.map((words) => passes(words, words.join(" "))),
@@ -76,7 +79,8 @@ function coverNode(): { readonly passed: boolean; readonly files: readonly FileL
   run(
     "node",
     [
-      ...["--test", "--experimental-test-coverage", "--test-coverage-include=src/**"],
+      ...["--test", "--experimental-test-coverage"],
+      ...products.map(({ source }) => `--test-coverage-include=${source}/**`),
       ...["--test-reporter=./tools/coverage-reporter.ts", `--test-reporter-destination=${sum}`],
       "tools/coverage-sum.ts",
     ],
@@ -141,7 +145,12 @@ try {
   const node = coverNode();
   const python = pythonForTests();
   const client = python === undefined ? undefined : coverPython(python);
-  const totals = [report("src", node.files)];
+  const totals = products.map(({ source }) =>
+    report(
+      source,
+      node.files.filter(({ path }) => within(relative(root, path).replaceAll("\\", "/"), source)),
+    ),
+  );
   if (client === undefined) console.log("skip  the Python client: there is no Python here");
   else totals.push(report("clients/python/src/gofka", client.files));
   if (!node.passed || client?.passed === false) {

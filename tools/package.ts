@@ -3,12 +3,12 @@
 //   npm run package               the npm package, into packed/
 //   npm run package -- --python   also the Python client's wheel and sdist
 
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { globSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { copyWithVersion, developmentVersion } from "./release/development.ts";
-import { buildNpmPackage, buildPackages } from "./release/packages.ts";
+import { buildNpmPackages, buildPackages } from "./release/packages.ts";
 
 const root = join(import.meta.dirname, "..");
 const folder = join(root, "packed");
@@ -19,8 +19,8 @@ try {
   const copy = join(scratch, "gofka");
   copyWithVersion(root, copy, developmentVersion(root));
   if (values.python === true) buildPackages(copy, folder, scratch);
-  else buildNpmPackage(copy, folder);
-  for (const file of readdirSync(folder)) console.log(join(folder, file));
+  else buildNpmPackages(copy, folder);
+  for (const file of globSync("**/gofka*", { cwd: folder })) console.log(join(folder, file));
 } catch (error) {
   console.error(`package: ${(error as Error).message}`);
   process.exitCode = 1;

@@ -48,10 +48,12 @@ async function release(next: string, scratch: string): Promise<void> {
 }
 
 function publish(isDry: boolean, scratch: string): void {
-  const { npm, wheel, sdist } = packagesIn(folder);
+  const { npm, client, wheel, sdist } = packagesIn(folder);
   const twine = makePython(join(scratch, "twine"), ["twine"]);
   run(twine, ["-m", "twine", "check", "--strict", wheel, sdist], { cwd: root, shown: true });
-  run("npm", ["publish", npm, ...(isDry ? ["--dry-run"] : [])], { cwd: root, shown: true });
+  for (const file of [npm, client]) {
+    run("npm", ["publish", file, ...(isDry ? ["--dry-run"] : [])], { cwd: root, shown: true });
+  }
   if (!isDry) run(twine, ["-m", "twine", "upload", wheel, sdist], { cwd: root, shown: true });
 }
 

@@ -1,3 +1,4 @@
+#!/usr/bin/env node
 // The simulator's command line.
 //
 //   npm run sim -- --seed 7 [--verbose]        one world, told in full when it fails

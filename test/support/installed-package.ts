@@ -24,13 +24,14 @@ const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
 export class Project {
   readonly folder = mkdtempSync(join(tmpdir(), "gofka-project-"));
 
-  constructor() {
-    const installed = join(this.folder, "node_modules/gofka");
-    mkdirSync(installed, { recursive: true });
-    cpSync(join(root, "package.json"), join(installed, "package.json"));
-    const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-    for (const name of Object.keys(dependencies as object)) this.install(name, installed);
-    const built = this.run(["tools/build.ts", join(installed, "dist")], root);
+  constructor(name: "gofka" | "gofka-client" = "gofka") {
+    const installed = join(this.folder, "node_modules", name);
+    const [source, flags] = name === "gofka" ? [".", []] : ["clients/node", ["--client"]];
+    const manifest = join(root, source, "package.json");
+    cpSync(manifest, join(installed, "package.json"));
+    const { dependencies = {} } = JSON.parse(readFileSync(manifest, "utf8"));
+    for (const each of Object.keys(dependencies as object)) this.install(each, installed);
+    const built = this.run(["tools/build.ts", ...flags, join(installed, "dist")], root);
     assert.equal(built.status, 0, built.output);
   }
 

@@ -1,11 +1,16 @@
 // Builds what is published: the npm package, and wheel and sdist of the Python client.
 
-import { mkdirSync, readdirSync, rmSync } from "node:fs";
+import { globSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { findPython } from "../python.ts";
 import { run } from "./run.ts";
 
-export type Packages = { readonly npm: string; readonly wheel: string; readonly sdist: string };
+export type Packages = {
+  readonly npm: string;
+  readonly client: string;
+  readonly wheel: string;
+  readonly sdist: string;
+};
 
 /** A Python of its own in `folder`, with these packages. Returns its command. */
 export function makePython(folder: string, packages: readonly string[]): string {
@@ -20,24 +25,30 @@ export function makePython(folder: string, packages: readonly string[]): string 
 
 /** The packages that lie in a folder, by their absolute paths. */
 export function packagesIn(folder: string): Packages {
-  const files = readdirSync(folder);
-  const one = (ending: string): string => {
-    const found = files.filter((file) => file.endsWith(ending));
-    if (found.length !== 1) throw new Error(`${folder} has ${found.length} files *${ending}`);
+  const one = (pattern: string): string => {
+    const found = globSync(pattern, { cwd: folder });
+    if (found.length !== 1) throw new Error(`${found.length} files in ${folder} match ${pattern}`);
     return join(folder, found[0]!);
   };
-  return { npm: one(".tgz"), wheel: one(".whl"), sdist: one(".tar.gz") };
+  return {
+    npm: one("*.tgz"),
+    client: one("client/*.tgz"),
+    wheel: one("*.whl"),
+    sdist: one("*.tar.gz"),
+  };
 }
 
-/** Empties the folder first. */
-export function buildNpmPackage(root: string, folder: string): void {
+/** Empties the folder first. The client gets a subfolder, so `gofka-*.tgz` matches one file. */
+export function buildNpmPackages(root: string, folder: string): void {
+  const clientFolder = join(folder, "client");
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(clientFolder, { recursive: true });
   run("npm", ["pack", "--pack-destination", folder], { cwd: root });
+  run("npm", ["pack", "-w", "clients/node", "--pack-destination", clientFolder], { cwd: root });
 }
 
 export function buildPackages(root: string, folder: string, scratch: string): Packages {
-  buildNpmPackage(root, folder);
+  buildNpmPackages(root, folder);
   const python = makePython(join(scratch, "build"), ["build"]);
   run(python, ["-m", "build", "--outdir", folder, join(root, "clients/python")], { cwd: scratch });
   return packagesIn(folder);

@@ -22,6 +22,12 @@ export const places: readonly Place[] = [
     around: (v) => `"name": "gofka",\n      ${inJson(v)}`,
     times: 1,
   },
+  { file: "clients/node/package.json", around: inJson, times: 1 },
+  {
+    file: "package-lock.json",
+    around: (v) => `"name": "gofka-client",\n      ${inJson(v)}`,
+    times: 1,
+  },
   { file: "protocol/src/base/version.ts", around: (v) => `"${v}"`, times: 1 },
   { file: "clients/python/pyproject.toml", around: (v) => `\nversion = "${v}"`, times: 1 },
   {

@@ -33,7 +33,11 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
   if (bytes > INSTALLED_BYTES_MAX) throw new Error(`installed it has ${mebibytes(bytes)}`);
   const told = run("npx", ["gofka", "--version"], { cwd: project }).trim();
   if (told !== `gofka ${version}`) throw new Error(`the package says that it is ${told}`);
-  loadEntries(project);
+  loadEntries(project, "gofka");
+  const clientProject = join(scratch, "client-project");
+  mkdirSync(clientProject);
+  run("npm", ["install", "--no-audit", "--no-fund", packages.client], { cwd: clientProject });
+  loadEntries(clientProject, "gofka-client");
 
   const node = spawn(
     process.execPath,
@@ -60,13 +64,13 @@ export async function tryPackages(packages: Packages, version: string, scratch: 
 }
 
 /** As modules and as CommonJS: one that lacks a dependency fails here, and not at its users'. */
-function loadEntries(project: string): void {
-  const manifest = readFileSync(join(project, "node_modules/gofka/package.json"), "utf8");
+function loadEntries(project: string, packageName: string): void {
+  const manifest = readFileSync(join(project, "node_modules", packageName, "package.json"), "utf8");
   const { exports } = JSON.parse(manifest) as {
     readonly exports: Readonly<Record<string, unknown>>;
   };
   const entries = Object.keys(exports).filter((name) => !name.endsWith(".json"));
-  const names = JSON.stringify(entries.map((name) => `gofka${name.slice(1)}`));
+  const names = JSON.stringify(entries.map((name) => packageName + name.slice(1)));
   const program = `${names}.forEach((name) => require(name)); Promise.all(${names}.map((name) => import(name)));`;
   run("node", ["--eval", program], { cwd: project });
 }

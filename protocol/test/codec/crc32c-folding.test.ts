@@ -7,7 +7,9 @@ import { crc32cOf } from "../../src/base/crc32c.ts";
 import { foldedCrc32c } from "../../src/codec/crc32c-folding.ts";
 
 const PIECE_BYTES = 128 * 1024;
-const bytes = createHash("shake128", { outputLength: 3 * PIECE_BYTES }).update("crc").digest();
+const bytes = createHash("shake128", { outputLength: 3 * PIECE_BYTES })
+  .update("crc")
+  .digest();
 
 function assertMatches(start: number, length: number): void {
   const end = start + length;
@@ -21,7 +23,8 @@ test("matches the table for every length up to 3,000 bytes", () => {
 
 test("matches the table for inputs of several pieces", () => {
   for (const pieces of [1, 2]) {
-    for (const more of [-1, 0, 1, 767, 768, 769, 5000]) assertMatches(3, pieces * PIECE_BYTES + more);
+    for (const more of [-1, 0, 1, 767, 768, 769, 5000])
+      assertMatches(3, pieces * PIECE_BYTES + more);
   }
 });
 
