@@ -11,7 +11,11 @@ import { Gofka } from "../../../../src/library/index.ts";
 const root = join(import.meta.dirname, "../../../..");
 const folder = join(root, "docs/examples/streams");
 const copies = mkdtempSync(join(tmpdir(), "gofka-examples-"));
-const sources = { gofka: "index", "gofka/client": "client", "gofka/streams": "streams" };
+const sources = {
+  gofka: "src/library/index.ts",
+  "gofka/client": "clients/node/src/index.ts",
+  "gofka/streams": "clients/streams/src/index.ts",
+};
 let node: Gofka;
 
 before(async () => {
@@ -21,7 +25,7 @@ before(async () => {
     let text = readFileSync(join(folder, name), "utf8");
     // As if the package were installed there.
     for (const [from, file] of Object.entries(sources)) {
-      const source = pathToFileURL(join(root, `src/${file}.ts`)).href;
+      const source = pathToFileURL(join(root, file)).href;
       text = text.replaceAll(`from "${from}"`, `from ${JSON.stringify(source)}`);
     }
     writeFileSync(join(copies, name), text);
