@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command `gofka`. What it runs is loaded only once it is clear that this Node can.
+// The `gofka` command. Checks the Node.js version before it loads anything else.
 
 import module from "node:module";
 import { homedir } from "node:os";
@@ -14,7 +14,7 @@ if (problem !== undefined) {
   keepCompiledCode();
   const words = process.argv.slice(2);
   if (words[0] === "wire") {
-    // Apart, because a node and the codec's declarations have no use for each other's loading time.
+    // Each command is imported on demand, so that none pays for another's load time.
     const { runWire } = await import("./cli/wire/command.ts");
     process.exitCode = await runWire(words.slice(1));
   } else if (words[0] === "cluster" && isForOwnCluster(words[1])) {
@@ -40,20 +40,20 @@ if (problem !== undefined) {
   }
 }
 
-/** On this machine, with processes; all else that is done with clusters asks them over the network. */
+/** These verbs manage local processes. The other cluster verbs work over the network. */
 function isForOwnCluster(verb: string | undefined): boolean {
   return /^(?:start|stop|kill|pause|resume|replicate|status)$/.test(verb ?? "");
 }
 
-/** The node itself and its version. What was typed without `start` gets a hint there. */
+/** Matches `start` and `version`. Node options without `start` also match, and get a hint there. */
 function isForNode([first = "--help"]: readonly string[]): boolean {
   if (first === "--help" || first === "-h") return false;
   return /^(?:start|version)$|^-|\.properties$/.test(first);
 }
 
 /**
- * A full disk behind what is printed, or a reader that has gone, ends neither a node nor what else a command
- * does. Where the output is all that was asked for, the exit code tells that it is missing.
+ * Keeps a full disk or a closed pipe on stdout or stderr from ending the process. If the output is
+ * the command's only result, the exit code becomes 1.
  */
 function outliveOutput({ isAllThereIs }: { isAllThereIs: boolean }): void {
   const missed = (): void => {
@@ -63,19 +63,21 @@ function outliveOutput({ isAllThereIs }: { isAllThereIs: boolean }): void {
 }
 
 /**
- * Node keeps what it has compiled for the next start, which saves that a quarter of its time. In the
- * user's own folder: in one that all may write to, others could put code there. Where it cannot be
- * written nothing is kept; NODE_COMPILE_CACHE and NODE_DISABLE_COMPILE_CACHE have the last word.
+ * Enables Node's compile cache, which cuts startup time by a quarter. It goes in the user's own
+ * cache directory, because other users could plant code in a shared one. NODE_COMPILE_CACHE and
+ * NODE_DISABLE_COMPILE_CACHE take precedence.
  */
 function keepCompiledCode(): void {
   if (process.env["NODE_COMPILE_CACHE"] !== undefined) return;
   const caches = process.env["XDG_CACHE_HOME"] || cachesAtHome();
-  // HOME may be empty: the folder that the process was started in is not for that.
+  // An empty HOME gives a relative path, which would put the cache in the working directory.
   if (caches !== undefined && isAbsolute(caches))
     module.enableCompileCache?.(join(caches, "gofka"));
 }
 
-/** Undefined for a user without a home: services and containers have ids that the system does not know. */
+/**
+ * Returns undefined if the user has no home directory, as is common for services and containers.
+ */
 function cachesAtHome(): string | undefined {
   try {
     return join(homedir(), ".cache");

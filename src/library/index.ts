@@ -1,4 +1,4 @@
-// Gofka inside another program: one object that is a running node.
+// The embedding API: runs a Gofka node inside another program.
 //
 //   await using node = await Gofka.start();
 //   const kafka = new Kafka({ brokers: [node.bootstrapServers] });
@@ -16,25 +16,31 @@ import { keepAliveDuring, queueMicrotask } from "../../protocol/src/base/timers.
 import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
 
 export type GofkaOptions = {
-  /** Worker threads; 0 (the default here) runs everything on the calling thread. */
+  /** Number of worker threads. Default: 0, which runs the node on the calling thread. */
   readonly workers?: number;
-  /** Another name of `workers`. */
+  /** Alias for `workers`. */
   readonly hosts?: number;
-  /** 0 takes any free port; so it is when `config` has no `listeners` either. */
+  /**
+   * Port to listen on, or 0 for any free port. Default: `listeners` in `config` if that's set,
+   * otherwise any free port.
+   */
   readonly port?: number;
-  /** Where to keep the data; without it, and without `log.dirs`, it lives and ends with the node. */
+  /**
+   * Directory for the node's data. Default: `log.dirs` in `config`. If neither is set, the data is
+   * kept in memory and is lost when the node stops.
+   */
   readonly dataDir?: string;
-  /** Settings by the names they have in `server.properties`. */
+  /** Broker settings by their `server.properties` names, such as `{ "num.partitions": 3 }`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
-  /** What to log to stderr. */
+  /** Lowest level to log to stderr. Default: `"warn"`. */
   readonly logLevel?: LogLevel | "silent";
-  /** Whether the node keeps the process running when nothing else does. Default: only with a fixed port. */
+  /** Whether the running node keeps the process alive. Default: true only with a fixed port. */
   readonly keepAlive?: boolean;
 };
 
 const STOP_WITHIN_MS = 5_000;
 export class Gofka implements AsyncDisposable {
-  /** `host:port`, as clients want it. */
+  /** The node's address as `host:port`. Pass it to your Kafka client. */
   readonly bootstrapServers: string;
   readonly host: string;
   readonly port: number;
@@ -49,9 +55,16 @@ export class Gofka implements AsyncDisposable {
   }
 
   /**
-   * Starts a node and resolves when clients can connect. Rejects with a `StartRefused` that says in
-   * one sentence what is wrong: a port in use, a directory locked by another node, an unknown setting. Its
-   * `code` is for programs, and stays when the sentence changes.
+   * Starts a node and resolves once clients can connect. By default, the node listens on a free
+   * port and keeps its data in memory.
+   *
+   * Rejects with `StartRefused` if the node can't start, for example because the port is in use,
+   * another node has locked the data directory, or a setting is unknown. Check the error's `code`,
+   * which is stable, rather than its message.
+   *
+   * @example
+   * await using node = await Gofka.start();
+   * const kafka = new Kafka({ brokers: [node.bootstrapServers] });
    */
   static async start(options: GofkaOptions = {}): Promise<Gofka> {
     checkOptions("Gofka.start", options);
@@ -65,7 +78,7 @@ export class Gofka implements AsyncDisposable {
       keepAlive,
     } = options;
     const onFailed = (reason: string): void => {
-      // There is nobody to tell inside another program but its process.
+      // There's no caller to reject, so report the failure as an uncaught exception.
       queueMicrotask(() => {
         throw new Error(`the Gofka node ended: ${reason}`);
       });
@@ -75,39 +88,41 @@ export class Gofka implements AsyncDisposable {
   }
 
   /**
-   * Starts a cluster of 1 to 5 nodes, each a process of its own (a child of this one, which ends when
-   * this one does), and resolves when clients can connect to every node. Rejects with a
-   * `StartRefused` that says in one sentence what is wrong.
+   * Starts a cluster of 1 to 5 nodes and resolves once clients can connect to all of them. Each
+   * node runs in a child process that exits when this process does. Rejects with `StartRefused` if
+   * the cluster can't start.
    */
   static async startCluster(options: ClusterOptions = {}): Promise<GofkaCluster> {
     const { GofkaCluster: Starting } = await import("../cli/cluster/running-cluster.ts");
     return await Starting.start(options);
   }
 
-  /**
-   * The consumer groups of this node: id, state, and which protocol they speak. In the order of their
-   * coordinators, which is no order.
-   */
+  /** Lists the consumer groups with their ID, state and protocol, in no particular order. */
   async groups(): Promise<readonly GroupSummary[]> {
     return await keepAliveDuring(this.node.query("listGroups", {}));
   }
 
   /**
-   * One group: its members, how far it is behind (committed offset, log end and lag of each partition,
-   * in records, and their sum, each null until it is known), and its last rebalances with their causes, the newest first: which
-   * member joined, left, expired or changed its subscription, with the reason its client gave
-   * (KIP-800), or which topics changed. `undefined` when there is no such group.
+   * Describes a consumer group, or resolves to `undefined` if it doesn't exist. The report
+   * includes:
+   *
+   * - The group's members.
+   * - Each partition's committed offset, log end offset and lag in records, and the total lag. Each
+   *   is null until it's known.
+   * - Recent rebalances, newest first, with their causes: the topics that changed, or the member
+   *   that joined, left, expired or changed its subscription, with the reason its client gave
+   *   (KIP-800).
    */
   async group(groupId: string): Promise<GroupReport | undefined> {
     return (await keepAliveDuring(this.node.query("reportGroup", { groupId }))) ?? undefined;
   }
 
-  /** Answers what is in flight, closes everything, frees the port. May be called again. */
+  /** Finishes in-flight requests, closes the logs and frees the port. Safe to call repeatedly. */
   async stop(): Promise<void> {
     this.stopped ??= keepAliveDuring(this.node.stop(STOP_WITHIN_MS)).then(
       () => {},
       (error: unknown) => {
-        // It has not begun: whoever mends what was wrong may try again.
+        // The shutdown never started, so let the caller fix the problem and retry.
         this.stopped = undefined;
         throw error;
       },

@@ -1,10 +1,10 @@
-// Loads one of the package's scripts together with what V8 has compiled of it. Node keeps compiled code by
-// itself, but only what V8 compiles while a file is loaded, so all functions that a start calls were
-// compiled again at each start. Here they are kept once the first start is over.
+// Loads one of the package's scripts with V8's code cache. Node's own compile cache only holds what
+// V8 compiles while loading a file, so every function called during startup would be recompiled
+// each time. This cache is saved after the first startup has finished.
 //
-// In the folder that Node keeps its own in: who moves it or does without it does so with both.
+// It lives in Node's compile cache directory, so moving or disabling that cache affects both.
 //
-// Runs on: main thread, worker thread, job thread; in the published package. In the repository the sources run as they are.
+// Runs on: main, worker and job threads, in the published package only.
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -22,7 +22,7 @@ type Exports = Readonly<Record<string, unknown>>;
 
 const loaded = new Map<string, Exports>();
 
-/** What the script exports. Its name changes with its content, since V8 compares no more than the length. */
+/** Returns the script's exports. `name` must change with the content: V8 only checks the length. */
 export function loadKept(folder: string, name: string): Exports {
   const file = join(folder, name);
   const known = loaded.get(file);
@@ -36,7 +36,7 @@ export function loadKept(folder: string, name: string): Exports {
 }
 
 function compile(file: string): Script {
-  // The build leaves nothing but ASCII, and one byte a letter is what V8 reads fastest.
+  // The build emits only ASCII, and V8 parses one-byte strings fastest.
   const text = readFileSync(file, "latin1");
   const source = `(function (exports, require, module, __filename, __dirname) {${text}\n})`;
   const folder = compileCacheFolder();
@@ -49,7 +49,7 @@ function compile(file: string): Script {
   const flags = cachedDataVersionTag();
   if (!isTaken) {
     startIsOver.subscribe(() => {
-      // What is compiled under other flags than those of the next start is of no use to it.
+      // V8 would reject the cache at the next startup if the flags have changed since this one.
       if (cachedDataVersionTag() === flags) keep(kept, script.createCachedData());
     });
   }
@@ -64,13 +64,13 @@ function read(file: string): Buffer | undefined {
   }
 }
 
-/** Whole or not at all, also after a power failure: V8 believes what it is given. */
+/** Writes atomically and durably, because V8 doesn't validate the cache's content. */
 function keep(file: string, code: Uint8Array): void {
   const unfinished = `${file}.${process.pid}-${threadId}`;
   try {
     writeFileSync(unfinished, code, { flush: true });
     renameSync(unfinished, file);
   } catch {
-    // Where nothing can be written the next start compiles again.
+    // If the cache isn't writable, the next startup just compiles again.
   }
 }

@@ -1,10 +1,11 @@
-// What `import` and `require` of the published package find first; `src/library/index.ts`, compiled, is what they get.
-// Both get the same one, so `error instanceof StartRefused` holds in a program that does both.
+// The published package's entry point for both `import` and `require`. Both load the same compiled
+// copy of `src/library/index.ts`, so `error instanceof StartRefused` works in a program that mixes
+// them.
 //
-// A bundler that takes this file into a program does not see what it loads. So a bundle runs wherever the
-// package is installed, with all the files that its threads begin with.
+// Bundlers can't see what this file loads. A bundle therefore works wherever the package is
+// installed, along with the entry files of its threads.
 //
-// Runs on: main thread; in the published package.
+// Runs on: main thread, in the published package only.
 
 import module from "node:module";
 import { fileURLToPath } from "node:url";
@@ -13,9 +14,9 @@ import { whyTooOld } from "../base/node-version.ts";
 
 type Library = typeof index;
 
-// Bundlers that write CommonJS leave `import.meta` empty, and have a file name instead.
+// Bundlers that emit CommonJS leave `import.meta` empty and provide `__filename` instead.
 const own = import.meta.url === undefined ? __filename : fileURLToPath(import.meta.url);
-// By name webpack would take it for its own.
+// With a named import of `createRequire`, webpack would replace it with its own version.
 const load = module.createRequire(own);
 
 export const { Gofka, StartRefused } = library();
@@ -28,13 +29,13 @@ function library(): Library {
   return load("./library.cjs") as Library;
 }
 
-/** This same file, as `require("gofka")` finds it. */
+/** Returns the path that `require("gofka")` resolves to. */
 function fileOfRequire(): string {
   try {
     return load.resolve("gofka");
   } catch (cause) {
     const message =
-      "Gofka is part of a bundle here, and its threads run files that are not. Install the package where " +
+      "Gofka has been bundled, but its threads need files outside the bundle. Install the package where " +
       "the program runs, and keep it out of the bundle (esbuild: --external:gofka; webpack: externals; " +
       "Vite: ssr.external; Next.js: serverExternalPackages).";
     throw new Error(message, { cause });

@@ -1,4 +1,4 @@
-// What tests of other programs use: today the node itself, started in memory on a free port.
+// The `gofka/testing` entry point: an in-memory node on a free port, for other programs' tests.
 //
 // Runs on: main thread.
 

@@ -1,6 +1,6 @@
-// Whether a node can have the addresses that it is to listen on, and what clients are told of them. It is
-// found out before anything else is begun, and the addresses are held from then on: another node that is
-// started at the same moment is refused, and port 0 becomes the number that everyone is told.
+// Reserves a node's listener addresses and works out what to advertise. This is the first step of
+// startup. The addresses stay reserved, so a second node started at the same moment is refused, and
+// port 0 resolves to one number that all workers use.
 //
 // Runs on: main thread.
 
@@ -22,18 +22,21 @@ import type {
 
 const LOOPBACK = "127.0.0.1";
 const IN_USE = "it is in use; stop what listens there, or choose another port";
-/** Another node may get hold of a free port first. */
+/** Another node may reserve a free port before we do. */
 const ANY_PORT_TRIES = 20;
 const deaf: ConnectionEvents = { bytes: () => {}, drained: () => {}, closed: () => {} };
 
 type Ports = { readonly sockets: NodeSockets; readonly log: Logger };
 
 export type HeldListeners = HeldAddress & {
-  /** With the ports and names that everyone is told. */
+  /** The configuration, with ports and advertised names resolved. */
   readonly config: BrokerSettings;
 };
 
-/** All listeners, or why one of them cannot be had: then none is held. `shared`: several workers have clients. */
+/**
+ * Reserves all listeners, or none and returns the reason. `shared` means that several workers
+ * accept clients.
+ */
 export function* holdListeners(
   { sockets, log }: Ports,
   config: BrokerSettings,
@@ -45,7 +48,7 @@ export function* holdListeners(
   };
   const wanted = config.listeners.map(({ host, port }) => ({ host, port, shared }));
   const { listen } = config.quorum;
-  // Any port is found when the controller listens.
+  // For port 0, the controller picks a port when it starts listening.
   if (listen !== null && listen.port !== 0) wanted.push({ ...listen, shared: false });
   for (const options of wanted) {
     const found = yield* holdPort(sockets, options);
@@ -70,7 +73,7 @@ export function cannotListen(address: SocketAddress, why: string): string {
   return `cannot listen on ${bootstrapAddress(address)}: ${why}`;
 }
 
-/** Who listens everywhere, and is not told what others are to be told, is found by the machine's name. */
+/** A wildcard listener without an advertised host is advertised under the machine's name. */
 function* withMachineName({ sockets, log }: Ports, config: BrokerSettings): Steps<BrokerSettings> {
   const { listeners, quorum } = config;
   const places = [...listeners.map(({ advertised }) => advertised), quorum.advertised];
@@ -101,7 +104,7 @@ function* withMachineName({ sockets, log }: Ports, config: BrokerSettings): Step
 
 type HeldPort = HeldAddress & { readonly port: number };
 
-/** The port, which is held until it is released, or why it cannot be had. */
+/** Reserves the port until it's released, or returns why it's unavailable. */
 function* holdPort(sockets: NodeSockets, options: ListenOptions): Steps<HeldPort | string> {
   if (options.port === 0) return yield* holdAnyPort(sockets, options);
   const held = yield* hold(sockets, options);
@@ -134,7 +137,7 @@ function reasonOf(fault: Outcome<unknown>): string {
   return fault.fault === "EADDRINUSE" ? IN_USE : fault.detail;
 }
 
-/** Whether somebody listens there who does not hold the address as nodes do. */
+/** Checks whether a program other than a Gofka node is listening on the address. */
 function lookAt(
   sockets: Sockets,
   address: SocketAddress,
@@ -142,13 +145,13 @@ function lookAt(
 ): void {
   const { port } = address;
   const host = reachableHost(address.host);
-  // Whoever waits for a known port to open would take the moment of a trial for a node that is ready.
+  // A script that waits for the port to open would mistake a trial bind for a ready node.
   const isAwaited = host === LOOPBACK || host.toLowerCase() === "localhost";
   if (isAwaited) lookForListener(sockets, { host, port }, found);
   else tryListening(sockets, address, found);
 }
 
-/** Where clients on this machine find what listens there. */
+/** Returns the host that local clients use to reach a listener. */
 export function reachableHost(listenerHost: string): string {
   return listenerHost === "0.0.0.0" || listenerHost === "::" ? LOOPBACK : listenerHost;
 }
@@ -169,7 +172,7 @@ function lookForListener(
   });
 }
 
-/** Binds the address for ourselves alone, and lets go of it. */
+/** Binds the address exclusively, then releases it. */
 function tryListening(
   sockets: Sockets,
   address: SocketAddress,

@@ -1,5 +1,5 @@
-// One worker of a node: which actors live on it, and what the node may ask of it. Composition only:
-// every port comes from the caller, real or simulated.
+// Assembles one worker of a node: its actors, and the requests that the node can send it. The
+// caller provides all ports, real or simulated.
 //
 // Runs on: worker thread.
 
@@ -45,18 +45,18 @@ import { Worker } from "../runtime/worker.ts";
 import { patientDisk } from "../runtime/patient-disk.ts";
 import type { AnswerOfWorker, RunningWorker, WorkerEvents, WorkerPorts } from "../runtime/ports.ts";
 
-/** What every worker of a node is started with. Plain data. */
+/** Startup settings for every worker. Must be plain data, since they cross threads. */
 export type NodeWorkerSettings = {
   readonly config: BrokerSettings;
-  /** What the process may take of memory; undefined: more than it needs. */
+  /** Memory limit of the process. Default: unlimited. */
   readonly processBytesMax?: number | undefined;
-  /** Clients that there are file descriptors for; undefined: more than come. */
+  /** Number of client connections that the file descriptor limit allows. Default: unlimited. */
   readonly connectionsMax?: number | undefined;
-  /** How many of the workers listen for clients. */
+  /** Number of workers that accept client connections. */
   readonly doorCount: number;
 };
 
-/** What the node may ask of a worker. */
+/** Requests that the node can send to a worker. */
 export type WorkerRequests = ReportRequests & {
   prepare: Call<Record<string, never>, Outcome<DirectoryFacts>>;
   createActors: Call<{ facts: DirectoryFacts }, null>;
@@ -76,7 +76,7 @@ export type WorkerRequests = ReportRequests & {
   readCounters: FrontDoorProtocol["readCounters"];
 };
 
-/** Questions about the node as a whole. */
+/** Queries about the whole node. */
 export type NodeQuery = "listGroups" | "reportGroup" | "describeQuorum" | "history";
 
 const nodeActors = [
@@ -98,7 +98,7 @@ const nodeActors = [
   transactionLinkActor,
 ] as readonly unknown[] as readonly AnyKind[];
 
-/** Reading a large data directory for the first time may take a while; nothing else waits for it. */
+/** The first read of a large data directory can be slow. */
 const PREPARE_TIMEOUT_MS = 60_000;
 const REPORT_TIMEOUT_MS = 30_000;
 
@@ -107,7 +107,7 @@ type RequestHandlers = {
   readonly [K in keyof WorkerRequests]: (args: WorkerRequests[K]["args"], done: Answer) => void;
 };
 
-/** What passes is not held against anybody: standing still, and what the system is short of. */
+/** Makes the worker tolerate process pauses and temporary resource shortages. */
 function withPatience(ports: WorkerPorts): WorkerPorts {
   return { ...ports, clock: new AwakeClock(ports.clock), disk: patientDisk(ports) };
 }
@@ -188,7 +188,7 @@ export function createNodeWorker(
   };
 }
 
-/** Of the node as a whole. Where there are several nodes this worker has nothing else to do. */
+/** Spawns the node-wide actors. In a multi-node cluster, they get a worker to themselves. */
 function createMetadataActors(worker: Worker, config: BrokerSettings, facts: DirectoryFacts): void {
   const { nodeId, metadataLogDirectory, quorum } = config;
   worker.spawn(historyActor, "0", { directory: `${metadataLogDirectory}/${HISTORY_LOG}-0` });

@@ -1,5 +1,5 @@
-// A node: its workers under one supervisor, opened and closed in order. The ports come from the caller:
-// main.ts gives the real ones, the simulator its twins; nothing here knows the difference.
+// A node: starts and stops its workers in order, under one supervisor. The caller provides the
+// ports: real ones from start-node.ts, or twins from the simulator.
 //
 // Runs on: main thread.
 
@@ -27,46 +27,48 @@ export type NodePorts = {
 
 export type NodeOptions = {
   readonly config: BrokerSettings;
-  /** Those that serve clients. */
+  /** Number of workers that serve clients. */
   readonly workerCount: number;
-  /** Whether there is one more, for what must not wait for these: the metadata and its quorum. */
+  /**
+   * Whether there's an extra worker for the metadata quorum, which must not wait behind clients.
+   */
   readonly hasAside: boolean;
-  /** How long the first image may take to reach all workers: recovery of a large log included. */
+  /** Time limit for the first metadata image to reach all workers, including log recovery. */
   readonly readyWithinMs: number;
-  /** Whether a worker that is started anew finds what the dead one had kept. */
+  /** Whether a restarted worker finds the data that its predecessor stored. */
   readonly dataOutlivesWorkers: boolean;
-  /** What the workers are told besides their configuration: the ports' business, not the node's. */
+  /** Extra settings for the workers' adapters. The node only passes them through. */
   readonly workerExtras: Readonly<Record<string, unknown>>;
 };
 
-/** `address`: where clients on the same machine connect, by the first listener. Others are told what is advertised. */
+/** `address` is where local clients reach the first listener. It may not be the advertised one. */
 export type Opened = { readonly ok: true; readonly address: SocketAddress };
 export type Refused = { readonly ok: false; readonly reason: string };
 
-/** By which share of the time that a stop may take each part ends: the next one gets what it leaves. */
+/** Deadline of each shutdown phase, as a fraction of the timeout. Unused time goes to the next. */
 const STOP_ENDS = { cluster: 0.3, frontDoor: 0.4, broker: 0.8, metadata: 0.9, mark: 1 };
-/** Logs that are not closed by then get further turns, each as long as what the first one is promised. */
+/** Length of each extra round for logs that miss their deadline, as a fraction of the timeout. */
 const STOP_TURN = STOP_ENDS.broker - STOP_ENDS.frontDoor;
 
 export class Node {
   private readonly ports: NodePorts;
   private readonly options: NodeOptions;
   private readonly supervisor: Supervisor;
-  /** The worker of the metadata. */
+  /** Index of the metadata worker. */
   private readonly asideIndex: number;
   private config: BrokerSettings;
   private held: HeldListeners | undefined;
   private facts: DirectoryFacts | undefined;
   private phase: NodePhase = "starting";
-  /** Why the node ended though nobody asked it to. */
+  /** The reason for a fatal error, once there has been one. */
   private failure: string | undefined;
   private workersStopped: Step<null> | undefined;
-  /** By listener: who signs tokens there, as it is published. */
+  /** The key set (JWKS) that signs tokens, by listener name. */
   private readonly tokenKeys = new Map<string, string | null>();
   private lookForKeys: ((listener: string) => void) | undefined;
   private readonly failed: (reason: string) => void;
 
-  /** `failed` is heard when a running node has ended though nobody asked it to: all workers are gone. */
+  /** `failed` is called if a running node stops on a fatal error, after all workers have exited. */
   constructor(ports: NodePorts, options: NodeOptions, failed: (reason: string) => void) {
     this.ports = ports;
     this.options = options;
@@ -76,8 +78,8 @@ export class Node {
     this.asideIndex = hasAside ? workerCount : 0;
     const threadCount = workerCount + (hasAside ? 1 : 0);
     this.supervisor = new Supervisor(ports, threadCount, () => this.workerSettings(), {
-      // One that dies while the node starts would only die again; one that dies while it stops would
-      // write beside those who are leaving.
+      // A worker that dies during startup would only die again. A worker restarted during shutdown
+      // would write while the others are closing.
       mayRestart: () => this.phase === "running" && this.options.dataOutlivesWorkers,
       restarted: (workerIndex) => this.reopenWorker(workerIndex),
       failed: (reason) => this.fail(reason),
@@ -88,18 +90,17 @@ export class Node {
     runSteps(this.startSteps(), done);
   }
 
-  /** Ends a start that is under way: it comes out as refused once every thread is free. */
+  /** Cancels startup, which then completes as refused once all threads have stopped. */
   cancelStart(): void {
     if (this.phase === "starting") this.fail("the node was stopped before it was ready");
   }
 
-  /** Answers what is in flight, closes every log, and marks the directory clean if all went well. */
+  /** Finishes in-flight requests, closes all logs, and marks the directories clean on success. */
   stop(withinMs: number, done: (clean: boolean) => void): void {
     this.phase = "stopping";
     runSteps(this.stopSteps(withinMs), done);
   }
 
-  /** A question about the node as a whole. */
   query<K extends NodeQuery>(
     name: K,
     args: WorkerRequests[K]["args"],
@@ -109,15 +110,17 @@ export class Node {
     this.supervisor.request(workerIndex, name, args)(done as (outcome: Outcome<unknown>) => void);
   }
 
-  /** Of each listener whose clients show tokens; `look`: a token has come that none of its keys has signed. */
+  /**
+   * Registers the listeners that accept tokens. `look` is called when a token has an unknown key.
+   */
   followTokenKeys(listeners: readonly string[], look: (listener: string) => void): void {
     for (const listener of listeners) this.tokenKeys.set(listener, null);
     this.lookForKeys = look;
   }
 
   /**
-   * Keys that sign tokens have been read, or there is nothing new (null): every worker that has clients is told, those that
-   * begin later too.
+   * Passes a listener's signing keys to all front doors, including those that start later. Null
+   * means that the keys haven't changed.
    */
   tokenKeysRead(listener: string, jwks: string | null): void {
     if (jwks !== null) this.tokenKeys.set(listener, jwks);
@@ -132,7 +135,7 @@ export class Node {
   private hearOfMissingKeys(workerIndex: number): void {
     const request = this.supervisor.request(workerIndex, "tokenKeysWanted", {});
     request((outcome) => {
-      // The worker is gone, or stops.
+      // The worker has exited or is stopping.
       if (!outcome.ok) return;
       this.lookForKeys?.((outcome.value as { listener: string }).listener);
       this.hearOfMissingKeys(workerIndex);
@@ -150,7 +153,7 @@ export class Node {
     return null;
   }
 
-  /** What all workers have counted. One that is being started anew has nothing to tell. */
+  /** Sums the counters of all workers, skipping any that are restarting. */
   count(done: (counts: NodeCounts) => void): void {
     runSteps(this.countSteps(), done);
   }
@@ -160,7 +163,7 @@ export class Node {
     return addUp(answers.flatMap((answer) => (answer.ok ? [answer.value] : [])));
   }
 
-  /** For what is told of the node (node-report.ts). */
+  /** Gives node-report.ts access to the workers. */
   get asking(): AskWorkers {
     return {
       nodeId: this.config.nodeId,
@@ -170,18 +173,18 @@ export class Node {
     };
   }
 
-  /** No worker is to be trusted any more, so none goes on: what was acked is on disk. */
+  /** Stops all workers, since none can be trusted now. Acknowledged data is already on disk. */
   private fail(reason: string): void {
     if (this.failure !== undefined) return;
     this.failure = reason;
-    // A start and a stop that are under way come to their end by themselves, and tell it there.
+    // A startup or shutdown in progress finishes by itself and reports the failure.
     if (this.phase === "stopping") return;
     this.stopWorkers(() => {
       if (this.phase === "running") this.failed(reason);
     });
   }
 
-  /** Frees every thread; whoever asks again waits for the same end. */
+  /** Stops all threads. Repeated calls wait for the same shutdown. */
   private stopWorkers(done: (value: null) => void): void {
     this.workersStopped ??= shared(this.supervisor.stop(0));
     this.workersStopped((value) => {
@@ -227,13 +230,13 @@ export class Node {
     }
     if (this.failure !== undefined) return yield* this.giveUp(this.failure);
     this.phase = "running";
-    // Some may have come since the workers were told.
+    // New keys may have arrived since the workers last got them.
     this.tellAllTokenKeys();
     const { host, port } = this.config.listeners[0]!;
     return { ok: true, address: { host: reachableHost(host), port } };
   }
 
-  /** What a worker died of says more than that it did not answer. */
+  /** Prefers a worker's fatal error, which explains more than its missing reply. */
   private *giveUp(reason: string): Steps<Refused> {
     yield* take<null>((done) => this.stopWorkers(done));
     return { ok: false, reason: this.failure ?? reason };
@@ -251,7 +254,7 @@ export class Node {
     yield* takeAll(this.ask("drainFrontDoor", until(STOP_ENDS.frontDoor)));
     const drained = yield* this.drainBrokers(until(STOP_ENDS.broker), withinMs * STOP_TURN);
     clean &&= drained.isOver;
-    // What the logs took beyond their share is not taken from those that follow.
+    // If closing the logs overran its share, the later phases still get their full time.
     const overMs = clock.monotonicMs() - (startedMs + withinMs * STOP_ENDS.broker);
     startedMs += Math.max(0, overMs);
     const closed = yield* this.tryRequest(
@@ -272,8 +275,8 @@ export class Node {
   }
 
   /**
-   * Closes all logs. There may be thousands, and a start after an unclean stop takes longer than closing them
-   * does: so further turns are granted for as long as each brings it on.
+   * Closes all logs, and grants extra rounds as long as each makes progress. There may be
+   * thousands, and recovering them after an unclean shutdown takes longer than closing them.
    */
   private *drainBrokers(
     first: { withinMs: number },
@@ -294,7 +297,7 @@ export class Node {
     }
   }
 
-  /** A worker died and is back with no actors: it recovers them from disk and listens again. */
+  /** Recreates a restarted worker's actors from disk and reopens its listeners. */
   private reopenWorker(workerIndex: number): void {
     const { facts } = this;
     if (facts === undefined) return;
@@ -307,7 +310,7 @@ export class Node {
   }
 
   private reopenFailed(workerIndex: number, why: string): void {
-    // It died once more, and the supervisor has drawn the conclusion; or everything is at its end.
+    // The worker died again and the supervisor has handled that, or the node is shutting down.
     if (this.phase !== "running" || this.failure !== undefined) return;
     const reason = `worker ${workerIndex} could not be restarted: ${why}`;
     this.ports.log.write("fatal", "node stops after a fatal error", { reason });
@@ -338,7 +341,7 @@ export class Node {
     yield* this.tellTokenKeys(workerIndex);
     const shared = this.doors().length > 1;
     const listened = yield* this.tryRequest(workerIndex, "listen", { listeners, shared });
-    // The worker may die before it has answered.
+    // The worker may have died before replying.
     if (!listened.ok) return { ok: false, reason: listened.detail };
     if (this.lookForKeys !== undefined) this.hearOfMissingKeys(workerIndex);
     const { failed } = listened.value;
@@ -347,17 +350,19 @@ export class Node {
       : { ok: false, reason: cannotListen(failed, failed.reason) };
   }
 
-  /** Workers that listen for clients: all, or the first where the system has one listener for an address. */
+  /**
+   * Returns the workers that accept clients: all, or only the first if the OS can't share a port.
+   */
   private doors(): readonly number[] {
     return this.held?.canShare === true ? this.workerIndexes() : [0];
   }
 
-  /** Of those that serve clients. */
+  /** Returns the workers that serve clients, which excludes a separate metadata worker. */
   private workerIndexes(): number[] {
     return Array.from({ length: this.options.workerCount }, (_, index) => index);
   }
 
-  /** A request to one worker; a fault ends the steps. */
+  /** Sends a request to one worker. Throws on a fault. */
   private *request<K extends keyof WorkerRequests>(
     workerIndex: number,
     name: K,
@@ -375,7 +380,7 @@ export class Node {
     return outcome as Outcome<WorkerRequests[K]["reply"]>;
   }
 
-  /** The same request to every worker that serves clients. */
+  /** Sends the same request to every worker that serves clients. */
   private ask<K extends keyof WorkerRequests>(name: K, args: WorkerRequests[K]["args"]) {
     return this.workerIndexes().map(
       (workerIndex) => (done: (outcome: Outcome<WorkerRequests[K]["reply"]>) => void) =>

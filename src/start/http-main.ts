@@ -1,4 +1,4 @@
-// What the HTTP thread runs: the server with all of its routes. It is there only where `gofka.http.port` is set.
+// Entry point of the HTTP thread, which only runs if `gofka.http.port` is set.
 //
 // Runs on: HTTP thread.
 

@@ -1,4 +1,4 @@
-// What every thread of the job pool imports: the registry of pure functions that may run elsewhere.
+// Entry point of job threads: the registry of pure functions that can run off the workers.
 //
 // Runs on: job thread.
 

@@ -1,5 +1,5 @@
-// A node on the real ports: threads, sockets, clock, log and the lock of its data directory. Both the
-// command line and the embedding API start here.
+// Starts a node with real threads, sockets, clock, logger and data directory locks. Used by both
+// the command line and the embedding API.
 //
 // Runs on: main thread.
 
@@ -33,45 +33,48 @@ import type { SharedLease } from "../storage/directory-lock/lease.ts";
 
 export type StartNodeOptions = {
   readonly config: BrokerSettings;
-  /** 0: everything on the calling thread. */
+  /** Number of worker threads. 0 runs everything on the calling thread. */
   readonly workers: number;
   readonly inMemory: boolean;
   readonly log: LogOptions;
-  /** Threads that were begun ahead; the node ends them. */
+  /** Threads that were started early. The node takes ownership of them. */
   readonly ahead?: WorkerPool | undefined;
-  /** The node doesn't keep the process alive. Its start and its methods need `keepAliveDuring` then. */
+  /** If true, the node doesn't keep the process alive. Wrap calls to it in `keepAliveDuring`. */
   readonly isBackground?: boolean;
-  /** Ends a start that is under way: it rejects when threads, port and directories are free. */
+  /** Cancels startup, which then rejects once the threads, port and directories are released. */
   readonly cancel?: AbortSignal | undefined;
-  /** The node had to end by itself: no worker runs any more, the port and the directory are free. */
+  /**
+   * Called after a fatal error, once all workers have stopped and the port and directories are
+   * free.
+   */
   readonly onFailed: (reason: string) => void;
 };
 
 export type RunningNode = {
   readonly address: SocketAddress;
-  /** Null: it does not answer HTTP. */
+  /** Address of the HTTP endpoint, or null if it's off. */
   readonly http: SocketAddress | null;
-  /** Rejects when there is no answer. */
+  /** Rejects if the worker doesn't reply. */
   query<K extends NodeQuery>(
     name: K,
     args: WorkerRequests[K]["args"],
   ): Promise<WorkerRequests[K]["reply"]>;
-  /** What clients have asked of it since it started. */
+  /** Returns the client request counters since startup. */
   counts(): Promise<NodeCounts>;
-  /** Resolves to whether every log could be closed cleanly. */
+  /** Resolves to true if every log was closed cleanly. */
   stop(withinMs: number): Promise<boolean>;
 };
 
 const FAKE_NEXT_TICK =
-  "process.nextTick is a fake one, with which no socket of Node.js works: leave it out when you fake timers";
+  "process.nextTick is faked, which breaks Node.js sockets: exclude it when you fake timers";
 
 /**
- * For each worker and data directory: syncs take up to half of them, for as long as the device takes, and
- * writes go on beside them. A thread that waits costs next to nothing.
+ * Thread pool size per worker and data directory. Syncs may occupy up to half, which leaves the
+ * rest for writes. Blocked threads cost almost nothing.
  */
 const POOL_THREADS_PER_LANE = 32;
 const POOL_THREADS_MAX = 128;
-/** Opening and recovering even a very large data directory; beyond it something is wrong. */
+/** Long enough to open and recover a very large data directory. */
 const READY_WITHIN_MS = 10 * 60_000;
 
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
@@ -81,7 +84,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     threadsMax: 1,
   });
   makeRoomInPool(options);
-  // A thread takes longest to be there, so it begins before all that needs none.
+  // Threads are the slowest to start, so start them first.
   const threading = await (options.workers === 0 ? inlineWorker : workerWorkers)(options, jobs);
   const lock = new DirectoryLocks(options.log);
   try {
@@ -89,7 +92,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     options.cancel?.throwIfAborted();
     return await startLocked(options, threading, jobs, lock);
   } catch (error) {
-    // Safe to call more than once, both of them.
+    // Both calls are idempotent.
     await threading.end();
     await lock.release();
     throw error;
@@ -165,7 +168,7 @@ async function startLocked(
   };
 }
 
-/** Before the node starts: who watches over it wants to know how that goes. */
+/** Starts HTTP before the node, so that health checks can observe startup. */
 async function beginHttp(
   { config, isBackground = false }: StartNodeOptions,
   node: Node,
@@ -180,19 +183,19 @@ function clockOf({ isBackground }: StartNodeOptions): Clock {
   return isBackground ? backgroundClock : realClock;
 }
 
-/** Of a node that speaks to others; one that runs on a single thread has no other to set aside. */
+/** Only a multi-threaded node that talks to other nodes gets a separate metadata worker. */
 function hasAside({ workers, config }: StartNodeOptions): boolean {
   return workers > 0 && config.quorum.listen !== null;
 }
 
-/** One share is left to the metadata where it has a thread, or may have a disk, of its own. */
+/** The metadata log gets a share of its own if it has its own worker or may have its own disk. */
 function sharesOfPool(options: StartNodeOptions): number {
   const { workers, config } = options;
   const directories = config.logDirectories.length;
   return directories * Math.max(1, workers) + (hasAside(options) || directories > 1 ? 1 : 0);
 }
 
-/** All workers share the process's pool of threads, and its size is settled when it is first used. */
+/** All workers share libuv's thread pool, whose size is fixed on first use. */
 function makeRoomInPool(options: StartNodeOptions): void {
   const shares = sharesOfPool(options);
   if (options.workers === 0 && shares === 1) return;
@@ -203,7 +206,7 @@ function poolThreadsWanted(shares: number): number {
   return Math.min(POOL_THREADS_MAX, POOL_THREADS_PER_LANE * shares);
 }
 
-/** For each data directory of each worker. */
+/** Returns how many pool threads each worker may use per data directory. */
 function poolThreadsMax(options: StartNodeOptions, log: Logger): number {
   const threads = poolThreads();
   const shares = sharesOfPool(options);
@@ -220,7 +223,7 @@ function poolThreadsMax(options: StartNodeOptions, log: Logger): number {
   return eachMax;
 }
 
-/** What the node shows to others and believes of them; throws when that cannot be used. */
+/** Returns the TLS settings for connections between nodes. Throws if they're unusable. */
 export async function nodeTlsOf({ nodeId, quorum }: BrokerSettings): Promise<NodeTls | null> {
   if (quorum.tls === null || quorum.listen === null) return null;
   const { checksHost, listener: _, ...listens } = quorum.tls;
@@ -236,12 +239,12 @@ export async function nodeTlsOf({ nodeId, quorum }: BrokerSettings): Promise<Nod
   }
   const { key, certificates, authorities, keyPassword } = listens;
   const own = { key, certificates, keyPassword };
-  // A node that is known by its id may answer anywhere.
+  // A certificate with a node ID identifies the node, so its host name doesn't matter.
   const dials = { authorities, own, checksHost: checksHost && !isNamed, isNode: isNamed };
   return { listens, dials, isNamed };
 }
 
-/** Where clients have to prove who they are, so should nodes. */
+/** Warns if clients have to authenticate but nodes don't. */
 function tellOfNamelessNodes({ quorum, listeners }: BrokerSettings, log: Logger): void {
   if (quorum.listen === null || !listeners.some(({ security }) => knowsClients(security))) return;
   const event =
@@ -249,7 +252,7 @@ function tellOfNamelessNodes({ quorum, listeners }: BrokerSettings, log: Logger)
   log.write("warn", event, {});
 }
 
-/** Nobody waits for them: a client that shows a token before they are there does. */
+/** Fetches token signing keys in the background. Only clients that arrive before the keys wait. */
 async function followAllTokenKeys(
   { listeners }: BrokerSettings,
   node: Node,
@@ -289,8 +292,8 @@ function tellOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
 }
 
 /**
- * What clients may not like about the certificates that listeners show; throws when a listener has none that it can
- * use. Workers read them anew: a file may be replaced while the node runs.
+ * Returns warnings about listener certificates that clients may reject. Throws if a listener has no
+ * usable certificate. Workers read the files again, since they can be replaced at runtime.
  */
 export async function listenerDoubts({ listeners }: BrokerSettings): Promise<readonly string[]> {
   const doubts: string[] = [];
@@ -306,11 +309,11 @@ export async function listenerDoubts({ listeners }: BrokerSettings): Promise<rea
 
 type Threading = {
   threads(log: Logger): Threads;
-  /** Frees what is left when no worker runs any more, or none was started. Safe to call again. */
+  /** Releases the remaining resources once no worker is running. Idempotent. */
   end(): Promise<void>;
 };
 
-/** The workers' own modules are loaded where workers run: not here, unless they run here. */
+/** Imports the worker's modules lazily, since only an inline worker needs them on this thread. */
 async function inlineWorker(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
   const { createInlineThreads } = await import("../runtime/threads/inline.ts");
   const { lastingWorker } = await import("./worker-main.ts");
@@ -323,7 +326,7 @@ async function inlineWorker(options: StartNodeOptions, jobs: JobPool): Promise<T
   };
 }
 
-/** Worker threads bring Piscina and Comlink along: loaded only where they are used. */
+/** Imports lazily, because worker threads pull in Piscina and Comlink. */
 async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<Threading> {
   const { createThreads } = await import("../runtime/threads/threads.ts");
   const workerModule = siblingUrl(import.meta.url, "worker-main");
@@ -343,7 +346,7 @@ async function workerWorkers(options: StartNodeOptions, jobs: JobPool): Promise<
   };
 }
 
-/** One in each data directory, that of the metadata log included. */
+/** Holds a lock on every data directory, including the metadata log's. */
 class DirectoryLocks {
   readonly #held: DirectoryLock[] = [];
   readonly #logOptions: LogOptions;
@@ -364,7 +367,8 @@ class DirectoryLocks {
         lost: (sentence) => void this.#tell("fatal", sentence),
       });
       if (locked.ok) this.#held.push(locked.value);
-      // One that cannot be used is offline, which its log tells; the node needs the first, and the metadata's.
+      // An unusable directory just goes offline, unless it's the first one or holds the metadata
+      // log.
       else if (
         locked.fault === "refused" ||
         directory === logDirectory ||
@@ -375,7 +379,7 @@ class DirectoryLocks {
     }
   }
 
-  /** Safe to call more than once. */
+  /** Idempotent. */
   async release(): Promise<void> {
     for (const lock of this.#held.splice(0)) await lock.release();
   }

@@ -1,7 +1,8 @@
-// What every worker thread imports: the threads bring clock, random, links, jobs and log, this module
-// adds the real disk, sockets and peers, and node-worker.ts builds the worker from them.
+// Entry point of worker threads. The thread provides the clock, random source, links, jobs and
+// logger. This module adds the real disk, sockets and peers, and node-worker.ts builds the worker
+// from them.
 //
-// Runs on: worker thread (and the main thread inline).
+// Runs on: worker thread, or the main thread when inline.
 
 import { totalmem } from "node:os";
 import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
@@ -26,30 +27,30 @@ import { spansPort } from "../tracing/spans-port.ts";
 const reserve = { bytesOf: reserveBytesOf, isLeftBy: leavesReserve };
 
 export type RealWorkerSettings = NodeWorkerSettings & {
-  /** Nothing is kept on disk; the data lives and dies with its thread. */
+  /** Keep data in memory only. It's lost when the thread exits. */
   readonly inMemory: boolean;
-  /** What nodes prove themselves with to one another; null: with nothing. */
+  /** TLS settings for connections between nodes, or null for plaintext. */
   readonly nodeTls: NodeTls | null;
   /**
-   * What each of the workers may have under way in the thread pool for each data directory, where one is
-   * to be left for another.
+   * Maximum concurrent thread pool operations per worker and data directory, so that one disk can't
+   * starve another.
    */
   readonly poolThreadsMax: number;
-  /** Of data directories that may be taken over by another machine. */
+  /** Leases on data directories that another machine could take over. */
   readonly leases: readonly SharedLease[];
-  /** A byte for each native package: whether one of the workers has warned of its absence. */
+  /** A flag per native package, set once any worker has warned that the package is missing. */
   readonly warnedOf: SharedArrayBuffer;
 };
 
-/** In a thread of its own: what it has open is closed with the thread. */
+/** Creates a worker for a dedicated thread. Its files are closed when the thread exits. */
 export const createWorker: CreateWorker = (ports, settings, events) => {
   return workerOn(diskFor(ports, settings as RealWorkerSettings))(ports, settings, events);
 };
 
 /**
- * For a thread that has other things to do as well. One disk for all incarnations of the worker: its descriptors,
- * or its memory, are the node's. A write still under way when one of them dies would land in what the next one
- * has opened.
+ * Creates an inline worker. All its incarnations share one disk, which owns the file descriptors or
+ * the in-memory data. With separate disks, a dead incarnation's pending write could land in a file
+ * that the next one has opened.
  */
 export function lastingWorker(
   config: BrokerSettings,
@@ -65,12 +66,12 @@ export function lastingWorker(
 
 export type LastingWorker = { readonly createWorker: CreateWorker; readonly close: () => void };
 
-/** Directories that may be disks of their own. */
+/** Returns the directories that may each be on a separate disk. */
 function rootsOf({ logDirectories, metadataLogDirectory }: BrokerSettings): string[] {
   return [...logDirectories, metadataLogDirectory];
 }
 
-/** The metadata's syncs may take whatever thread there is: one is left for them. */
+/** The metadata worker's syncs may use any pool thread. The other workers leave one free for it. */
 export function diskFor(
   { links }: ThreadPorts,
   { config, inMemory, poolThreadsMax }: RealWorkerSettings,
@@ -84,11 +85,11 @@ export function diskFor(
     reserve,
     avoidsWaiting: config.quorum.listen !== null && !isOnlyVoter(config),
   };
-  // A write on the spot would stop the metadata worker, and the node's heartbeats with it, on a disk that hangs.
+  // On a hung disk, a synchronous write would block the metadata worker and the node's heartbeats.
   return realDisk({ openFilesMax, ...(isAside ? { onTheSpotBytesMax: -1 } : shared) });
 }
 
-/** On a disk that may outlive it. */
+/** Returns a worker factory for a disk that may outlive the workers. */
 export function workerOn(disk: Disk, tcp = tcpSockets): CreateWorker {
   return (ports, settings, events) => {
     const {
@@ -100,7 +101,7 @@ export function workerOn(disk: Disk, tcp = tcpSockets): CreateWorker {
       ...rest
     } = settings as RealWorkerSettings;
     warnOfMissingNative(ports.log, new Uint8Array(warnedOf));
-    // Every worker of a node looks into the log directories; in memory each has its own.
+    // Every worker lists the log directories, and each in-memory disk starts out empty.
     for (const path of inMemory ? rest.config.logDirectories : []) {
       disk.submit({ operation: "makeDirectory", args: { path } }, () => {});
     }
@@ -119,13 +120,13 @@ export function workerOn(disk: Disk, tcp = tcpSockets): CreateWorker {
   };
 }
 
-/** By the container's limit, or the machine's memory. */
+/** Returns the container's memory limit, or else the machine's memory. */
 function processBytesMax(): number {
-  // 0 where the system sets none, or does not tell.
+  // `constrainedMemory` returns 0 if there's no limit or it's unknown.
   return Math.min(process.constrainedMemory() || Infinity, totalmem());
 }
 
-/** Once in a node, however many workers it has. */
+/** Warns once per node, not once per worker. */
 function warnOfMissingNative(log: Logger, warnedOf: Uint8Array): void {
   onMissingNative((name) => {
     if (Atomics.exchange(warnedOf, nativePackages.indexOf(name), 1) === 1) return;

@@ -1,7 +1,7 @@
-// What a log has to know of a batch it stores, read from the batch's own header. The caller has
-// checked the batch and stamped its base offset and leader epoch.
+// The header fields of a record batch that a log needs. The caller has already validated the batch
+// and stamped its base offset and leader epoch.
 //
-// Hot: one per batch.
+// Hot: once per batch.
 
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import {
@@ -24,7 +24,7 @@ export type BatchInfo = {
   readonly lastOffset: number;
   readonly leaderEpoch: number;
   readonly maxTimestamp: Timestamp;
-  /** -1: the producer is not idempotent, and the next three mean nothing. */
+  /** -1 if the producer isn't idempotent. The next three fields are then meaningless. */
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly baseSequence: number;
@@ -33,7 +33,7 @@ export type BatchInfo = {
   readonly isControl: boolean;
 };
 
-/** Reads the header of the batch that begins at `at`; the whole header must be there. */
+/** Reads the header of the batch at `at`. `bytes` must contain the whole header. */
 export function batchInfoAt(bytes: Uint8Array, at = 0): BatchInfo {
   return {
     sizeBytes: batchSizeOf(bytes, at),

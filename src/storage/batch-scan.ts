@@ -1,5 +1,5 @@
-// Walking the batches of a segment file in pieces of bounded size: checking that each is whole and
-// follows the one before, and, behind bytes that are none, searching for the next that is.
+// Scans a segment file in bounded chunks. Checks that each batch is intact and follows the previous
+// one, and searches past corrupt bytes for the next valid batch.
 
 import { LOG_SUFFIX } from "./file-names.ts";
 import type { LeaderEpochCache } from "./leader-epochs.ts";
@@ -21,51 +21,50 @@ import {
   recordsAt,
 } from "../../protocol/src/kafka/record-batch.ts";
 
-/** What a scan holds in memory at a time. */
+/** Bytes that a scan holds in memory at a time. */
 export const SCAN_CHUNK_BYTES = 1024 * 1024;
 
 export type ScanOptions = {
   readonly path: string;
   readonly from: number;
   readonly to: number;
-  /** No batch may begin below it. */
+  /** Lowest valid base offset. */
   readonly leastOffset: number;
-  /** No batch may be of an earlier leader epoch, nor of an earlier one than the batch before. */
+  /** Lowest valid leader epoch. Epochs also must not decrease from one batch to the next. */
   readonly leastEpoch: number;
   readonly bounds: ScanBounds;
-  /** Otherwise only the headers are looked at. */
+  /** If false, only headers are checked. */
   readonly checkCrc: boolean;
 };
 
-/** What is known of a segment from outside: for fields that a batch's checksum does not cover. */
+/** Outside facts about a segment, for checking the fields that a batch's CRC doesn't cover. */
 export type ScanBounds = {
-  /** No batch may reach it. */
+  /** Exclusive upper bound on the segment's offsets. */
   readonly endOffset: number;
-  /** The file of the segment that follows. */
+  /** Path of the next segment's file. */
   readonly nextPath: string | null;
-  /** Compaction leaves gaps between offsets, also in logs that are not compacted any more. */
+  /** Compaction leaves offset gaps, and they remain after compaction is turned off. */
   readonly mayHaveGaps: boolean;
-  /** Whether something else says that the log ended there once. */
+  /** Whether another source confirms that the log once ended at this offset. */
   readonly isKnownEnd: (offset: number) => boolean;
-  /** What is known of epochs from elsewhere; below `settledEnd` it is of these very batches. */
+  /** Leader epochs from another source. Below `settledEnd`, they describe these same batches. */
   readonly epochs: LeaderEpochCache;
   readonly settledEnd: number;
 };
 
 export type ScanResult = {
-  /** Where the first batch stands that is not in order; `to` when all are. */
+  /** Position of the first invalid batch, or `to` if all are valid. */
   readonly position: number;
-  /** What the batch there ought to begin with, at least. */
+  /** Lowest valid base offset for the batch at `position`. */
   readonly nextOffset: number;
   readonly epoch: number;
-  /** Offsets were left out, and the batch behind such a gap said so, too. */
+  /** Whether the scan accepted a gap between two batches. */
   readonly hasGaps: boolean;
 };
 
 /**
- * Sees a batch whose header lies at `at`; the records need not be in `bytes` when it is large, and nothing of
- * `bytes` is to be kept: what has been walked over is read into again. Answers
- * `"stop"` when it has seen what it looks for: the scan then ends at this batch.
+ * Visits the batch whose header is at `at`. A large batch's records may not be in `bytes`. Don't
+ * keep `bytes`, which is reused. Return `"stop"` to end the scan at this batch.
  */
 export type BatchVisitor = (bytes: Uint8Array, at: number, position: number) => "stop" | void;
 
@@ -81,7 +80,7 @@ export function* scanBatches(options: ScanOptions, visit: BatchVisitor): Routine
       const end = { position: position + at, nextOffset, epoch, hasGaps };
       const size = sizeInOrder(bytes, at, to - position - at, nextOffset, epoch);
       if (size === WRONG) return end;
-      // The rest of it is in the next chunk, unless it is larger than any.
+      // The batch continues past this chunk, so start the next chunk with it.
       if (at > 0 && (size === MORE_NEEDED || at + size > bytes.length)) break;
       const isSound =
         at + size <= bytes.length
@@ -97,7 +96,7 @@ export function* scanBatches(options: ScanOptions, visit: BatchVisitor): Routine
       at += size;
     }
     position += at;
-    // The file is shorter than was said.
+    // The file is shorter than expected.
     if (at === 0) break;
     yield* recycle(bytes);
   }
@@ -105,9 +104,9 @@ export function* scanBatches(options: ScanOptions, visit: BatchVisitor): Routine
 }
 
 /**
- * Base offset and leader epoch lie outside the checksum. Where they jump, the batch behind tells
- * whether they may, and what is known of the segment and of epochs from elsewhere: of three that say
- * something of an epoch, two are believed.
+ * Checks a jump in base offset or leader epoch, which the CRC doesn't cover, against the next batch
+ * and the segment's bounds. For the epoch, two of three sources must agree: this batch, its
+ * neighbor, and the epoch cache.
  */
 function* isJumpSound(
   options: ScanOptions,
@@ -124,7 +123,7 @@ function* isJumpSound(
   const knownEpoch = bounds.epochs.epochFor(baseOffset);
   const header = yield* headerBehind(options, bytes, at, position);
   if (header === null) {
-    // Of what lies before the first batch that is looked at nothing is known.
+    // If the scan started mid-segment, the offset that the first batch should have is unknown.
     const isFirst = position + at === options.from && options.from > 0;
     const mayHaveGaps = bounds.mayHaveGaps || before.hasGaps || bounds.isKnownEnd(nextOffset);
     const isFlipped = !isFirst && isOneBitOff(baseOffset, before.nextOffset);
@@ -132,23 +131,25 @@ function* isJumpSound(
     if (knownEpoch < 0 || knownEpoch === epoch || baseOffset >= bounds.settledEnd) return true;
     return before.epoch < 0 || bounds.epochs.epochFor(before.nextOffset - 1) !== before.epoch;
   }
-  // What is behind may be damaged itself, and then tells nothing.
+  // The next batch may be corrupt itself, and then it proves nothing.
   if (header.length < recordsAt || !isPlausibleHeader(header, 0)) return true;
   const nextEpoch = leaderEpochOf(header);
-  // Where this one has the offset that it should have, it is the one behind that is wrong.
+  // If this batch has the expected offset, an overlap is the next batch's fault.
   const isInPlace = baseOffset === before.nextOffset;
   if ((!isInPlace && baseOffsetOf(header) < nextOffset) || nextEpoch < epoch) return false;
   if (knownEpoch < 0 || knownEpoch === epoch || nextEpoch === epoch) return true;
   return bounds.epochs.epochFor(baseOffsetOf(header)) !== nextEpoch;
 }
 
-/** What has gone bad in an offset, while the rest of its sector is right, is a bit. */
+/** A corrupt offset in an otherwise intact sector is typically a single flipped bit. */
 function isOneBitOff(offset: number, expected: number): boolean {
   const different = BigInt(offset) ^ BigInt(expected);
   return different !== 0n && (different & (different - 1n)) === 0n;
 }
 
-/** The header of the batch behind, in this segment or the next; null at the end of the log. */
+/**
+ * Returns the next batch's header, from this segment or the next, or null at the end of the log.
+ */
 function* headerBehind(
   { path, to, bounds }: ScanOptions,
   bytes: Uint8Array,
@@ -165,7 +166,7 @@ function* headerBehind(
   return read.ok && read.value.length === recordsAt ? read.value : null;
 }
 
-/** Every batch of a segment, on the near and on the far side of places that hold none. Headers only. */
+/** Visits every batch header in a segment, skipping corrupt ranges. Doesn't check CRCs. */
 export function* walkBatches(
   segment: Segment,
   from: number,
@@ -195,7 +196,7 @@ export function* walkBatches(
 const WRONG = -1;
 const MORE_NEEDED = 0;
 
-/** The size of the batch at `at`, `MORE_NEEDED` when its header is not all in `bytes`, or `WRONG`. */
+/** Returns the size of the batch at `at`, `MORE_NEEDED` if its header is incomplete, or `WRONG`. */
 function sizeInOrder(
   bytes: Uint8Array,
   at: number,
@@ -225,7 +226,7 @@ function isPlausibleHeader(bytes: Uint8Array, at: number): boolean {
   );
 }
 
-/** `bytes`: what has been read of the batch so far, at least its header. The rest is read in pieces. */
+/** `bytes` is the start of the batch, at least its header. The rest is read in chunks. */
 function* isLargeCrcRight(path: string, position: number, bytes: Uint8Array): Routine<boolean> {
   const size = batchSizeOf(bytes);
   let crc = crc32cOf(bytes, attributesAt, Math.min(size, bytes.length));
@@ -241,8 +242,8 @@ function* isLargeCrcRight(path: string, position: number, bytes: Uint8Array): Ro
 }
 
 /**
- * The first whole batch in `[from, to)` that may follow: its checksum is right, and its offset and
- * epoch are not lower than those given. Null when there is none.
+ * Returns the first batch in `[from, to)` with a valid CRC and at least the given offset and epoch,
+ * or null.
  */
 export function* findBatch(
   options: Omit<ScanOptions, "checkCrc" | "bounds">,
@@ -257,7 +258,7 @@ export function* findBatch(
     for (let at = 0; at <= headersEnd; at++) {
       if (bytes[at + 16] !== 2) continue;
       const size = sizeInOrder(bytes, at, to - position - at, leastOffset, leastEpoch);
-      // A segment's offsets lie within 2^31 of each other: whatever says otherwise is no batch.
+      // A segment's offsets span less than 2^31, so a larger one can't belong to a batch.
       if (size === WRONG || baseOffsetOf(bytes, at) > leastOffset + 0x7fff_ffff) continue;
       const isWhole =
         at + size <= bytes.length

@@ -1,10 +1,10 @@
-// `gofka-boot`: the run of the system that has held all that was written in a data directory, since the cluster
-// last heard how the directory had been found. A node that was killed finds it as it left it and the same system
-// running: nothing of what it had written is lost. After a power cut another one runs.
+// `gofka-boot` records the OS boot ID under which a data directory has been written since the node
+// last reported the directory's state to the cluster. If a killed node finds the same boot ID, none
+// of its writes were lost. After a power failure, the ID differs.
 //
-// The mark carries the broker's epoch, as the mark of a clean stop does. It also names the file it stands in, because
-// a restored copy is another file. It is synced, or a power cut could bring back an earlier run's epoch, and the directory would
-// pass for an older copy.
+// The mark also holds the broker epoch, and the identity of its own file, which reveals a restored
+// copy. It's synced, because a power failure could otherwise bring back an earlier epoch and make
+// the directory look like an old copy.
 
 import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -17,8 +17,8 @@ export const BOOT_MARK_FILE = "gofka-boot";
 const BOOT_MARK_BYTES_MAX = 256;
 
 /**
- * Broker epoch of the run that left the directory. `hasAllWritten`: the system that held its writes still runs. Null: there is
- * no mark.
+ * Returns the previous run's broker epoch, or null if there's no mark. `hasAllWritten` is true if
+ * the OS hasn't rebooted since.
  */
 export function* readBootMark(
   directory: string,
@@ -29,7 +29,7 @@ export function* readBootMark(
   return { brokerEpoch, hasAllWritten: mark.written === mark.now };
 }
 
-/** Whether the mark was written to another file. A reboot changes only what comes before the first colon. */
+/** Whether the mark was written to a different file. A reboot only changes the ID's first field. */
 export function isCopy({ written, now }: Mark & { readonly now: string }): boolean {
   const fileIn = (bootId: string): string => bootId.split(":").slice(1).join();
   return fileIn(written) !== fileIn(now);
@@ -37,7 +37,7 @@ export function isCopy({ written, now }: Mark & { readonly now: string }): boole
 
 type Mark = { readonly written: string; readonly epoch: number };
 
-/** A mark with the boot id that its file has `now`. Null: it is missing or torn, or the system has no boot ids. */
+/** Returns a mark and its file's current boot ID, or null if it's missing, torn or unsupported. */
 export function* readMark(path: string): Routine<(Mark & { readonly now: string }) | null> {
   const bootId = yield* tryDisk("bootId", { path });
   if (!bootId.ok || bootId.value === null) return null;
@@ -51,7 +51,7 @@ export function decodeMark(bytes: Uint8Array): Mark | null {
   return end === "" && /^\d{1,15}$/.test(epoch) ? { written, epoch: Number(epoch) } : null;
 }
 
-/** Without it the next start after a kill takes the power for cut, which harms nobody. */
+/** Best effort. Without the mark, a restart after a kill safely assumes a power failure. */
 export function* leaveBootMark(directory: string, brokerEpoch: number): Routine<void> {
   const path = `${directory}/${BOOT_MARK_FILE}`;
   yield* attempt(writeMark(path, brokerEpoch));

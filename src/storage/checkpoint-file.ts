@@ -1,5 +1,4 @@
-// The frame of Kafka's checkpoint files (`CheckpointFile`): version, number of entries, and one entry
-// per line. What an entry is differs per file.
+// Kafka's checkpoint files (`CheckpointFile`): a version, an entry count, and one entry per line.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -11,7 +10,7 @@ export function encodeCheckpoint(entries: readonly string[]): Uint8Array {
   return bytesOf([VERSION, entries.length, ...entries, ""].join("\n"));
 }
 
-/** `parse` answers undefined for a line that is no entry. */
+/** `parse` returns undefined for an invalid line. */
 export function decodeCheckpoint<T>(
   bytes: Uint8Array,
   parse: (line: string) => T | undefined,
@@ -24,7 +23,7 @@ export function decodeCheckpoint<T>(
   if (count === null || count !== lines.length - 2) {
     return failure(
       "corrupt",
-      `the checkpoint file has ${lines.length - 2} entries, and its second line says ${lines[1]}`,
+      `the checkpoint file has ${lines.length - 2} entries, but its second line says ${lines[1]}`,
     );
   }
   const entries: T[] = [];
@@ -33,7 +32,7 @@ export function decodeCheckpoint<T>(
     if (entry === undefined)
       return failure(
         "corrupt",
-        `the checkpoint file has a line that is no entry: ${line.slice(0, 80)}`,
+        `the checkpoint file has an invalid line: ${line.slice(0, 80)}`,
       );
     entries.push(entry);
   }

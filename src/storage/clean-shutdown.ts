@@ -1,5 +1,8 @@
-// `.kafka_cleanshutdown`: there when the last stop of the node was in good order
-// (`CleanShutdownFileHandler` of Kafka). It is read and removed before the first write of a run.
+// Two files in a data directory that record how the node's last run ended: Kafka's clean shutdown
+// file, and Gofka's boot mark.
+//
+// `.kafka_cleanshutdown` exists after a clean shutdown (Kafka's `CleanShutdownFileHandler`). It's
+// read and removed before a run's first write.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -10,16 +13,16 @@ import { bytesOf } from "./text-file.ts";
 export const CLEAN_SHUTDOWN_FILE = ".kafka_cleanshutdown";
 const CLEAN_SHUTDOWN_BYTES_MAX = 4096;
 
-/** In marks of Kafka before 3.7 and of Gofka before broker epochs were written. */
+/** The file has no broker epoch: it was written by Kafka before 3.7, or by an early Gofka. */
 export const UNTOLD_EPOCH = -1;
-/** The logs are closed, and may lack what was written before an earlier run ended. No broker has this epoch. */
+/** The logs were closed cleanly but may have lost writes in an earlier run. Never a real epoch. */
 export const DOUBTFUL_EPOCH = -2;
 
-/** The same for a directory that is a copy of a running node's. */
+/** Like `DOUBTFUL_EPOCH`, for a directory that was copied from a running node. */
 export const COPIED_EPOCH = -3;
 
 export type CleanShutdown = {
-  /** Broker epoch of the run that ended. */
+  /** Broker epoch of the run that shut down. */
   readonly brokerEpoch: number;
 };
 
@@ -28,7 +31,7 @@ export function encodeCleanShutdown({ brokerEpoch }: CleanShutdown): Uint8Array 
 }
 
 export function decodeCleanShutdown(bytes: Uint8Array): Outcome<CleanShutdown> {
-  // Kafka before 3.7 left the file empty.
+  // Kafka before 3.7 leaves the file empty.
   if (bytes.length === 0) return success({ brokerEpoch: UNTOLD_EPOCH });
   let value: unknown;
   try {
@@ -45,7 +48,9 @@ export function decodeCleanShutdown(bytes: Uint8Array): Outcome<CleanShutdown> {
   });
 }
 
-/** Null also when the mark can't be read: then the logs are checked, which harms nobody. */
+/**
+ * Returns null if the file is missing or unreadable. The logs are then recovered, which is safe.
+ */
 export function* readCleanShutdown(path: string): Routine<CleanShutdown | null> {
   const read = yield* tryDisk("read", { path, position: 0, length: CLEAN_SHUTDOWN_BYTES_MAX });
   const decoded = read.ok ? decodeCleanShutdown(read.value) : read;

@@ -1,7 +1,7 @@
-// Reading a segment for compaction: whole batches in chunks of bounded size, with a digest of every
-// key in them. What is compressed is inflated, and made anew, by a job on another thread. The rest is
-// done here, in small chunks with way given to requests in between: such a chunk takes less than half a
-// millisecond, and the trip to a job thread, with its copies, was measured to take longer.
+// Reads a segment for compaction in bounded chunks of whole batches, and hashes their keys.
+// Compressed chunks are decompressed and rebuilt on a job thread. Uncompressed chunks are small and
+// are handled here, yielding to requests in between: one takes under 0.5 ms, which is less than the
+// measured round trip to a job thread.
 
 import type { HashKey } from "../../protocol/src/base/half-sip-hash.ts";
 import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
@@ -25,39 +25,39 @@ import { LOG_SUFFIX } from "./file-names.ts";
 import type { Segment } from "./segment.ts";
 
 export type CompactionLimits = {
-  /** Read at a time, unless a batch is larger. */
+  /** Bytes to read at a time, unless a batch is larger. */
   readonly chunkBytes: number;
-  /** Memory for the map of keys. */
+  /** Memory limit for the key map. */
   readonly mapBytes: number;
-  /** How full the map may get, below 1. */
+  /** Maximum load factor of the key map, below 1. */
   readonly mapLoadFactor: number;
-  /** Read and written per second. */
+  /** Throttle for reads and writes combined. */
   readonly bytesPerSecondMax: number;
 };
 
-/** With what a compressed batch may become. */
+/** `inflatedBytesMax` limits the decompressed size of a batch. */
 export type ChunkLimits = CompactionLimits & { readonly inflatedBytesMax: number };
 
-/** Of what is looked at here. */
+/** Chunk size for uncompressed batches, which are processed on this thread. */
 const PLAIN_CHUNK_BYTES = 64 * 1024;
-/** Where there are requests, so many of these are followed by a rest. */
+/** If requests are waiting, pause after this many chunks. */
 const CHUNKS_PER_REST = 4;
 const REST_MS = 1;
-/** Whoever wants compaction to end must not wait for a slow one. */
+/** Long pauses are split up, so that a throttled compaction still stops promptly. */
 const PAUSE_MS_MAX = 100;
-/** Shorter ones would be made longer than they are meant to be. */
+/** Timers would overshoot shorter pauses. */
 const PAUSE_MS_MIN = 5;
 
 export class ChunkReader {
   private readonly limits: ChunkLimits;
   private readonly keys: readonly [HashKey, HashKey];
   private readonly mayGoOn: () => boolean;
-  /** Of the chunk at hand. */
+  /** Key digests of the current chunk. */
   private readonly digests = new DigestWriter();
-  /** Where the last chunk was compressed, the next one is likely to be. */
+  /** Whether the last chunk was compressed, in which case the next one probably is too. */
   private isCompressed = false;
   private chunks = 0;
-  /** Pauses that are due. */
+  /** Throttle time not yet slept. */
   private owedMs = 0;
 
   constructor(limits: ChunkLimits, keys: readonly [HashKey, HashKey], mayGoOn: () => boolean) {
@@ -66,7 +66,7 @@ export class ChunkReader {
     this.mayGoOn = mayGoOn;
   }
 
-  /** The whole batches from `position` on, as many as fit a chunk; at least one. */
+  /** Reads as many whole batches from `position` as fit in a chunk, and at least one. */
   *read(segment: Segment, position: number): Routine<Uint8Array> {
     this.checkGoingOn();
     const path = segment.path(LOG_SUFFIX);
@@ -104,7 +104,7 @@ export class ChunkReader {
     return readKeyDigests(need(answer));
   }
 
-  /** There is nothing to be known of the chunk that is not known; others have their turn all the same. */
+  /** Yields to other work after a chunk, whether or not the chunk needed hashing. */
   *pass(): Routine<undefined> {
     this.chunks += 1;
     yield* giveWay(this.chunks % CHUNKS_PER_REST === 0 ? REST_MS : 0);
@@ -151,7 +151,7 @@ export class ChunkReader {
   }
 }
 
-/** Of those that are looked into. */
+/** Ignores batches without keys, since those are never decompressed. */
 function isAnyCompressed(batches: Uint8Array): boolean {
   for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
     if (codecOf(batches, at) !== 0 && hasKeys(batches, at)) return true;

@@ -1,15 +1,15 @@
-// What becomes of each record and each batch in compaction (`Cleaner.cleanInto` and
-// `MemoryRecords.filterTo` of Kafka):
+// Decides which records and batches survive compaction (Kafka's `Cleaner.cleanInto` and
+// `MemoryRecords.filterTo`):
 //
-//   - A record goes when the map has a later one of its key, or when it has no key.
-//   - A tombstone, a record without a value, that is the last of its key stays until its batch's delete
-//     horizon. The first compaction that meets it sets the horizon (KIP-534).
-//   - All records of an aborted transaction go.
-//   - A marker of which no transaction is left stays until its delete horizon, as a tombstone does.
-//   - A batch without records goes, unless it has the last sequence of a producer that is still heard
-//     of, or its epoch, or the last offset of its segment.
+// - A record is removed if it has no key, or if the map has a later offset for its key.
+// - A tombstone that is the last record of its key stays until its batch's delete horizon, which
+//   the first compaction to see it sets (KIP-534).
+// - All records of an aborted transaction are removed.
+// - A marker whose transaction has no records left stays until its delete horizon.
+// - An empty batch is removed, unless it holds an active producer's last sequence or epoch, or the
+//   last offset of its segment.
 //
-// Hot: once per record that is looked at.
+// Hot: once per record.
 
 import type { KeyDigests } from "../../protocol/src/kafka/record-batch.ts";
 import {
@@ -37,26 +37,26 @@ import type { SupersededOffsets } from "./superseded-offsets.ts";
 
 export type FateRules = {
   readonly map: KeyMap;
-  /** The same by offset, as far as it goes. */
+  /** The same information by offset, for the batches that it covers. */
   readonly superseded: SupersededOffsets;
-  /** Records from here on are not in the map, and stay as they are. */
+  /** Records from this offset on aren't in the map and are left unchanged. */
   readonly mappedEnd: number;
   readonly nowMs: number;
   readonly lastOfProducers: LastOfProducers;
-  /** Undefined as long as no batch of one has been met. */
+  /** Undefined until the first transactional batch. */
   readonly transactions: CompactionTransactions | undefined;
 };
 
 export type Fates = {
-  /** As the job that makes the batches anew takes them. */
+  /** The decisions, encoded for `rebuildBatches`. */
   readonly bytes: Uint8Array;
   readonly areAllAsTheyWere: boolean;
-  /** Whether anything is left of the batches at all. */
+  /** Whether every batch is removed. */
   readonly areAllGone: boolean;
   readonly recordsKept: number;
 };
 
-/** Whether there are records among them of which not all is known. */
+/** Whether deciding on these batches requires hashing their keys. */
 export function needsDigests(batches: Uint8Array, { superseded, mappedEnd }: FateRules): boolean {
   for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
     if (!hasKeys(batches, at) || lastOffsetOf(batches, at) >= mappedEnd) continue;
@@ -66,8 +66,8 @@ export function needsDigests(batches: Uint8Array, { superseded, mappedEnd }: Fat
 }
 
 /**
- * Of whole batches in a row. `digests`: undefined where none are needed. `keepLast`: the last of the
- * batches stays, if only as a header.
+ * Decides on consecutive whole batches. `digests` may be undefined if `needsDigests` is false. With
+ * `keepLast`, at least the header of the last batch is kept.
  */
 export function decideFates(
   batches: Uint8Array,
@@ -121,7 +121,7 @@ function isAborted(batches: Uint8Array, at: number, { transactions }: FateRules)
   return isTransactional(batches, at) && transactions?.isAborted(batches, at) === true;
 }
 
-/** It is needed as long as anything is left of its transaction, and then for as long as a tombstone is. */
+/** A marker stays while its transaction has records left, and then as long as a tombstone would. */
 function keepMarker(
   batches: Uint8Array,
   at: number,
@@ -139,7 +139,7 @@ function mayDropTombstonesOf(batches: Uint8Array, at: number, nowMs: number): bo
   return hasDeleteHorizon(batches, at) && nowMs >= baseTimestampOf(batches, at);
 }
 
-/** Sets the bits of those records of a batch that stay; it has one at each of its offsets. */
+/** Sets a bit for each record to keep. The batch must have a record at every offset. */
 function keepKnown(
   batches: Uint8Array,
   at: number,
@@ -163,7 +163,7 @@ function keepKnown(
   return { count, hasTombstone };
 }
 
-/** The same by the map; `first` is the batch's first in `digests`. */
+/** Like `keepKnown`, but uses the key map. `first` is the batch's first index in `digests`. */
 function keepRecords(
   batches: Uint8Array,
   at: number,
@@ -212,7 +212,7 @@ function isLastOfProducer(
 ): boolean {
   const last = lastOfProducers.get(producerIdOf(batches, at));
   if (last === undefined) return false;
-  // Where nothing was written since, the marker alone tells the epoch.
+  // If the producer has written nothing in this epoch, only the marker records the epoch.
   if (last.offset < 0) return isControl(batches, at) && producerEpochOf(batches, at) === last.epoch;
   return last.offset === lastOffsetOf(batches, at);
 }

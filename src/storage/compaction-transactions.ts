@@ -1,6 +1,6 @@
-// What compaction has to know of transactions while it goes through a log from its beginning, batch by batch
-// (`CleanedTransactionMetadata` of Kafka): whether a batch was aborted, and whether anything is left of the transaction
-// that a marker has ended. As long as something is, the marker stays, over any number of segments (KAFKA-8351).
+// `CompactionTransactions` tracks transactions during a pass over the log (Kafka's
+// `CleanedTransactionMetadata`). A marker must stay while any of its transaction's records remain,
+// even many segments earlier (KAFKA-8351).
 
 import {
   batchSizeOf,
@@ -15,12 +15,12 @@ import { TransactionIndex } from "./transaction-index.ts";
 type Aborted = { readonly entry: AbortedTransaction; hasBatches: boolean };
 
 export class CompactionTransactions {
-  /** By first offset. */
+  /** Sorted by first offset. */
   readonly #aborted: readonly AbortedTransaction[];
   #passed = 0;
-  /** By producer: the aborted transaction that we are in. */
+  /** The aborted transaction in progress at the current offset, by producer ID. */
   readonly #inAborted = new Map<number, Aborted>();
-  /** Producers with batches that no marker has been met for yet. */
+  /** Producers with batches whose marker hasn't been seen yet. */
   readonly #inCommitted = new Set<number>();
   #kept = new TransactionIndex();
 
@@ -28,7 +28,7 @@ export class CompactionTransactions {
     this.#aborted = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset);
   }
 
-  /** Of a batch of a transaction that is no marker. */
+  /** Call for each transactional batch other than a marker. */
   isAborted(batches: Uint8Array, at: number): boolean {
     this.#pass(lastOffsetOf(batches, at));
     const producerId = producerIdOf(batches, at);
@@ -38,7 +38,10 @@ export class CompactionTransactions {
     return aborted !== undefined;
   }
 
-  /** Of a marker: nothing is left of what it has ended. So it is with one that has been emptied. */
+  /**
+   * Call for each marker. Returns true if its transaction has no batches left, or it's been
+   * emptied.
+   */
   isOver(batches: Uint8Array, at: number): boolean {
     this.#pass(lastOffsetOf(batches, at));
     const marker = endMarkerAt(batches, at);
@@ -52,7 +55,7 @@ export class CompactionTransactions {
     return false;
   }
 
-  /** The aborted transactions whose markers have been met since this was asked last, and that something is left of. */
+  /** Returns the aborted transactions that ended since the last call and still have batches. */
   takeKept(): TransactionIndex {
     const kept = this.#kept;
     this.#kept = new TransactionIndex();

@@ -1,6 +1,6 @@
-// On every disk some room is left to what a node cannot do without: the metadata log, votes, checkpoints.
-// Records do not take it. So a disk that they have filled is one on which topics and records can still be
-// deleted, settings changed, and the node started.
+// Reserves space on every disk for the metadata log, votes and checkpoints. Records can't use the
+// reserve, so a node with a full disk can still start, change settings, and delete topics and
+// records.
 
 import type { DiskResult } from "../runtime/ports.ts";
 import { offsetOfFileName } from "./file-names.ts";
@@ -9,7 +9,7 @@ import { HISTORY_LOG, NODE_LOGS, partitionOfDirectory } from "./partition-direct
 type Space = DiskResult<"space">;
 
 const RESERVE_BYTES_MAX = 16 * 1024 * 1024;
-/** Of a small disk. */
+/** Caps the reserve on small disks. */
 const RESERVE_SHARE = 1 / 20;
 
 export function reserveBytesOf(totalBytes: number): number {
@@ -19,15 +19,16 @@ export function reserveBytesOf(totalBytes: number): number {
 const ROOM_AGAIN_BYTES_MAX = 1024 * 1024 * 1024;
 const ROOM_AGAIN_SHARE = 1 / 50;
 
-/** Whether a disk that was full can take more than a few records, so that it won't be full again at once. */
+/** Whether a full disk has enough free space again that it won't fill up right away. */
 export function hasRoomAgain({ totalBytes, freeBytes, ownFreeBytes = freeBytes }: Space): boolean {
   const needed = Math.min(ROOM_AGAIN_BYTES_MAX, totalBytes * ROOM_AGAIN_SHARE);
   return ownFreeBytes - reserveBytesOf(totalBytes) >= needed;
 }
 
 /**
- * Whether it has to find room beside the reserve: segments, with what is derived from them, and new partitions.
- * An empty segment is made in any case, since old ones may be waiting to be deleted behind it.
+ * Whether an operation must leave the reserve untouched. That applies to new partitions, segments
+ * and their derived files. Creating an empty segment is always allowed, because deleting old
+ * segments may require a roll.
  */
 export function leavesReserve(operation: "write" | "makeDirectory", path: string): boolean {
   const [parent = "", name = ""] = path.split("/").slice(-2);

@@ -1,5 +1,4 @@
-// Steps that many routines of the storage layer take over the Disk port: write all or say why not,
-// read a whole small file, put bytes in a file that may or may not be there.
+// File helpers on top of the Disk port: write fully, read a small file, replace a file atomically.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, need, success } from "../../protocol/src/base/outcome.ts";
@@ -9,8 +8,8 @@ import { disk, tryDisk } from "../runtime/routine.ts";
 export { attempt } from "../runtime/routine.ts";
 
 /**
- * Writes everything, or answers why it could not. Some of it may then be in the file: who owns the
- * file cuts it back.
+ * Writes all chunks or returns the fault. After a fault, the caller must truncate the partial
+ * write.
  */
 export function* writeAll(
   path: string,
@@ -26,7 +25,7 @@ export function* writeAll(
     if (!outcome.ok) return outcome;
     if (outcome.value.bytesWritten === 0)
       return failure("ENOSPC", `the disk has no room for more bytes of ${path}`);
-    // After a short write the next one tells why, unless space has come back meanwhile.
+    // After a short write, the next write reports the error, unless space has been freed.
     written += outcome.value.bytesWritten;
   }
   return success(null);
@@ -44,8 +43,8 @@ function restOf(chunks: readonly Uint8Array[], written: number): Uint8Array[] {
 }
 
 /**
- * Puts `bytes` in the file, whatever was there before. Not atomic and not durable: for files that say
- * themselves whether they are whole, and can be made again when they are not.
+ * Overwrites the file with `bytes`, neither atomically nor durably. Only for files that can be
+ * validated and rebuilt.
  */
 export function* writeDerivedFile(path: string, bytes: Uint8Array): Routine<void> {
   const created = yield* tryDisk("create", { path });
@@ -54,7 +53,7 @@ export function* writeDerivedFile(path: string, bytes: Uint8Array): Routine<void
   if (bytes.length > 0) need(yield* writeAll(path, 0, [bytes]));
 }
 
-/** Null when there is no such file, or when it is too long to be one. */
+/** Returns null if the file is missing or larger than `bytesMax`. */
 export function* readSmallFile(
   path: string,
   bytesMax: number,

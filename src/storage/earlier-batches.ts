@@ -1,11 +1,11 @@
-// `<offset>.producers`, beside Kafka's `<offset>.snapshot`: the batches of each producer that Kafka's format has no
-// room for. A snapshot holds the last one of a producer, and a client may send five again whose answers it has
-// not seen (docs/adr/0017). Other versions and Kafka do not know the file and leave it alone, so it names the
-// checksum of the snapshot that it belongs to; beside another one it is not believed.
+// `<offset>.producers` is Gofka's companion to the snapshot. A snapshot holds only each producer's
+// last batch, but a client may resend five (docs/adr/0017), so this file holds the earlier ones.
+// Kafka and older Gofka versions leave it alone, so it names its snapshot's CRC and is ignored next
+// to any other snapshot.
 //
 //   0 version int16    2 CRC-32C uint32 of all that follows    6 the snapshot's CRC-32C uint32
-//  10 producers int32, and for each of them
-//     0 producerId int64    8 batches int32, and for each of them, oldest first,
+//  10 producer count int32, then for each producer:
+//     0 producerId int64    8 batch count int32, then for each batch, oldest first:
 //        0 firstOffset int64    8 offsetDelta int32    12 firstSequence int32    16 timestamp int64
 
 import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
@@ -31,7 +31,7 @@ const BATCH_BYTES = 24;
 
 export type EarlierBatch = {
   readonly firstOffset: number;
-  /** Last offset less first offset. */
+  /** Last offset minus first offset. */
   readonly offsetDelta: number;
   readonly firstSequence: number;
   readonly timestamp: Timestamp;
@@ -40,7 +40,6 @@ export type EarlierBatch = {
 /** By producer id, oldest first. */
 export type EarlierBatches = ReadonlyMap<number, readonly EarlierBatch[]>;
 
-/** `snapshotCrc`: where the snapshot has its own. */
 export function encodeEarlierBatches(earlier: EarlierBatches, snapshotCrc: number): Uint8Array {
   let size = PRODUCERS_AT;
   for (const batches of earlier.values()) size += PRODUCER_BYTES + batches.length * BATCH_BYTES;
@@ -65,7 +64,9 @@ export function encodeEarlierBatches(earlier: EarlierBatches, snapshotCrc: numbe
   return bytes;
 }
 
-/** Undefined for what is damaged, of another version, or of another snapshot. */
+/**
+ * Returns undefined if the file is corrupt, has another version, or belongs to another snapshot.
+ */
 export function decodeEarlierBatches(
   bytes: Uint8Array,
   snapshotCrc: number,

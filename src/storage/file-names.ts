@@ -1,26 +1,25 @@
-// Names of the files of a log, Kafka's own (`LogFileUtils`): the segment's base offset in twenty
-// digits and what the file holds.
+// Log file names, as in Kafka's `LogFileUtils`: a 20-digit base offset and a suffix.
 
 export const LOG_SUFFIX = ".log";
 export const OFFSET_INDEX_SUFFIX = ".index";
 export const TIME_INDEX_SUFFIX = ".timeindex";
 export const TRANSACTION_INDEX_SUFFIX = ".txnindex";
 export const SNAPSHOT_SUFFIX = ".snapshot";
-/** Of our own: what a snapshot has no room for (earlier-batches.ts). */
+/** Gofka's companion file to a producer snapshot. See producers/snapshot-format.ts. */
 export const EARLIER_BATCHES_SUFFIX = ".producers";
 
-/** Set aside; unlinked after `file.delete.delay.ms`, or at the next start. */
+/** Marked for deletion. Unlinked after `file.delete.delay.ms`, or at the next startup. */
 export const DELETED_SUFFIX = ".deleted";
-/** Half-written output of compaction: worth nothing. */
+/** Incomplete compaction output. Safe to delete. */
 export const CLEANED_SUFFIX = ".cleaned";
-/** Finished output of compaction on its way to replace what it was made from. */
+/** Complete compaction output that hasn't yet replaced its source segments. */
 export const SWAP_SUFFIX = ".swap";
-/** A file that was to replace another one and has not yet. */
+/** New content of a file that is being replaced atomically. */
 export const TEMPORARY_SUFFIX = ".tmp";
-/** A partition's directory on its way out. */
+/** A partition directory that is being deleted. */
 export const DELETED_DIRECTORY_SUFFIX = "-delete";
 
-/** Everything that goes when a segment goes, the log itself first: without it the rest is nothing. */
+/** All files of a segment, in deletion order. Once the log file is gone, the rest are orphans. */
 export const SEGMENT_SUFFIXES = [
   LOG_SUFFIX,
   OFFSET_INDEX_SUFFIX,
@@ -32,7 +31,7 @@ export function offsetFileName(offset: number, suffix: string): string {
   return String(offset).padStart(20, "0") + suffix;
 }
 
-/** The offset in a name such as `00000000000000000042.log`; null when that is not what it is. */
+/** Parses the offset from a name such as `00000000000000000042.log`, or returns null. */
 export function offsetOfFileName(name: string, suffix: string): number | null {
   if (name.length !== 20 + suffix.length || !name.endsWith(suffix)) return null;
   const digits = name.slice(0, 20);

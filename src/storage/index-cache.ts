@@ -1,5 +1,5 @@
-// Indexes of segments that are not active, kept while they fit. A worker shares one of each kind among all its logs,
-// so that their memory has one bound; the least recently used go first.
+// LRU cache for the indexes of inactive segments. All logs on a worker share one cache per kind of
+// index, so that one limit bounds their memory.
 
 import type { SegmentIndexes } from "./segment.ts";
 
@@ -20,11 +20,11 @@ export class IndexCache<Index extends Sized = SegmentIndexes> {
     return this.bytes;
   }
 
-  /** `path` is that of the segment's log file. */
+  /** `path` is the segment's log file. */
   get(path: string): Index | undefined {
     const found = this.byPath.get(path);
     if (found === undefined) return undefined;
-    // A map keeps the order of insertion: taken out and put back, it is the most recently used.
+    // A Map keeps insertion order, so reinserting marks the entry as most recently used.
     this.byPath.delete(path);
     this.byPath.set(path, found);
     return found;

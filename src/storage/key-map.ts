@@ -1,29 +1,29 @@
-// The newest offset of every key in the part of a log that is being compacted (`SkimpyOffsetMap` of
-// Kafka). Keys are known by 128-bit digests, so two of n keys are taken for one with a probability of
-// about n^2 / 2^129. A slot takes 24 bytes, as Kafka's does.
+// Compaction's record of which offsets are obsolete: a map by key, and bitmaps by offset.
 //
-// All slots that may be needed are asked for at once: growing would mean to move millions of keys while
-// the worker waits. What no key has touched is no memory yet.
+// `KeyMap` holds the latest offset of every key (Kafka's `SkimpyOffsetMap`). Keys are 128-bit
+// digests, so the chance of a collision among n keys is about n^2 / 2^129. A slot takes 24 bytes,
+// as in Kafka. All slots are allocated up front, because rehashing millions of keys would stall the
+// worker. Untouched pages use no memory.
 //
-// Hot: once per record that is looked at.
+// Hot: once per record.
 
 import { WORDS_PER_DIGEST } from "../../protocol/src/kafka/record-batch.ts";
 
 export const BYTES_PER_SLOT = WORDS_PER_DIGEST * 4 + 8;
 
-/** Offsets are kept plus one, so that fresh memory is a map without keys. */
+/** Slots store offset + 1, so that zeroed memory is an empty map. */
 const FREE = 0;
 const FIRST_SLOTS = 1024;
 
 export class KeyMap {
-  /** How many keys it is to hold at most. */
+  /** Maximum number of keys. */
   readonly sizeMax: number;
   private readonly loadFactor: number;
   private digests: Int32Array;
   private nextOffsets: Float64Array;
   private count = 0;
 
-  /** At least one key fits, whatever the bound. `keysExpected`: at most. */
+  /** At least one key always fits. `keysExpected` is an upper bound. */
   constructor(bytesMax: number, loadFactor: number, keysExpected: number) {
     const slotsMax = Math.max(2, Math.floor(bytesMax / BYTES_PER_SLOT));
     this.loadFactor = Math.min(loadFactor, 0.95);
@@ -43,8 +43,8 @@ export class KeyMap {
   }
 
   /**
-   * The digest is four words of `words` from `at` on. The largest offset counts; the other one is
-   * answered, -1 when there is none.
+   * Stores `offset` for the four-word digest at `words[at]`. The larger offset wins. Returns the
+   * losing offset, or -1 for a new key.
    */
   put(words: Int32Array, at: number, offset: number): number {
     if (this.count + 1 > this.nextOffsets.length * this.loadFactor) this.grow();
@@ -61,12 +61,15 @@ export class KeyMap {
     return known - 1;
   }
 
-  /** -1 when the key is not there. */
+  /** Returns the key's latest offset, or -1. */
   get(words: Int32Array, at: number): number {
     return this.nextOffsets[this.slotOf(words, at)]! - 1;
   }
 
-  /** Where the key is, or a free slot for it. The digest's words are as good as random. */
+  /**
+   * Returns the key's slot, or a free one. Digests are uniformly distributed, so no rehash is
+   * needed.
+   */
   private slotOf(words: Int32Array, at: number): number {
     const { digests, nextOffsets } = this;
     const slots = nextOffsets.length;
@@ -86,7 +89,7 @@ export class KeyMap {
     return slot;
   }
 
-  /** For a single batch that has more keys than the bound allows. */
+  /** Only needed when a single batch has more keys than the limit allows. */
   private grow(): void {
     const { digests, nextOffsets, count } = this;
     const slots = nextOffsets.length * 2;

@@ -1,5 +1,5 @@
-// `leader-epoch-checkpoint` of a partition (`LeaderEpochCheckpointFile` of Kafka): one line per epoch
-// with the offset it began at.
+// A partition's checkpoint (Kafka's `LeaderEpochCheckpointFile`): one line per epoch, with its
+// start offset.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
@@ -14,7 +14,7 @@ export function encodeLeaderEpochs(entries: readonly EpochEntry[]): Uint8Array {
   return encodeCheckpoint(entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`));
 }
 
-/** Entries that do not ascend are corrupt too (KAFKA-16541). */
+/** Also rejects entries that aren't ascending (KAFKA-16541). */
 export function decodeLeaderEpochs(bytes: Uint8Array): Outcome<EpochEntry[]> {
   const decoded = decodeCheckpoint(bytes, parseEntry);
   if (!decoded.ok) return decoded;

@@ -1,9 +1,10 @@
-// Which leader epoch began at which offset (`LeaderEpochFileCache` of Kafka, KIP-101, KIP-279): what
-// tells two replicas where their logs part. Entries ascend in both epoch and start offset.
+// The start offset of each leader epoch, in memory and on disk (Kafka's `LeaderEpochFileCache`,
+// KIP-101, KIP-279). Replicas use it to find where their logs diverge. Entries ascend by both epoch
+// and start offset.
 
 export type EpochEntry = { readonly epoch: number; readonly startOffset: number };
 
-/** What `endOffsetFor` answers when nothing is known. */
+/** Returned by `endOffsetFor` for an unknown epoch. */
 export const UNDEFINED_EPOCH = -1;
 export const UNDEFINED_EPOCH_OFFSET = -1;
 
@@ -13,7 +14,7 @@ export class LeaderEpochCache {
   private list: EpochEntry[];
   private changes = 0;
 
-  /** Entries that do not ascend end the list. */
+  /** Ignores everything from the first entry that isn't ascending. */
   constructor(entries: readonly EpochEntry[] = []) {
     this.list = [];
     for (const { epoch, startOffset } of entries) {
@@ -26,19 +27,19 @@ export class LeaderEpochCache {
     return this.list;
   }
 
-  /** Goes up with every change: whoever keeps a copy sees whether it is still the same. */
+  /** Incremented on every change, so that callers can detect a stale copy. */
   get version(): number {
     return this.changes;
   }
 
-  /** -1 when there is none. */
+  /** -1 if the cache is empty. */
   get latestEpoch(): number {
     return this.list.at(-1)?.epoch ?? UNDEFINED_EPOCH;
   }
 
   /**
-   * The log from `startOffset` on is of `epoch`. Entries that contradict it go: they were of records
-   * that another leader has replaced. Does nothing when the epoch is known from an earlier offset.
+   * Records that `epoch` starts at `startOffset`, and drops conflicting entries, whose records a
+   * later leader has replaced. Does nothing if the epoch already starts at or before that offset.
    */
   assign(epoch: number, startOffset: number): void {
     const latest = this.list.at(-1);
@@ -48,7 +49,7 @@ export class LeaderEpochCache {
     this.changes += 1;
   }
 
-  /** The epoch of the record at `offset`; -1 when it lies before all that is known. */
+  /** Returns the epoch of the record at `offset`, or -1 if it precedes all entries. */
   epochFor(offset: number): number {
     for (let at = this.list.length - 1; at >= 0; at--) {
       const entry = this.list[at]!;
@@ -58,8 +59,8 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Where `epoch` ended in this log: its own end, or that of the latest epoch before it
-   * (`LeaderEpochFileCache.endOffsetFor`). An epoch later than all known ones is undefined.
+   * Returns the end offset of `epoch`, or of the latest epoch before it (Kafka's
+   * `LeaderEpochFileCache.endOffsetFor`). An epoch newer than all known ones is undefined.
    */
   endOffsetFor(epoch: number, logEndOffset: number): EpochEnd {
     const latest = this.list.at(-1);
@@ -73,13 +74,15 @@ export class LeaderEpochCache {
     return { epoch: own?.epoch ?? epoch, endOffset };
   }
 
-  /** The log now ends at `endOffset`. */
+  /** Drops the epochs that start at or after `endOffset`. */
   truncateFromEnd(endOffset: number): void {
     const kept = this.list.filter((entry) => entry.startOffset < endOffset);
     if (kept.length !== this.list.length) this.replace(kept);
   }
 
-  /** The log now starts at `startOffset`: the epoch that was running there starts there. */
+  /**
+   * Drops the epochs that ended before `startOffset`, and moves the current one's start up to it.
+   */
   truncateFromStart(startOffset: number): void {
     const first = this.list.findLastIndex((entry) => entry.startOffset <= startOffset);
     if (first < 0 || (first === 0 && this.list[0]!.startOffset === startOffset)) return;

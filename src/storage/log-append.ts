@@ -1,9 +1,9 @@
-// Appending to a log, and beginning a new segment when the active one is full or old enough.
+// Appends batches to a log, and rolls a new segment when the active one is full or too old.
 //
-// Nothing is visible before it is written whole: state moves only after the disk has answered, and a
-// write that stopped half-way is cut off again.
+// A batch becomes visible only after it's fully written. State changes after the disk replies, and
+// a partial write is truncated.
 //
-// Hot: `appendBatch` runs once per produced batch.
+// Hot: once per produced batch.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import { fnv1a32 } from "../../protocol/src/base/hash.ts";
@@ -24,16 +24,16 @@ import type { LogSettings } from "./log-types.ts";
 import { RELATIVE_OFFSET_MAX } from "./offset-index.ts";
 import { Segment } from "./segment.ts";
 
-/** Pieces in one write. */
+/** Maximum number of buffers in one write. */
 const CHUNKS_MAX = 64;
 
 export type Batch = { readonly bytes: Uint8Array; readonly info: BatchInfo };
-/** Told after each write: the file, and the log's end. */
+/** Called after each write with the segment's path and the new log end offset. */
 export type Wrote = (path: string, end: number) => void;
 
 /**
- * Appends batches in order, with as few writes as segments allow. A fault leaves those of them in the
- * log that fit: `logEndOffset` tells.
+ * Appends batches in order, with as few writes as the segments allow. After a fault, `logEndOffset`
+ * shows how many were written.
  */
 export function* appendBatches(
   state: LogState,
@@ -51,7 +51,7 @@ export function* appendBatches(
   }
 }
 
-/** How many batches from `first` on go to the active segment: one at least. */
+/** Returns the end index of the batches from `first` that fit the active segment, at least one. */
 function endOfRun(state: LogState, batches: readonly Batch[], first: number): number {
   const { active, settings } = state;
   let bytes = active.sizeBytes + batches[first]!.bytes.length;
@@ -66,12 +66,12 @@ function endOfRun(state: LogState, batches: readonly Batch[], first: number): nu
   return end;
 }
 
-/** A follower gets many small batches in one piece, and writes them so. */
+/** A follower receives many small batches in one buffer, and writes them as one chunk. */
 function lieTogether(before: Uint8Array, next: Uint8Array): boolean {
   return before.buffer === next.buffer && before.byteOffset + before.length === next.byteOffset;
 }
 
-/** The bytes of batches in as few pieces as they lie in. */
+/** Merges batches that are adjacent in memory into single chunks. */
 function piecesOf(batches: readonly Batch[], first: number, end: number): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let from = first, at = first + 1; at <= end; at++) {
@@ -112,7 +112,7 @@ function* writeRun(
   active.lastAppendedMs = nowMs;
 }
 
-/** The batch is in the file now. */
+/** Updates the log's state for a batch that has been written. */
 function take(state: LogState, { bytes, info }: Batch, nowMs: number): void {
   const { active, settings } = state;
   const { sizeBytes, lastOffset, maxTimestamp } = info;
@@ -132,13 +132,13 @@ function take(state: LogState, { bytes, info }: Batch, nowMs: number): void {
   noteBatch(state, active, info, bytes, 0, nowMs);
 }
 
-/** What reached the file of a failed write goes again. The first fault is the one that counts. */
+/** Truncates the remains of a failed write, and returns the fault to report. */
 function* cutBack(segment: Segment, sizeBytes: number, fault: Fault): Routine<Fault> {
   segment.isCutBack = true;
   const cut = yield* tryDisk("truncate", { path: segment.path(LOG_SUFFIX), size: sizeBytes });
   if (cut.ok) return fault;
-  const detail = `${fault.detail}; then the segment could not be truncated to where it was: ${cut.fault} ${cut.detail}`;
-  // A file that cannot be cut is a failing disk, whatever the first fault was.
+  const detail = `${fault.detail}; then the segment could not be truncated to its previous size: ${cut.fault} ${cut.detail}`;
+  // If truncating fails too, the disk is failing, whatever the first fault was.
   return { ...fault, fault: "EIO", detail };
 }
 
@@ -149,16 +149,16 @@ function* rollIfFull(state: LogState, info: BatchInfo, nowMs: number): Routine<v
   const isFull =
     active.isFullFor(info.lastOffset, info.sizeBytes, settings) ||
     (active.sizeBytes > 0 && isOld(state, Number(info.maxTimestamp), nowMs)) ||
-    // Or what is aborted here could not be told without reading all that was there before.
+    // Otherwise, listing this segment's aborted transactions would require scanning the whole log.
     (info.isTransactional && !active.isAbortedKnown && active.sizeBytes > 0);
   if (!isFull) return;
-  // Where the log ends, though the batch may come behind a gap: a segment that ends before the next one begins has
-  // lost something (log-recovery.ts).
+  // Roll at the log end offset even if the batch follows a gap. Recovery treats a gap between
+  // segments as lost data.
   const leastOffset = info.lastOffset - RELATIVE_OFFSET_MAX;
   yield* roll(state, Math.max(state.logEndOffset, leastOffset), nowMs);
 }
 
-/** Rolls when `segment.ms` has passed, also when nothing is being appended. */
+/** Rolls once `segment.ms` has passed, even without an append. */
 export function* rollIfOld(state: LogState, nowMs: number): Routine<void> {
   const { active } = state;
   if (active.sizeBytes === 0) return;
@@ -166,7 +166,7 @@ export function* rollIfOld(state: LogState, nowMs: number): Routine<void> {
   if (isOld(state, nowMs, nowMs)) yield* roll(state, state.logEndOffset, nowMs);
 }
 
-/** Of a segment whose beginning this process has not seen. */
+/** Needed for a segment whose first batch this process didn't write or scan. */
 function* readFirstTimestamp(segment: Segment): Routine<void> {
   const path = segment.path(LOG_SUFFIX);
   const header = yield* disk("read", { path, position: 0, length: recordsAt });
@@ -178,33 +178,35 @@ function isOld(state: LogState, timestamp: number, nowMs: number): boolean {
   return active.ageMs(timestamp, nowMs) > segmentMsOf(settings) - jitterMs(state, active);
 }
 
-/** `LogConfig.maxSegmentMs` of Kafka: compaction never looks at the active segment. */
+/**
+ * Kafka's `LogConfig.maxSegmentMs`. Compaction skips the active segment, so it must roll in time.
+ */
 function segmentMsOf({ cleanupPolicy, segmentMs, maxCompactionLagMs }: LogSettings): number {
   const compacts = cleanupPolicy.includes("compact");
   return compacts ? Math.min(segmentMs, maxCompactionLagMs ?? segmentMs) : segmentMs;
 }
 
-/** Spreads the rolls of logs that began together. The same for a segment whenever it is asked. */
+/** Staggers the rolls of logs that were created together. Constant for a given segment. */
 function jitterMs(state: LogState, segment: Segment): number {
   const most = Math.min(state.settings.segmentJitterMs, segmentMsOf(state.settings));
   return most <= 0 ? 0 : fnv1a32(segment.path("")) % most;
 }
 
 /**
- * Begins a new segment with `baseOffset`. The old one's index files and a snapshot of the producers
- * are written for the next start; a full disk may leave them out. The new segment's name is owed.
+ * Starts a new segment at `baseOffset`. Also writes the old segment's indexes and a producer
+ * snapshot for the next startup, unless the disk is full. The new file's name isn't synced yet.
  */
 export function* roll(state: LogState, baseOffset: number, nowMs: number): Routine<void> {
   const { active } = state;
-  assert(baseOffset >= state.logEndOffset, `a segment of ${baseOffset} would begin in the past`);
+  assert(baseOffset >= state.logEndOffset, `a segment of ${baseOffset} would start below the log end offset`);
   if (baseOffset === active.baseOffset) return;
   const { indexes } = active;
   assert(indexes !== undefined, "the active segment has no indexes");
   active.sealTimes();
   yield* attempt(writeIndexes(active, indexes));
   yield* attempt(takeSnapshot(state, true));
-  // A power cut may bring back what was cut off. Behind a torn end nothing is believed, so no segment
-  // may begin behind one; while this one goes on, the next sync covers the cut as well.
+  // A power failure could undo the truncation. Recovery discards everything after a torn tail,
+  // which would then include the new segment. Without a roll, the next regular sync covers it.
   if (active.isCutBack) yield* disk("datasync", { path: active.path(LOG_SUFFIX) });
   active.isCutBack = false;
   if (state.owedNames.begun !== undefined) yield* syncNames(state);
@@ -218,7 +220,7 @@ export function* roll(state: LogState, baseOffset: number, nowMs: number): Routi
   state.indexCache.put(active.path(LOG_SUFFIX), indexes);
 }
 
-/** A roll that failed after the file was made may be tried again. */
+/** Tolerates an existing file, so that a roll that failed after creating it can be retried. */
 function* createEmpty(path: string): Routine<void> {
   const created = yield* tryDisk("create", { path });
   if (!created.ok && created.fault === "EEXIST") yield* disk("truncate", { path, size: 0 });

@@ -1,6 +1,5 @@
-// How dirty a compacted log is: which of its segments compaction has not looked at and may look at
-// now, and whether that is worth while (`LogCleanerManager` and `LogToClean` of Kafka). The active
-// segment is never looked at.
+// Works out which segments of a log can be compacted now, and whether compaction is due (Kafka's
+// `LogCleanerManager` and `LogToClean`). The active segment is never compacted.
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";
@@ -10,7 +9,7 @@ import { indexesOf } from "./log-indexes.ts";
 import type { LogState } from "./log-state.ts";
 import type { Segment } from "./segment.ts";
 
-/** `TopicSettings` of the configuration fits. */
+/** A subset of `TopicSettings`. */
 export type CompactionSettings = {
   readonly minCleanableDirtyRatio: number;
   readonly minCompactionLagMs: number;
@@ -20,15 +19,15 @@ export type CompactionSettings = {
 
 export type Cleanable = {
   readonly firstDirtyOffset: number;
-  /** Where the first segment begins that must not be looked at yet. */
+  /** Base offset of the first segment that can't be compacted yet. */
   readonly endOffset: number;
-  /** Dirty bytes by all bytes up to `endOffset`; 0 when there is nothing to look at. */
+  /** Dirty bytes divided by all bytes below `endOffset`. 0 if nothing is dirty. */
   readonly dirtyRatio: number;
-  /** By the topic's settings. */
+  /** Whether the topic's settings call for compaction now. */
   readonly isDue: boolean;
 };
 
-/** `end`: everything below is visible and on disk. */
+/** Everything below `end` must be visible to consumers and on disk. */
 export function* cleanableOf(
   state: LogState,
   settings: CompactionSettings,
@@ -60,7 +59,7 @@ export function* cleanableOf(
   return { firstDirtyOffset, endOffset, dirtyRatio, isDue };
 }
 
-/** `min.compaction.lag.ms`: by the latest of its records, or by when it was written to last. */
+/** Applies `min.compaction.lag.ms` to the latest record timestamp, or else the last write time. */
 function* isTooYoung(
   state: LogState,
   segment: Segment,
@@ -74,7 +73,7 @@ function* isTooYoung(
   return latestMs > nowMs - minCompactionLagMs;
 }
 
-/** Of the first batch; `Infinity` when that has none. */
+/** Returns the first batch's timestamp, or `Infinity` if it has no timestamp. */
 function* firstTimestampOf(segment: Segment): Routine<number> {
   if (segment.firstTimestamp === undefined) {
     const path = segment.path(LOG_SUFFIX);

@@ -1,13 +1,12 @@
-// Compacting a log (`Cleaner` of Kafka). First the keys of its dirty part are mapped to their newest
-// offsets, as many as the map may hold; then all segments up to there are gone through, those that are
-// small together, and written anew without the records that the map makes superfluous. Offsets stay
-// what they are.
+// Compacts a log (Kafka's `Cleaner`). The first pass maps each key in the dirty range to its latest
+// offset, until the map is full. The second pass rewrites all segments up to that point without
+// their obsolete records, and merges small segments. Offsets never change.
 //
-// Only the swaps change the log and need its write queue. All else reads closed segments and writes
-// `.cleaned` files beside appends and reads; if the log is changed under its feet it gives up.
+// Only the swaps modify the log and need its write queue. Everything else reads closed segments and
+// writes `.cleaned` files concurrently with appends and reads, and gives up if the log changes.
 //
-// A tombstone goes no earlier than what it deletes: segments are swapped from the oldest on, and each
-// swap is on disk before the next.
+// Segments are swapped oldest first, and each swap is durable before the next. That way, a
+// tombstone is never removed before the records that it deletes.
 
 import type { HashKey } from "../../protocol/src/base/half-sip-hash.ts";
 import { failure, need } from "../../protocol/src/base/outcome.ts";
@@ -42,26 +41,26 @@ import { OFFSET_INDEX_ENTRY_BYTES, RELATIVE_OFFSET_MAX } from "./offset-index.ts
 import { Segment } from "./segment.ts";
 import { TIME_INDEX_ENTRY_BYTES } from "./time-index.ts";
 
-/** A sync of a whole segment at once would hold up those that producers wait for. */
+/** Syncing a whole segment at once would delay the syncs that producers are waiting for. */
 const UNSYNCED_BYTES_MAX = 4 * 1024 * 1024;
 
-/** So much smaller than the map may be what is known of each offset. */
+/** The offset bitmaps may use one eighth of the key map's memory limit. */
 const MAP_TO_BITS = 8;
 
 export type CompactionOptions = ChunkLimits & {
-  /** What `cleanableOf` said. */
+  /** From `cleanableOf`. */
   readonly firstDirtyOffset: number;
   readonly endOffset: number;
   readonly deleteRetentionMs: number;
   readonly nowMs: number;
-  /** Of the digests of keys: fresh random bits. */
+  /** Fresh random keys for hashing record keys. */
   readonly hashKeys: readonly [HashKey, HashKey];
-  /** Asked between any two steps. */
+  /** Checked between steps. Return false to stop. */
   readonly mayGoOn: () => boolean;
 };
 
 export type CompactionReport = {
-  /** Compaction has looked at everything below. */
+  /** Everything below this offset has been compacted. */
   readonly cleanedTo: number;
   readonly keysMapped: number;
   readonly bytesRead: number;
@@ -79,10 +78,10 @@ export class Compaction {
   private readonly cuts: number;
   private readonly removals: number;
   private mappedEnd = 0;
-  /** As far as the log has been gone through; undefined as long as there are none. */
+  /** Transaction state of the current pass. Undefined until the first transactional batch. */
   private transactions: CompactionTransactions | undefined;
   private groups: Segment[][] = [];
-  /** What has been made of the first of the groups; undefined: it is to stay as it is. */
+  /** The compacted replacement for the first group. Undefined if that group stays unchanged. */
   private made: Segment | undefined;
   private bytesRead = 0;
   private bytesWritten = 0;
@@ -101,12 +100,12 @@ export class Compaction {
     this.removals = state.removals;
   }
 
-  /** The log is not what it was: a fault may mean no more than that. */
+  /** Whether the log was truncated or lost segments meanwhile, which can explain a fault. */
   get isOutdated(): boolean {
     return this.state.cuts !== this.cuts || this.state.removals !== this.removals;
   }
 
-  /** Beside the log's writer. Afterwards it is known which groups of segments there are. */
+  /** Builds the key map and groups the segments. Runs outside the write queue. */
   *mapKeys(): Routine<void> {
     yield* this.mapDirty();
     this.transactions = undefined;
@@ -121,7 +120,7 @@ export class Compaction {
       const segment = segments[Math.max(at, 0)];
       if (segment === undefined || segment.baseOffset >= endOffset) break;
       isFull = !(yield* this.mapSegment(segment));
-      // Behind its last batch there may be a gap.
+      // There may be a gap after the segment's last batch.
       if (!isFull) this.mappedEnd = segments[Math.max(at, 0) + 1]?.baseOffset ?? this.mappedEnd;
     }
     const toClean = segments.filter(({ baseOffset }) => baseOffset < this.mappedEnd);
@@ -134,7 +133,10 @@ export class Compaction {
     return this.groups.length > 0;
   }
 
-  /** Beside the log's writer: makes the next group's `.cleaned` file. False: nothing is to be swapped. */
+  /**
+   * Writes the next group's `.cleaned` file, outside the write queue. False if there's nothing to
+   * swap.
+   */
   *prepareNext(): Routine<boolean> {
     const [group] = this.groups;
     this.made = yield* this.cleanGroup(group!);
@@ -143,7 +145,7 @@ export class Compaction {
     return this.made !== undefined;
   }
 
-  /** In the write queue. `refused`: the log has changed, nothing is done. */
+  /** Runs in the write queue. Fails with `refused`, and does nothing, if the log has changed. */
   *swap(nowMs: number): Routine<void> {
     const { state } = this;
     const group = this.groups.shift()!;
@@ -159,7 +161,7 @@ export class Compaction {
     this.made = undefined;
   }
 
-  /** Everything has been gone through. In the write queue. */
+  /** Call after the last group, in the write queue. */
   finish(): CompactionReport {
     const { state, bytesRead, bytesWritten, segmentsBefore, segmentsAfter } = this;
     if (state.cuts === this.cuts) {
@@ -170,16 +172,16 @@ export class Compaction {
     return { cleanedTo, keysMapped, bytesRead, bytesWritten, segmentsBefore, segmentsAfter };
   }
 
-  /** After a fault: takes away what has been made and not swapped, if the disk lets it. */
+  /** Removes the unswapped output after a fault. Best effort. */
   *discard(): Routine<void> {
     const base = this.made ?? this.groups[0]?.[0];
     if (base === undefined || base.swapSuffix !== "") return;
     yield* attempt(unlinkIfThere(base.path(LOG_SUFFIX) + CLEANED_SUFFIX));
   }
 
-  // ------------------------------------------------------------ mapping
+  // ------------------------------------------------------------ first pass: map the keys
 
-  /** False when the map is full; then everything below `mappedEnd` is mapped. */
+  /** Returns false if the map is full. Everything below `mappedEnd` is mapped. */
   private *mapSegment(segment: Segment): Routine<boolean> {
     let position = 0;
     let nextOffset = segment.baseOffset;
@@ -191,10 +193,10 @@ export class Compaction {
       let record = 0;
       for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
         const count = hasKeys(batches, at) ? recordCountOf(batches, at) : 0;
-        // What was aborted makes nothing superfluous.
+        // Aborted records don't supersede anything.
         const isAborted = this.isAborted(batches, at);
         if (lastOffsetOf(batches, at) >= this.options.firstDirtyOffset) {
-          // A batch that is too large for the map alone is taken all the same, or it would stay for ever.
+          // Accept a batch that alone exceeds the map's limit, or it would never be compacted.
           if (!this.map.hasRoomFor(count) && this.map.size > 0) return false;
           for (let index = record; !isAborted && index < record + count; index++) {
             const flags = digests.flags[index]!;
@@ -217,7 +219,7 @@ export class Compaction {
     return true;
   }
 
-  /** Only a log that has some has to know which were aborted. */
+  /** Loads the aborted transactions at the first transactional batch. */
   private *lookForTransactions(batches: Uint8Array): Routine<void> {
     if (this.transactions !== undefined || !hasTransactions(batches)) return;
     const { endOffset } = this.options;
@@ -225,7 +227,7 @@ export class Compaction {
     this.transactions = new CompactionTransactions(aborted);
   }
 
-  /** For the map, which a marker has no records for. */
+  /** For the first pass. Markers have no records to map, but they advance the transaction state. */
   private isAborted(batches: Uint8Array, at: number): boolean {
     if (this.transactions === undefined || !isTransactional(batches, at)) return false;
     if (!isControl(batches, at)) return this.transactions.isAborted(batches, at);
@@ -233,14 +235,14 @@ export class Compaction {
     return false;
   }
 
-  /** What has gone bad must not get a new checksum, nor be left out in silence. */
+  /** Refuses damaged segments, which must not get a fresh CRC or silently lose records. */
   private checkDamage(segments: readonly Segment[]): void {
     const paths = new Set(segments.map((segment) => segment.path(LOG_SUFFIX)));
     const damage = this.state.damaged.find(({ path }) => paths.has(path));
     if (damage !== undefined) need(failure("corrupt", `${damage.path}: ${damage.reason}`));
   }
 
-  /** No checksum covers base offsets. They ascend, and end where the next segment begins. */
+  /** The CRC doesn't cover base offsets, so check that they ascend and stay within the segment. */
   private checkOffsets(segment: Segment, batches: Uint8Array, leastOffset: number): number {
     const { endOffset } = this.state.boundsOf(segment);
     let nextOffset = leastOffset;
@@ -256,9 +258,9 @@ export class Compaction {
     return nextOffset;
   }
 
-  // ------------------------------------------------------------ cleaning
+  // ------------------------------------------------------------ second pass: rewrite the segments
 
-  /** Undefined: every batch stays as it is, and there is nothing to put together. */
+  /** Returns undefined if the group is a single segment with nothing to remove. */
   private *cleanGroup(group: readonly Segment[]): Routine<Segment | undefined> {
     const { state, options } = this;
     const first = group[0]!;
@@ -285,7 +287,7 @@ export class Compaction {
           ? yield* this.reader.digest(batches)
           : yield* this.reader.pass();
         const end = position + batches.length;
-        // So that the segment goes on to where the next begins, and an opening log sees it.
+        // Keep the last offset, so that recovery can see which segments the output replaces.
         const keepLast = segment === lastWithBytes && end === segment.sizeBytes;
         const fates = decideFates(batches, digests, rules, keepLast);
         if (!fates.areAllAsTheyWere && !isBegun) {
@@ -313,7 +315,7 @@ export class Compaction {
     return made;
   }
 
-  /** An empty `.cleaned` file, and in it the first bytes of the group, which stay as they are. */
+  /** Creates the `.cleaned` file and copies the group's unchanged prefix into it. */
   private *begin(made: Segment, first: Segment, unchangedBytes: number): Routine<true> {
     yield* writeDerivedFile(made.path(LOG_SUFFIX) + CLEANED_SUFFIX, new Uint8Array(0));
     for (let position = 0; position < unchangedBytes;) {
@@ -350,8 +352,8 @@ function* syncCleaned(made: Segment): Routine<void> {
 }
 
 /**
- * Segments that together are no larger than one may be (`Cleaner.groupSegmentsBySize`): in bytes, in
- * index entries, and in the distance from the first offset to the last.
+ * Groups segments that fit into one (Kafka's `Cleaner.groupSegmentsBySize`), by bytes, index
+ * entries and offset range.
  */
 function groupSegments(
   state: LogState,
@@ -360,7 +362,7 @@ function groupSegments(
 ): Segment[][] {
   const { segmentBytes, segmentIndexBytes, indexIntervalBytes } = state.settings;
   const entryBytes = Math.max(OFFSET_INDEX_ENTRY_BYTES, TIME_INDEX_ENTRY_BYTES);
-  // An entry is made for more bytes than this; and the largest timestamp needs a place of its own.
+  // Entries are more than `indexIntervalBytes` apart, and one is reserved for the max timestamp.
   const entriesMax = Math.max(1, Math.floor(segmentIndexBytes / entryBytes) - 1);
   const bytesMax = Math.min(segmentBytes, entriesMax * Math.max(1, indexIntervalBytes));
   const groups: Segment[][] = [];

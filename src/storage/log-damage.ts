@@ -1,5 +1,5 @@
-// Batches that have gone bad on disk, as readers meet them: up to where a damaged place goes, so that what lies behind
-// it can be read, and whether a segment has any.
+// Handles corrupt batches that readers run into. Finds the end of each damaged range, so that the
+// batches after it stay readable.
 
 import { failure, need } from "../../protocol/src/base/outcome.ts";
 import { batchSizeOf, lastOffsetOf } from "../../protocol/src/kafka/record-batch.ts";
@@ -13,7 +13,7 @@ import type { Segment } from "./segment.ts";
 
 const GONE_BAD = "the checksum of a batch is wrong";
 
-/** Reads the whole segment once, so that all of it is either known to be sound or to be damaged. */
+/** Scans the whole segment once, so that every byte is known to be either valid or damaged. */
 export function* checkSegment(state: LogState, segment: Segment): Routine<"again"> {
   const path = segment.path(LOG_SUFFIX);
   const to = segment.sizeBytes;
@@ -43,7 +43,7 @@ export function* checkSegment(state: LogState, segment: Segment): Routine<"again
   return "again";
 }
 
-/** The offset after the batch that ends at `at`; `none` when the bytes begin there. */
+/** Returns the offset after the batch that ends at `at`, or `none` if `at` is 0. */
 export function nextOffsetBefore(bytes: Uint8Array, at: number, none: number): number {
   let nextOffset = none;
   for (let before = 0; before < at; before += batchSizeOf(bytes, before)) {
@@ -53,8 +53,8 @@ export function nextOffsetBefore(bytes: Uint8Array, at: number, none: number): n
 }
 
 /**
- * The bytes at `position` are no sound batch. Remembers up to where, so that what follows can be read;
- * the fault is raised when what is asked for lies in between.
+ * Records the damaged range that starts at `position`. Raises a `corrupt` fault if it contains
+ * `offset`.
  */
 export function* skipDamage(
   state: LogState,
@@ -70,8 +70,8 @@ export function* skipDamage(
   const index = state.segments.indexOf(segment);
   const segmentEnd = index < 0 ? offset + 1 : state.endOf(index);
   const toOffset = next?.baseOffset ?? segmentEnd;
-  // What lies before is not known exactly when nothing before was read: too little rather than too
-  // much is taken for damaged.
+  // If no earlier batch was read, the range's first offset is unknown. Err on the side of a smaller
+  // range.
   const least = leastOffset === segment.baseOffset && position > 0 ? offset : leastOffset;
   const reason = (yield* isOldFormatAt(path, position, to)) ? OLD_FORMAT_REASON : GONE_BAD;
   noteDamage(state, {

@@ -1,5 +1,5 @@
-// What lies in a partition's directory when its log is opened: which files are segments and snapshots,
-// and what an interrupted deletion, compaction or replacement has left (`LogLoader` of Kafka).
+// Lists a partition directory's segments and snapshots, and cleans up after an interrupted
+// deletion, compaction or file replacement (Kafka's `LogLoader`).
 
 import type { DirectoryEntry } from "../runtime/ports.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -25,18 +25,18 @@ import {
 export type SegmentFile = { readonly baseOffset: number; readonly sizeBytes: number };
 
 export type LogFiles = {
-  /** Ascending. */
+  /** In ascending order. */
   readonly segments: readonly SegmentFile[];
   readonly snapshots: readonly number[];
-  /** Of those snapshots that have a file of them. */
+  /** Offsets of the snapshots that have a `.producers` file. */
   readonly earlierBatches: readonly number[];
-  /** Sizes of every file there is. */
+  /** Size of every file, by name. */
   readonly sizes: ReadonlyMap<string, number>;
 };
 
 /**
- * Puts the directory in order and says what is in it. Nothing has to be done when it is in order and has
- * just been `listed`, which counts with ten thousand of them.
+ * Cleans up the directory and returns its contents. With a fresh listing in `listed`, a clean
+ * directory needs no I/O, which matters with 10,000 partitions.
  */
 export function* takeStock(
   directory: string,
@@ -69,7 +69,7 @@ type FileWithOffset = {
   readonly sizeBytes: number;
 };
 
-/** The files of that kind, ascending by the offset in their names. */
+/** Returns the files with this suffix, sorted by the offset in their names. */
 function withOffsets(entries: readonly DirectoryEntry[], suffix: string): FileWithOffset[] {
   const found: FileWithOffset[] = [];
   for (const { name, isDirectory, sizeBytes } of entries) {
@@ -90,7 +90,7 @@ function hasLeftovers(entries: readonly DirectoryEntry[]): boolean {
   );
 }
 
-/** Indexes of segments, and earlier batches of snapshots, that are not there. */
+/** Returns index files without a segment, and `.producers` files without a snapshot. */
 function orphansAmong(entries: readonly DirectoryEntry[]): string[] {
   const bases = new Set(withOffsets(entries, LOG_SUFFIX).map(({ offset }) => offset));
   const indexes = INDEX_SUFFIXES.flatMap((suffix) => withOffsets(entries, suffix));
@@ -109,8 +109,8 @@ function* removeOrphans(directory: string): Routine<void> {
 }
 
 /**
- * Files set aside, half-written replacements, half-done compaction. A swap file at or behind a
- * `.cleaned` one is of a split that did not end (KAFKA-6264) and goes with it.
+ * Removes deleted, temporary and partly compacted files. A swap file at or after a `.cleaned` file
+ * belongs to an unfinished split (KAFKA-6264) and is removed too.
  */
 function* removeTemporaryFiles(
   directory: string,
@@ -125,17 +125,17 @@ function* removeTemporaryFiles(
       name.endsWith(TEMPORARY_SUFFIX) ||
       (name.endsWith(SWAP_SUFFIX) && leadingOffset(name) >= firstCleaned),
   );
-  // The `.cleaned` files last: while they are there, the swap files beside them are known for void.
+  // Remove `.cleaned` files last, since they're what marks those swap files as invalid.
   for (const name of [...useless, ...cleaned]) yield* unlinkIfThere(`${directory}/${name}`);
 }
 
-/** The offset that a name begins with; beyond all others when it begins with none. */
+/** Returns the offset at the start of a name, or `Infinity`. */
 function leadingOffset(name: string): number {
   const offset = offsetOfFileName(name.slice(0, 20), "");
   return offset ?? Infinity;
 }
 
-/** Segments that a finished compaction was to replace go; its output takes their names. */
+/** Completes interrupted swaps: removes the replaced segments and renames the compacted ones. */
 function* finishSwaps(directory: string): Routine<void> {
   const entries = yield* disk("list", { path: directory });
   const swapped = withOffsets(entries, LOG_SUFFIX + SWAP_SUFFIX);

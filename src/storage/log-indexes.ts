@@ -1,5 +1,5 @@
-// Getting at the indexes of a segment: from memory, from the cache, from the index files, or, when
-// these are missing or no use, from the segment itself.
+// Loads and writes a segment's offset and time indexes. Tries memory, the cache and the index
+// files, in that order, and finally rebuilds them from the segment.
 
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk } from "../runtime/routine.ts";
@@ -18,7 +18,10 @@ import type { SegmentIndexes } from "./segment.ts";
 import { Segment } from "./segment.ts";
 import { decodeTimeIndex } from "./time-index.ts";
 
-/** Kafka's own limit is `segment.index.bytes`, an int of 10 MiB by default; files may be of any time. */
+/**
+ * Well above the 10 MiB default of `segment.index.bytes`, since older settings may have been
+ * higher.
+ */
 const INDEX_FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 export function* indexesOf(state: LogState, segment: Segment): Routine<SegmentIndexes> {
@@ -29,14 +32,14 @@ export function* indexesOf(state: LogState, segment: Segment): Routine<SegmentIn
     onDisk !== null && (yield* isRightFor(segment, onDisk))
       ? onDisk
       : yield* rebuildIndexes(state, segment);
-  // Compaction has been here meanwhile: whoever asked finds out and asks again.
+  // Compaction replaced the segment meanwhile. The caller notices and retries.
   if (segment.isReplaced) return indexes;
   state.indexCache.put(segment.path(LOG_SUFFIX), indexes);
   segment.maxTimestamp ??= indexes.times.lastTimestamp;
   return indexes;
 }
 
-/** Null when either file is missing or cannot be right. */
+/** Returns null if either file is missing or invalid. */
 export function* readIndexes(segment: Segment): Routine<SegmentIndexes | null> {
   const offsetBytes = yield* readSmallFile(segment.path(OFFSET_INDEX_SUFFIX), INDEX_FILE_BYTES_MAX);
   const timeBytes = yield* readSmallFile(segment.path(TIME_INDEX_SUFFIX), INDEX_FILE_BYTES_MAX);
@@ -47,9 +50,9 @@ export function* readIndexes(segment: Segment): Routine<SegmentIndexes | null> {
 }
 
 /**
- * An index may be well formed and still of another file. One look at the batch that its last entry
- * points at tells. A segment that has bytes has a largest timestamp, so its time index has an entry,
- * unless no record has a timestamp; then looking at the segment itself costs little in the long run.
+ * A well-formed index may still belong to another file, so check the batch that its last entry
+ * points to. An empty time index for a non-empty segment is also rejected. That's only legitimate
+ * if no record has a timestamp, and then the rebuild is an acceptable cost.
  */
 function* isRightFor(segment: Segment, { offsets, times }: SegmentIndexes): Routine<boolean> {
   if (segment.sizeBytes > 0 && times.size === 0) return false;
@@ -64,10 +67,10 @@ function* isEntryRight(segment: Segment, position: number, lastOffset: number): 
   return header.length === recordsAt && lastOffsetOf(header) === lastOffset;
 }
 
-/** Reads the headers of the whole segment, on the near and on the far side of damaged places. */
+/** Rebuilds the indexes from the segment's batch headers, skipping damaged ranges. */
 function* rebuildIndexes(state: LogState, segment: Segment): Routine<SegmentIndexes> {
   const { directory, baseOffset, sizeBytes: to } = segment;
-  // Apart from the segment, whose indexes others may ask for meanwhile.
+  // Build on a copy, since other readers may ask for the segment's indexes meanwhile.
   const draft = new Segment(directory, baseOffset, to, segment.createdMs);
   const indexes = draft.startIndexes();
   yield* walkBatches(draft, 0, state.boundsOf(segment), (bytes, at, position) => {
@@ -87,13 +90,13 @@ function* rebuildIndexes(state: LogState, segment: Segment): Routine<SegmentInde
   segment.maxTimestamp = draft.maxTimestamp;
   segment.entriesOnDisk = -1;
   segment.rebuilders += 1;
-  // What cannot be written is kept in memory: a full disk must not stop reads.
+  // A full disk must not block reads, so the indexes stay in memory if the write fails.
   yield* attempt(writeIndexes(segment, indexes));
   segment.rebuilders -= 1;
   return indexes;
 }
 
-/** Writes both index files if they have grown since they were written last. */
+/** Writes both index files if they've changed since the last write. */
 export function* writeIndexes(segment: Segment, { offsets, times }: SegmentIndexes): Routine<void> {
   const entries = offsets.size + times.size;
   if (segment.entriesOnDisk === entries) return;

@@ -1,6 +1,5 @@
-// Opening a log: what is in the directory, where reading has to begin, and what the log then knows of
-// itself. After a clean stop that is a look at the last segment's end; after any other, everything
-// from the recovery point on is read and checked (log-recovery.ts).
+// Creates or opens a log. After a clean shutdown, opening only checks the end of the last segment.
+// After an unclean one, it checks everything from the recovery point on (recovery.ts).
 
 import { failure, need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -50,7 +49,7 @@ import { TRANSACTION_INDEX_ENTRY_BYTES } from "./transaction-index.ts";
 
 export type OpenedLog = { readonly state: LogState; readonly report: RecoveryReport };
 
-/** A new log in a directory of its own, with its names on disk. */
+/** Creates an empty log in a new directory, and syncs its file names. */
 export function* createLog(options: LogOptions): Routine<LogState> {
   const state = new LogState(options);
   yield* disk("makeDirectory", { path: state.directory });
@@ -83,7 +82,7 @@ export function* openLog(options: OpenOptions): Routine<OpenedLog> {
   return { state, report: settle(state, trusting, recovery) };
 }
 
-/** Whoever began the last segment may have been killed before its name was on disk. */
+/** The process that created the last segment may have been killed before syncing its name. */
 function oweLastName({ segments, owedNames }: LogState, options: OpenOptions): void {
   const { baseOffset, sizeBytes } = segments.at(-1)!;
   const isKnown = options.cleanStart ? sizeBytes > 0 : options.recoveryPoint > baseOffset;
@@ -117,10 +116,10 @@ function* recover(
   const { cleanStart, nowMs } = options;
   state.logStartOffset = Math.max(options.logStartOffset, state.segments[0]!.baseOffset);
   const start = yield* whereToStart(state, options, recovery, epochsFound);
-  // What follows is read again, so that the epochs tell of what is there and of nothing else.
+  // The scan rebuilds the later epochs from the batches that actually survived.
   state.epochs.truncateFromEnd(start.offset);
-  // After a clean stop the newest snapshot is of the very end. After any other it may tell of batches
-  // that have not survived, unless it is of the part that is known to be on disk.
+  // After a clean shutdown, the newest snapshot matches the log's end. Otherwise it may include
+  // lost batches, so only a snapshot within the synced part is safe.
   const snapshotMax = cleanStart ? Number.MAX_SAFE_INTEGER : start.offset;
   recovery.rebuiltFiles.push(...(yield* loadSnapshot(state, snapshotMax, nowMs)));
   if (state.producers.endOffset < start.offset) yield* replayProducers(state, start.offset, nowMs);
@@ -159,7 +158,7 @@ function settle(state: LogState, options: OpenOptions, recovery: Recovery): Reco
   };
 }
 
-/** Where there is a segment, the name of its directory is on disk. */
+/** Syncs the parent first, so that a segment's existence implies that its directory is durable. */
 function* addFirstSegment(state: LogState, baseOffset: number, nowMs: number): Routine<void> {
   yield* disk("syncDirectory", { path: parentOf(state.directory) });
   const segment = new Segment(state.directory, baseOffset, 0, nowMs);
@@ -173,7 +172,7 @@ function* addFirstSegment(state: LogState, baseOffset: number, nowMs: number): R
   state.producers.clear(baseOffset);
 }
 
-/** A directory of another topic of the same name must not be taken for this one's. */
+/** Refuses a directory that belongs to another topic with the same name. */
 function* checkTopicId(state: LogState, files: LogFiles): Routine<void> {
   const { topicId } = state;
   if (topicId === null) return;
@@ -193,13 +192,13 @@ function* checkTopicId(state: LogState, files: LogFiles): Routine<void> {
       );
     }
   }
-  // Also where there is no room for it: the log opens.
+  // Best effort, so that the log opens on a full disk too.
   yield* attempt(writeTopicId(state, topicId));
 }
 
 /**
- * Synced: where a power cut had taken the id and left records, a topic that was made anew under the same name would
- * take them for its own.
+ * Syncs the file. If a power failure lost the ID but kept the records, a new topic with the same
+ * name would adopt them.
  */
 function* writeTopicId(state: LogState, topicId: string): Routine<void> {
   const path = state.path(PARTITION_METADATA_FILE);
@@ -207,7 +206,7 @@ function* writeTopicId(state: LogState, topicId: string): Routine<void> {
   yield* disk("datasync", { path });
 }
 
-/** False when the epochs must be read from the batches: the checkpoint is missing or no use. */
+/** Returns false if the checkpoint is missing or invalid, so the epochs must be rebuilt. */
 function* loadEpochs(state: LogState, files: LogFiles, rebuiltFiles: string[]): Routine<boolean> {
   const size = files.sizes.get(LEADER_EPOCH_FILE);
   const path = state.path(LEADER_EPOCH_FILE);
@@ -236,7 +235,7 @@ function* rebuildEpochs(state: LogState, recovery: Recovery): Routine<void> {
   }
 }
 
-/** The first batch to be read and checked. */
+/** Returns the first batch that recovery has to check. */
 function* whereToStart(
   state: LogState,
   options: OpenOptions,
@@ -261,8 +260,8 @@ function startOf(segment: Segment, index: number): ScanStart {
 }
 
 /**
- * The last batch at or below `offsetMax` that the index files know of, if these are in order. The
- * segment then has its indexes up to there.
+ * Returns the last indexed batch below `offsetMax` and loads the segment's indexes up to it.
+ * Returns null if the index files are unusable.
  */
 function* startByIndex(
   segment: Segment,
@@ -272,7 +271,7 @@ function* startByIndex(
   const indexes = yield* readIndexes(segment);
   if (indexes === null) return null;
   const { offsets, times } = indexes;
-  // Before `offsetMax`, so that no snapshot of there is begun with: what it has no room for lies before it.
+  // Start below `offsetMax` to rule out a snapshot taken there, which may lack earlier batches.
   const slot = offsets.floor(offsetMax - 1);
   if (slot < 0 || times.size === 0) return null;
   const lastOffset = offsets.offsetAt(slot);

@@ -1,5 +1,5 @@
-// The producer states of a log and their snapshot files: which snapshot to begin with, replaying the
-// batches after it, writing new ones and removing those of no more use.
+// Manages a log's producer snapshot files: loads the best one, replays the batches after it, writes
+// new ones and deletes old ones.
 
 import type { Routine } from "../runtime/routine.ts";
 import { walkBatches } from "./batch-scan.ts";
@@ -10,17 +10,17 @@ import { markerOf } from "./log-transactions.ts";
 import { SNAPSHOT_BYTES_MAX } from "./producer-snapshot.ts";
 import { SMALL_SEGMENT_BYTES } from "./segment.ts";
 
-/** Four batches of each producer that a snapshot may hold. */
+/** Room for four earlier batches of every producer in a snapshot. */
 const EARLIER_BYTES_MAX = 3 * SNAPSHOT_BYTES_MAX;
 
-/** The newest is what a start begins with; the others are there in case it is damaged. */
+/** Startup uses the newest. The others are fallbacks in case it's corrupt. */
 const SNAPSHOTS_KEPT = 3;
-/** Of those that a start after a crash can begin with: the checkpoint file may be of a segment earlier. */
+/** Snapshots kept for crash recovery. Two, because the checkpoint file may lag by a segment. */
 const SETTLED_KEPT = 2;
 
 /**
- * Makes the states those of offset `end`: the newest usable snapshot at or below it, and the batches
- * from there on. Says which snapshots were no use.
+ * Rebuilds the producer states as of offset `end`, from the newest usable snapshot and the batches
+ * after it. Returns the paths of unusable snapshots.
  */
 export function* loadProducers(state: LogState, end: number, nowMs: number): Routine<string[]> {
   const unusable = yield* loadSnapshot(state, end, nowMs);
@@ -28,7 +28,9 @@ export function* loadProducers(state: LogState, end: number, nowMs: number): Rou
   return unusable;
 }
 
-/** The newest usable snapshot at or below `atMost`; empty states from the log's start without one. */
+/**
+ * Loads the newest usable snapshot at or below `atMost`, or else resets to the log start offset.
+ */
 export function* loadSnapshot(state: LogState, atMost: number, nowMs: number): Routine<string[]> {
   const unusable: string[] = [];
   for (const offset of state.snapshots.filter((each) => each <= atMost).reverse()) {
@@ -51,7 +53,7 @@ function* loadEarlierBatches(state: LogState, offset: number, snapshot: Uint8Arr
   if (bytes !== null) state.producers.loadEarlier(bytes, snapshot);
 }
 
-/** Tells the states of the batches up to `end` that they do not know of. Headers only. */
+/** Replays batch headers up to `end` into the producer states. */
 export function* replayProducers(state: LogState, end: number, nowMs: number): Routine<void> {
   const { producers } = state;
   const from = producers.endOffset;
@@ -69,18 +71,18 @@ export function* replayProducers(state: LogState, end: number, nowMs: number): R
 }
 
 /**
- * Writes the states as they are, unless that has been done. Its checksum tells whether it is whole. `isSegmentEnd`: the
- * next batch goes to another segment.
+ * Writes a snapshot of the current states, unless there already is one. It isn't synced, since its
+ * CRC reveals a partial write. Set `isSegmentEnd` when rolling.
  */
 export function* takeSnapshot(state: LogState, isSegmentEnd = false): Routine<void> {
   const offset = state.producers.endOffset;
   const isEmpty = offset === state.segments[0]?.baseOffset;
-  // One that was taken before the segment ended may do without earlier batches that are needed now.
+  // A snapshot taken before the roll may have omitted earlier batches that are needed now.
   const isComplete = !isSegmentEnd || state.earlierBatches.has(offset);
   if (isEmpty || (state.snapshots.at(-1) === offset && isComplete)) return;
   yield* forgetSnapshots(state, (each) => each >= offset);
   const snapshot = state.producers.snapshot();
-  // Before the snapshot that it belongs to: where that is there, this one is as well.
+  // Write the companion file first, so that it exists whenever its snapshot does.
   if (isSegmentEnd || !areReadAnyway(state)) yield* writeEarlierBatches(state, offset, snapshot);
   yield* writeDerivedFile(state.snapshotPath(offset), snapshot);
   state.snapshots.push(offset);
@@ -89,8 +91,8 @@ export function* takeSnapshot(state: LogState, isSegmentEnd = false): Routine<vo
 }
 
 /**
- * A start after a crash reads the segment with the recovery point again, often from its first batch on. Later snapshots
- * are no use then, and with no other one it would read the whole log.
+ * Crash recovery rescans the segment with the recovery point, often from its start, and can't use
+ * later snapshots. Without an earlier one, it would have to read the whole log.
  */
 function settledSnapshots({ snapshots, segments, recoveryPoint }: LogState): number[] {
   const start = segments.findLast(({ baseOffset }) => baseOffset <= recoveryPoint)?.baseOffset ?? 0;
@@ -98,9 +100,9 @@ function settledSnapshots({ snapshots, segments, recoveryPoint }: LogState): num
 }
 
 /**
- * Whether every start that begins with a snapshot of this moment reads all batches that are remembered: small
- * segments are read whole, and after a crash so is the one that the snapshot lies in. It then recalls them, and a
- * thousand small logs are stopped and started without a file more each.
+ * Whether a startup from this snapshot would reread all remembered batches anyway, because they're
+ * all in a small active segment. Skipping the companion file then saves one file per log when
+ * thousands of small logs stop and start.
  */
 function areReadAnyway({ active, producers }: LogState): boolean {
   return (
@@ -119,7 +121,7 @@ function* writeEarlierBatches(
   yield* writeDerivedFile(state.earlierBatchesPath(offset), bytes);
 }
 
-/** Removes snapshot files. True when there were any. */
+/** Deletes the matching snapshots. Returns true if there were any. */
 export function* forgetSnapshots(
   state: LogState,
   isForgotten: (offset: number) => boolean,

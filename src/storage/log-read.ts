@@ -1,9 +1,8 @@
-// Reading whole batches from a log by offset. One disk operation when the reader goes on where it
-// stopped, a second one for a batch larger than was asked for; the index is used otherwise.
+// Reads whole batches from a log by offset. A reader that continues where it stopped needs one disk
+// read, or two for an oversized batch. Other readers go through the index.
 //
-// Reads may run beside the log's one writer: a segment may be set aside between two answers of the
-// disk. Its file is then not found, and the read begins anew with what the log is by then. So it does
-// when compaction has put another in its place.
+// Reads run concurrently with the log's writer, so retention or compaction may remove a segment
+// between two disk operations. The read then restarts against the current log.
 //
 // Hot: once per fetched partition.
 
@@ -30,13 +29,13 @@ import type { DamagedRange } from "./log-types.ts";
 import type { LogState } from "./log-state.ts";
 import type { Segment } from "./segment.ts";
 
-/** Whoever asks for a few bytes gets what one look at the disk brings. */
+/** Reading less than this saves nothing. */
 const READ_BYTES_MIN = 4096;
 
-/** Closed segments up to this size are walked from their beginning, without their index files. */
+/** Closed segments up to this size are scanned from the start instead of loading their indexes. */
 const NO_INDEX_BYTES = 64 * 1024;
 
-/** A log changes its segments seldom; a read that finds it changed so often has met a bug. */
+/** Segments rarely change, so this many restarts indicate a bug. */
 const ATTEMPTS_MAX = 8;
 
 const NOTHING = new Uint8Array(0);
@@ -44,13 +43,16 @@ const NOTHING = new Uint8Array(0);
 export type ReadRequest = {
   readonly offset: number;
   readonly maxBytes: number;
-  /** Exclusive: no batch that reaches it is returned. */
+  /** Exclusive upper bound. A batch that reaches it isn't returned. */
   readonly end: number;
-  /** The first batch is returned even when it is larger than `maxBytes`. */
+  /** Return the first batch even if it's larger than `maxBytes`. */
   readonly wholeFirstBatch: boolean;
 };
 
-/** Whole batches; others may have the same buffer, see `SharedReads`. The first one holds `offset`, or is the next. */
+/**
+ * Returns whole batches, from the one at or after `offset`. The buffer may be shared
+ * (`SharedReads`).
+ */
 export function* readBatches(state: LogState, request: ReadRequest): Routine<Uint8Array> {
   for (let attempts = 1; ; attempts++) {
     checkRange(state, request.offset);
@@ -64,8 +66,8 @@ export function* readBatches(state: LogState, request: ReadRequest): Routine<Uin
 }
 
 /**
- * Behind headers that compaction has left of a segment, what follows them in the next: a reader that gets
- * no record takes that for the end of what there is, as a Java consumer's poll does.
+ * If compaction has left only empty batches, continues into the next segment. A Java consumer's
+ * poll would treat a response without records as the end of the data.
  */
 function* withRecords(
   state: LogState,
@@ -82,14 +84,14 @@ function* withRecords(
     if (next === undefined || maxBytes <= 0) break;
     offset = next;
     const rest = yield* attempt(readFrom(state, { ...request, offset, maxBytes }));
-    // What keeps it from being read is told to whoever goes on there.
+    // The next fetch from this offset reports the fault.
     if (!rest.ok || rest.value.byteLength === 0) break;
     read = rest.value;
   }
   return inOne(parts);
 }
 
-/** Undefined: there are records among the batches. */
+/** Returns the offset after the batches if all are empty, otherwise undefined. */
 function behindHeaders(batches: Uint8Array): number | undefined {
   let offset = 0;
   for (let at = 0; at < batches.byteLength; at += batchSizeOf(batches, at)) {
@@ -116,17 +118,17 @@ function* readFrom(state: LogState, request: ReadRequest): Routine<Uint8Array> {
   const damage = state.damageAt(request.offset);
   if (damage !== undefined) tellOfDamage(damage);
   const { segments } = state;
-  // Behind the last batch of a segment the next one goes on.
+  // If the offset is past a segment's last batch, continue with the next segment.
   for (let at = Math.max(state.segmentAt(request.offset), 0); at < segments.length; at++) {
     const segment = segments[at]!;
     if (segment.baseOffset >= end) break;
     const read = yield* readSegment(state, segment, { ...request, end });
-    // More is known of the segment now: which of its places are damaged.
+    // The read found damage or a replaced segment, so start over.
     if (read === "again") return yield* readFrom(state, request);
     if (read !== null) return read;
     if (!segment.isTrusted(0, segment.sizeBytes)) {
-      // It ends before the offset. So it may after compaction; or the base offset of its last batch has gone bad, which
-      // no checksum covers.
+      // The segment ends before the offset. Either compaction left a gap, or the last batch's base
+      // offset is corrupt, which the CRC doesn't cover.
       yield* checkSegment(state, segment);
       return yield* readFrom(state, request);
     }
@@ -143,7 +145,7 @@ function tellOfDamage({ path, fromPosition, reason }: DamagedRange): never {
   throw new FaultRaised(failure("corrupt", `${path} from byte ${fromPosition}: ${reason}`));
 }
 
-/** Null when every batch of the segment ends below the offset. */
+/** Returns null if every batch in the segment ends below the offset. */
 function* readSegment(
   state: LogState,
   segment: Segment,
@@ -161,7 +163,7 @@ function* readSegment(
     const length = Math.min(wanted, limit - position);
     const bytes = yield* readStretch(state, segment, position, length, isExact);
     if (segment.isReplaced) return "again";
-    // Cut off meanwhile, or shorter than it was: then nothing can be told of the rest.
+    // The segment was truncated during the read.
     if (bytes.length < length && segment.sizeBytes < position + length) return NOTHING;
     const at = skipBelow(bytes, offset, limit - position);
     if (at >= 0 && isWholeAt(bytes, at)) {
@@ -181,13 +183,13 @@ function* readSegment(
   return null;
 }
 
-/** A device has dropped what it could not write, or somebody has cut the file. */
+/** The device dropped a write, or something outside Gofka truncated the file. */
 function shortened(segment: Segment, endsAt: number): Fault {
   const path = segment.path(LOG_SUFFIX);
-  return failure("corrupt", `${path} ends at byte ${endsAt}, and had ${segment.sizeBytes}`);
+  return failure("corrupt", `${path} ends at byte ${endsAt}, but had ${segment.sizeBytes}`);
 }
 
-/** From the file, or what another reader has just read of it. */
+/** Reads from the file, or reuses bytes that another reader just read. */
 function* readStretch(
   { sharedReads, readCrowd }: LogState,
   segment: Segment,
@@ -196,7 +198,7 @@ function* readStretch(
   isExact: boolean,
 ): Routine<Uint8Array> {
   const path = segment.path(LOG_SUFFIX);
-  // Where one begins with half a batch nobody else will.
+  // Only reads that start at a known batch boundary are worth sharing.
   const found = isExact ? sharedReads.find(segment, position, length) : undefined;
   if (found !== undefined) {
     readCrowd.shared();
@@ -206,7 +208,7 @@ function* readStretch(
   const isWanted = isExact && readCrowd.reads(position, length);
   const { changes } = sharedReads;
   const bytes = yield* disk("read", { path, position, length });
-  // What was cut off, or replaced, while it was being read must not be found afterwards.
+  // Don't cache bytes that were truncated or replaced during the read.
   if (isWanted && sharedReads.changes === changes) {
     yield* retain(bytes);
     sharedReads.keep(segment, position, bytes);
@@ -219,7 +221,7 @@ function* readStretch(
 
 type Stretch = { readonly position: number; readonly limit: number; readonly isExact: boolean };
 
-/** The part of the segment that is worth reading. */
+/** Returns the byte range of the segment to read. */
 function* stretchOf(
   state: LogState,
   segment: Segment,
@@ -246,8 +248,8 @@ function* stretchOf(
 }
 
 /**
- * Where the batch begins that holds `offset` or is the next after it. When the bytes end or make no
- * sense before that, the complement of where to look next; a large batch may end far behind them.
+ * Returns the position of the batch at or after `offset`. If the bytes end or are invalid before
+ * that, returns the bitwise complement of where to look next, which may be far past their end.
  */
 function skipBelow(bytes: Uint8Array, offset: number, bytesLeft: number): number {
   let at = 0;
@@ -265,7 +267,9 @@ function isWholeAt(bytes: Uint8Array, at: number): boolean {
   return batchSizeAt(bytes, at) > 0;
 }
 
-/** How many bytes the batch at `at` needs, its header at least; 0 when there can be none. */
+/**
+ * Returns the bytes needed for the batch at `at`, at least a header, or 0 if it can't be a batch.
+ */
 function sizeFrom(bytes: Uint8Array, at: number, bytesLeft: number): number {
   if (bytesLeft - at < recordsAt) return bytesLeft === at ? recordsAt : 0;
   if (bytes.length - at < recordsAt) return recordsAt;
@@ -274,7 +278,7 @@ function sizeFrom(bytes: Uint8Array, at: number, bytesLeft: number): number {
   return size > bytesLeft - at ? 0 : size;
 }
 
-/** As many of the batches as may be returned, checked if they have not been before. */
+/** Returns as many batches as the request allows, and validates those not yet trusted. */
 function* takeBatches(
   state: LogState,
   segment: Segment,
@@ -302,7 +306,7 @@ function* takeBatches(
       }
       segment.trust(from, from + size);
     }
-    // Only now: what an unchecked header says of its last offset may be wrong.
+    // Check this after validation, since an unchecked header's last offset may be wrong.
     if (lastOffsetOf(bytes, at) >= end) break;
     nextOffset = lastOffsetOf(bytes, at) + 1;
     at += size;
@@ -313,9 +317,9 @@ function* takeBatches(
 }
 
 /**
- * Whether the fields that no checksum covers are not what they should be. Compaction leaves gaps, and
- * so does a header that has gone bad, this one or the one before; of an epoch the checkpoint may be
- * wrong as well.
+ * Whether the fields outside the CRC look suspicious. A gap may come from compaction or from a
+ * corrupt header, here or in the previous batch. An epoch mismatch may also be the checkpoint's
+ * fault.
  */
 function isOdd(state: LogState, bytes: Uint8Array, at: number, expectedOffset: number): boolean {
   const baseOffset = baseOffsetOf(bytes, at);

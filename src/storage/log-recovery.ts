@@ -1,18 +1,17 @@
-// Reading the end of a log after a stop that may not have been clean, and deciding what it is worth.
-// Batches are checked one by one from where all is known to be on disk. At the first that is not in
-// order there are two cases:
+// Checks the tail of a log batch by batch, starting from the last point known to be on disk. An
+// invalid batch is one of two things:
 //
-//   torn     It lies at or behind the recovery point, and nothing whole follows, or what is there
-//            looks like a write that never reached the disk: it was never promised to anyone. The
-//            log is cut before it, the bytes are counted. Where other nodes have copies that is all that
-//            lies at or behind the recovery point.
-//   damaged  It lies below the recovery point, or whole batches follow it, or it is the last one and
-//            whole but for a few bytes: what was on disk has gone bad. The bytes are kept and never
-//            served; the log goes on behind them.
+// - Torn: it's at or after the recovery point, and either nothing valid follows or it looks like a
+//   write that never reached the disk. It was never acknowledged as durable, so the log is
+//   truncated there. With replicas, anything invalid at or after the recovery point counts as torn.
+// - Damaged: it's below the recovery point, or valid batches follow, or it's the last batch and
+//   only a few bytes are wrong. The bytes are kept but never served, and the log continues after
+//   them.
 //
-// A power cut may also take the end of a segment and leave the next one. Then the log is cut there, unless it may have
-// gaps: Kafka's compaction leaves such a place as well, and what lies behind may be all there is. It is only noted, and a
-// follower has the rest sent anew.
+// A power failure can also lose the end of one segment and keep the next. The log is then truncated
+// there, unless it may have gaps: Kafka's compaction leaves the same pattern, and the later
+// segments may be the only copy. In that case the offset is only recorded, and a follower refetches
+// from it.
 
 import type { Routine } from "../runtime/routine.ts";
 import { attempt, disk } from "../runtime/routine.ts";
@@ -41,19 +40,19 @@ import { looksRotten, looksUnwritten } from "./lost-write.ts";
 import { endOfOldFormat, isOldFormatAt, OLD_FORMAT_REASON } from "./old-format.ts";
 import { Segment } from "./segment.ts";
 
-/** How much of a damaged place is looked at to tell a lost write from anything else. */
+/** Bytes to examine when telling a lost write from corruption. */
 const LOOK_BYTES_MAX = 1024 * 1024;
 
 export type ScanStart = {
-  /** Of `state.segments`. */
+  /** Index into `state.segments`. */
   readonly index: number;
   readonly position: number;
-  /** The offset of the first record there; no batch from there on may begin below it. */
+  /** Offset of the first record at that position, and the lower bound for all later batches. */
   readonly offset: number;
 };
 
 export type RecoveryOptions = {
-  /** Everything below was synced, as far as the checkpoint knows. */
+  /** According to the checkpoint, everything below this offset was synced. */
   readonly recoveryPoint: number;
   readonly cleanStart: boolean;
   readonly hasCopies?: boolean;
@@ -66,20 +65,26 @@ export class Recovery {
   tornSegments = 0;
   readonly damaged: DamagedRange[] = [];
   readonly rebuiltFiles: string[];
-  /** A batch is of an earlier epoch than the checkpoint says: the checkpoint is of another log. */
+  /**
+   * Set if a batch has a lower epoch than the checkpoint says, so the checkpoint is from another
+   * log.
+   */
   epochsContradicted = false;
-  /** The offset after the last batch, so far. */
+  /** The offset after the last batch scanned so far. */
   nextOffset = 0;
 
   private readonly state: LogState;
   private readonly options: RecoveryOptions;
-  /** What the checkpoint says, also of batches that are read again. */
+  /** The checkpoint's epochs, including those of the batches being rescanned. */
   private readonly knownEpochs: LeaderEpochCache;
   private epoch = -1;
-  /** The segment has batches of transactions that the producer states knew of already. */
+  /**
+   * Whether the current segment has transactional batches that the producer snapshot already
+   * covers.
+   */
   private hasUntold = false;
 
-  /** `state.epochs` are those of the checkpoint. */
+  /** `state.epochs` must still hold the checkpoint's entries. */
   constructor(state: LogState, options: RecoveryOptions, rebuiltFiles: string[]) {
     this.state = state;
     this.rebuiltFiles = rebuiltFiles;
@@ -87,7 +92,7 @@ export class Recovery {
     this.knownEpochs = new LeaderEpochCache(state.epochs.entries);
   }
 
-  /** Walks to the end of the log. The last segment is then fit to be appended to. */
+  /** Scans to the end of the log and leaves the last segment ready for appends. */
   *run(start: ScanStart): Routine<void> {
     const { segments } = this.state;
     this.nextOffset = start.offset;
@@ -111,7 +116,7 @@ export class Recovery {
     yield* this.closeScanned(start.index);
   }
 
-  /** The segment before ends too early, and nothing says that its end was on disk. */
+  /** Whether there's a gap before this segment that isn't known to have been synced. */
   private endedTooEarly(segment: Segment): boolean {
     const { cleanStart, recoveryPoint } = this.options;
     return !cleanStart && segment.baseOffset > this.nextOffset && this.nextOffset >= recoveryPoint;
@@ -122,7 +127,7 @@ export class Recovery {
     state.unsureFrom = Math.min(state.unsureFrom, this.nextOffset);
   }
 
-  /** One segment, over damaged places if need be. True when the log has been cut in it. */
+  /** Scans one segment, skipping damaged ranges. Returns true if it truncated the log. */
   private *walk(index: number, from: number): Routine<boolean> {
     const segment = this.state.segments[index]!;
     if (from === 0) segment.startIndexes();
@@ -154,7 +159,7 @@ export class Recovery {
     return false;
   }
 
-  /** Where the first batch stands that is not in order. */
+  /** Returns the position of the first invalid batch. */
   private *scan(segment: Segment, from: number): Routine<number> {
     const { state } = this;
     const { cleanStart, recoveryPoint } = this.options;
@@ -194,10 +199,10 @@ export class Recovery {
     return result.position;
   }
 
-  /** `batchFollows`: in the same segment. */
+  /** `batchFollows` says whether a valid batch follows in the same segment. */
   private *isTorn(index: number, position: number, batchFollows: boolean): Routine<boolean> {
     const { recoveryPoint, cleanStart, hasCopies } = this.options;
-    // After a clean stop every byte had been synced: there are no torn writes.
+    // A clean shutdown syncs every byte, so it leaves no torn writes.
     if (cleanStart || this.nextOffset < recoveryPoint) return false;
     if (hasCopies === true) return true;
     const isLast = !batchFollows && !(yield* this.batchFollowsIn(index + 1));
@@ -254,19 +259,19 @@ export class Recovery {
     if (next === null && index === state.segments.length - 1) yield* this.startBehind(toOffset);
   }
 
-  /** An offset that nothing which was lost can have reached: none must be given out twice. */
+  /** Returns an offset past all the damaged records, so that no offset is assigned twice. */
   private *knownEnd(segment: Segment, position: number): Routine<number> {
     const { recoveryPoint, cleanStart } = this.options;
     const lastSnapshot = cleanStart ? (this.state.snapshots.at(-1) ?? 0) : 0;
     const path = segment.path(LOG_SUFFIX);
     const header = yield* disk("read", { path, position, length: recordsAt });
     const isThere = header.length === recordsAt;
-    // Either of the two may have gone bad; leaving offsets out does no harm.
+    // Either field may be corrupt. Take the larger, since skipping offsets is harmless.
     const records = isThere ? Math.max(1, recordCountOf(header), lastOffsetDeltaOf(header) + 1) : 1;
     return Math.max(recoveryPoint, lastSnapshot, this.nextOffset + records);
   }
 
-  /** Bytes that may not be touched are at the end of the last segment: what comes goes into another. */
+  /** Starts a new segment, because the last one ends in damaged bytes that must be preserved. */
   private *startBehind(offset: number): Routine<void> {
     const { state } = this;
     const segment = new Segment(state.directory, offset, 0, this.options.nowMs);
@@ -275,7 +280,7 @@ export class Recovery {
     state.segments.push(segment);
   }
 
-  /** The log ends at `position` of this segment. What lies behind goes, the hindmost first. */
+  /** Truncates the log at `position` in this segment. Later segments are deleted newest first. */
   private *cut(index: number, position: number): Routine<void> {
     const { state } = this;
     const segment = state.segments[index]!;
@@ -285,7 +290,7 @@ export class Recovery {
       this.tornSegments += 1;
       for (const suffix of SEGMENT_SUFFIXES) yield* unlinkIfThere(gone.path(suffix));
     }
-    // Index files may tell of what is cut off, and of what will then stand in its place.
+    // Stale index entries would point into the batches that replace the truncated ones.
     for (const suffix of [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
       yield* unlinkIfThere(segment.path(suffix));
     }
@@ -303,14 +308,14 @@ export class Recovery {
     state.segments.length = index + 1;
   }
 
-  /** Segments that were scanned and are not active: their indexes go to disk and to the cache. */
+  /** Writes and caches the indexes of the scanned segments, except the active one. */
   private *closeScanned(firstIndex: number): Routine<void> {
     const { state } = this;
     for (const segment of state.segments.slice(firstIndex, -1)) {
       const { indexes } = segment;
       if (indexes === undefined) continue;
       segment.sealTimes();
-      // What is on disk may be of a time before the last batches. A full disk must still open.
+      // The index files may predate the last batches. Best effort, so that a full disk still opens.
       yield* attempt(writeIndexes(segment, indexes));
       segment.indexes = undefined;
       state.indexCache.put(segment.path(LOG_SUFFIX), indexes);

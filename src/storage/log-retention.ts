@@ -1,9 +1,9 @@
-// Removing the oldest segments of a log by size, by age and below the log's start, by Kafka's rules
-// (`UnifiedLog.deleteOldSegments`): whole segments only, never past the high watermark, the active one
-// only when a new one has been begun.
+// Removes a log's oldest segments by size, age and log start offset, following Kafka's
+// `UnifiedLog.deleteOldSegments`: only whole segments, never past the high watermark, and the
+// active segment only after a roll.
 //
-// Files are renamed first and unlinked after `file.delete.delay.ms`, so that readers which are at them
-// may end.
+// Files are renamed first and unlinked after `file.delete.delay.ms`, so that running reads can
+// finish.
 
 import type { Routine } from "../runtime/routine.ts";
 import { tryDisk } from "../runtime/routine.ts";
@@ -19,8 +19,8 @@ import type { LogState } from "./log-state.ts";
 import type { Segment } from "./segment.ts";
 
 /**
- * Removes what is due, `atMost` so many segments; says how many those were. From the second on each waits
- * until the name of the one before is on disk.
+ * Removes up to `atMost` expired segments and returns the count. Each removal after the first waits
+ * for a directory sync.
  */
 export function* applyRetention(
   state: LogState,
@@ -36,7 +36,7 @@ export function* applyRetention(
   return removed + (yield* removeOldest(state, Math.min(atMost - removed, tooMuch), nowMs));
 }
 
-/** Segments that end at or below the log's start go. */
+/** Removes the segments that end at or below the log start offset. */
 export function* removeBelowStart(state: LogState, nowMs: number): Routine<number> {
   return yield* removeOldest(state, countBelowStart(state), nowMs);
 }
@@ -48,7 +48,7 @@ function countBelowStart(state: LogState): number {
   return count;
 }
 
-/** The leading segments whose latest record is older than `retention.ms`. */
+/** Counts the leading segments whose latest record is older than `retention.ms`. */
 function* countTooOld(state: LogState, nowMs: number, highWatermark: number): Routine<number> {
   const { retentionMs } = state.settings;
   if (retentionMs < 0) return 0;
@@ -62,7 +62,7 @@ function* countTooOld(state: LogState, nowMs: number, highWatermark: number): Ro
   return count;
 }
 
-/** The leading segments without which the log is still as large as `retention.bytes` allows. */
+/** Counts the leading segments that can be removed without dropping below `retention.bytes`. */
 function countTooMuch(state: LogState, highWatermark: number): number {
   const { retentionBytes } = state.settings;
   if (retentionBytes < 0) return 0;
@@ -76,14 +76,14 @@ function countTooMuch(state: LogState, highWatermark: number): number {
   return count;
 }
 
-/** An active segment that is empty stays: another would take its place at once. */
+/** An empty active segment stays, since removing it would only create another. */
 function mayGo(state: LogState, index: number, highWatermark: number): boolean {
   const segment = state.segments[index];
   if (segment === undefined || state.endOf(index) > highWatermark) return false;
   return segment !== state.active || segment.sizeBytes > 0;
 }
 
-/** The largest record timestamp, or when it was written to if its records have none. */
+/** Returns the largest record timestamp, or the last write time if there are no timestamps. */
 function* latestTimeOf(state: LogState, segment: Segment): Routine<Timestamp> {
   if (segment.maxTimestamp === undefined) yield* indexesOf(state, segment);
   const { maxTimestamp = -1 } = segment;
@@ -91,8 +91,8 @@ function* latestTimeOf(state: LogState, segment: Segment): Routine<Timestamp> {
 }
 
 /**
- * Oldest first, and each name on disk before the next goes: a crash leaves a log that starts a little
- * earlier, never one with a hole.
+ * Removes segments oldest first, syncing each rename before the next. A crash can leave a log that
+ * starts earlier, but never one with a hole.
  */
 function* removeOldest(state: LogState, count: number, nowMs: number): Routine<number> {
   if (count === 0) return 0;
@@ -112,14 +112,14 @@ function* removeOldest(state: LogState, count: number, nowMs: number): Routine<n
     yield* setAside(state, segment, nowMs);
   }
   state.epochs.truncateFromStart(state.logStartOffset);
-  // Such a snapshot tells of records that are no more; the newest one is kept whatever it tells of.
+  // Snapshots below the log start offset are obsolete, but always keep the newest.
   const newest = state.snapshots.at(-1) ?? 0;
   const { logStartOffset } = state;
   yield* forgetSnapshots(state, (offset) => offset < logStartOffset && offset !== newest);
   return count;
 }
 
-/** Renames its files, to be unlinked later. */
+/** Renames the segment's files, to be unlinked later. */
 export function* setAside(state: LogState, segment: Segment, nowMs: number): Routine<void> {
   const dueMs = nowMs + state.settings.fileDeleteDelayMs;
   const removal = state.owedNames.removed;
@@ -131,7 +131,7 @@ export function* setAside(state: LogState, segment: Segment, nowMs: number): Rou
   }
 }
 
-/** Unlinks files whose delay is over. Says how many. */
+/** Unlinks the files whose delay has passed, and returns the count. */
 export function* unlinkDue(state: LogState, nowMs: number): Routine<number> {
   const due = state.setAside.filter(({ dueMs }) => dueMs <= nowMs);
   if (due.length === 0) return 0;

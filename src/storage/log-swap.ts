@@ -1,14 +1,14 @@
-// Puts a compacted segment in the place of those it was made from, so that a crash between any two
-// operations leaves the old ones or the new one (`LocalLog.replaceSegments` and `LogLoader` of Kafka):
+// Replaces segments with their compacted version. A crash at any point leaves either the old
+// segments or the new one (Kafka's `LocalLog.replaceSegments` and `LogLoader`):
 //
-//   1. `.log.cleaned`, which is synced, becomes `.log.swap`; the directory is synced. Now it counts:
-//      an opening log finishes what follows (log-files.ts).
-//   2. The old segments' files are set aside, the first one's indexes removed; the directory is synced.
-//   3. `.log.swap` takes its name, over the first old segment; the directory is synced.
-//   4. Indexes are written. They can be made again from the log.
+//   1. Rename the synced `.log.cleaned` to `.log.swap` and sync the directory. This is the commit
+//      point: after a crash, recovery/directory-scan.ts finishes the swap.
+//   2. Mark the old files for deletion, remove the first segment's indexes, and sync the directory.
+//   3. Rename `.log.swap` over the first old segment and sync the directory.
+//   4. Write the indexes, which can be rebuilt from the log.
 //
-// Reads go on meanwhile. From 1 on they find the new segment under the name that it has at that
-// moment; who was at an old one finds `isReplaced` and begins anew.
+// Reads continue meanwhile. After step 1 they use the new segment under its current name, and a
+// read of an old segment sees `isReplaced` and restarts.
 
 import type { Fault } from "../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, need } from "../../protocol/src/base/outcome.ts";
@@ -29,7 +29,7 @@ import type { LogState } from "./log-state.ts";
 import { writeAborted } from "./log-transactions.ts";
 import type { Segment } from "./segment.ts";
 
-/** `cleaned`: with its indexes, its content on disk in the `.cleaned` file. In the write queue. */
+/** Runs in the write queue. `cleaned` must have its indexes and a synced `.cleaned` file. */
 export function* swapSegments(
   state: LogState,
   old: readonly Segment[],
@@ -38,7 +38,7 @@ export function* swapSegments(
 ): Routine<void> {
   const path = cleaned.path(LOG_SUFFIX);
   yield* disk("rename", { from: path + CLEANED_SUFFIX, to: path + SWAP_SUFFIX });
-  // Whoever meets a fault from here on does not know which of the two is on disk.
+  // After a fault from here on, it's unknown which version is on disk.
   const finished = yield* attempt(finishSwap(state, old, cleaned, nowMs));
   if (!finished.ok) raiseAsBroken(finished);
 }
@@ -66,7 +66,7 @@ function* finishSwap(
   yield* disk("syncDirectory", { path: directory });
 
   const from = cleaned.path(LOG_SUFFIX);
-  // Reads that are asked for from now on come after the rename: the disk keeps the order per path.
+  // New reads run after the rename, because the disk orders operations per path.
   cleaned.swapSuffix = "";
   state.layout += 1;
   const renamed = yield* tryDisk("rename", { from, to: cleaned.path(LOG_SUFFIX) });
@@ -74,7 +74,7 @@ function* finishSwap(
     cleaned.swapSuffix = SWAP_SUFFIX;
     need(renamed);
   }
-  // Also before another swap: an opening log takes all it finds for one (see `finishSwaps`).
+  // Must precede the next swap, since `finishSwaps` treats all swap files as a single swap.
   yield* disk("syncDirectory", { path: directory });
   const { indexes } = cleaned;
   yield* attempt(writeIndexes(cleaned, indexes!));

@@ -1,5 +1,5 @@
-// Making a log's bytes and what is derived from them safe: for the recovery point, for a clean stop,
-// for good.
+// Makes a log durable: syncs its segments, writes its derived files and advances the recovery
+// point. Also deletes a log's directory in a crash-safe way.
 
 import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -18,9 +18,9 @@ import { markSuspectTail } from "./suspect-tail.ts";
 
 const NAME_BYTES_MAX = 255;
 
-/** Every byte appended so far is on disk afterwards. */
+/** Syncs every byte appended so far. */
 export function* syncSegments(state: LogState): Routine<void> {
-  // The kernel tells of a failure once: the next sync would succeed, and lie.
+  // The kernel reports a failed sync only once, so a retry would falsely succeed.
   if (state.failedSync !== undefined) need(state.failedSync);
   for (const segment of state.segments) {
     const size = segment.sizeBytes;
@@ -36,20 +36,20 @@ export function* syncSegments(state: LogState): Routine<void> {
   if (state.owedNames.any) yield* syncNames(state);
 }
 
-/** The same, and the recovery point says so. */
+/** Syncs the segments and advances the recovery point. */
 export function* syncLog(state: LogState): Routine<void> {
   const end = state.logEndOffset;
   yield* syncSegments(state);
-  // Epochs below the recovery point are not read from the batches again.
+  // Recovery doesn't rebuild epochs below the recovery point.
   yield* writeEpochs(state);
   yield* writeAborted(state);
-  // What was cut off meanwhile stays cut off.
+  // The log may have been truncated meanwhile.
   state.recoveryPoint = Math.max(state.recoveryPoint, Math.min(end, state.logEndOffset));
 }
 
 /**
- * Somebody else has synced the files: everything below `end` is on disk. What is derived from it
- * follows, and then the recovery point.
+ * Records that the caller has synced everything below `end`. Writes the derived files, then
+ * advances the recovery point.
  */
 export function* recordSynced(state: LogState, end: number): Routine<void> {
   state.segments.forEach((segment, at) => {
@@ -60,7 +60,10 @@ export function* recordSynced(state: LogState, end: number): Routine<void> {
   state.recoveryPoint = Math.max(state.recoveryPoint, Math.min(end, state.logEndOffset));
 }
 
-/** Only if they have changed: that the log begins later than it did, an opening log sees for itself. */
+/**
+ * Writes the epoch checkpoint if it changed. A new log start alone doesn't count: opening applies
+ * it.
+ */
 export function* writeEpochs(state: LogState): Routine<void> {
   const { entries } = state.epochs;
   const known = new LeaderEpochCache(state.epochsOnDisk);
@@ -78,7 +81,7 @@ export function* writeEpochs(state: LogState): Routine<void> {
   state.epochsOnDisk = written;
 }
 
-/** Also leaves behind what makes the next start quick, if there is room for it. */
+/** Syncs, then writes the indexes and a snapshot for a fast startup if there's disk space. */
 export function* checkpointLog(state: LogState): Routine<void> {
   yield* syncLog(state);
   const { active } = state;
@@ -89,16 +92,13 @@ export function* checkpointLog(state: LogState): Routine<void> {
   yield* attempt(takeSnapshot(state));
 }
 
-/**
- * Out of sight at once, then gone. The directory is renamed first, so that a crash on the way leaves
- * nothing that could be taken for a log.
- */
+/** Deletes the log. The directory is renamed first, so a crash can't leave a partial log behind. */
 export function* removeLog(state: LogState): Routine<void> {
   for (const segment of state.segments) state.forget(segment);
   yield* removeTopicDirectory(state.directory, state.topicId);
 }
 
-/** The same for a log that could not be opened. Whose directory it is, the caller knows. */
+/** Like `removeLog`, for a log that isn't open. The caller must have checked the topic ID. */
 export function* removeTopicDirectory(directory: string, topicId: string | null): Routine<void> {
   const parent = parentOf(directory);
   const name = directory.slice(directory.lastIndexOf("/") + 1);
@@ -110,7 +110,7 @@ export function* removeTopicDirectory(directory: string, topicId: string | null)
   yield* disk("syncDirectory", { path: parent });
 }
 
-/** Also for directories whose removal was interrupted: those whose names end with `-delete`. */
+/** Deletes a directory recursively. Also used to finish interrupted `-delete` directories. */
 export function* removeLogDirectory(directory: string): Routine<void> {
   for (const { name, isDirectory } of yield* disk("list", { path: directory })) {
     const path = `${directory}/${name}`;

@@ -1,6 +1,6 @@
-// Finding records by time (KIP-79, KIP-734): the segment by its largest timestamp, the batch by the
-// time index, the record by looking into the batch. Batches of topics with LogAppendTime have one
-// timestamp for all their records.
+// Looks up records by timestamp (KIP-79, KIP-734). Finds the segment by its largest timestamp, the
+// batch through the time index, and the record by scanning the batch. With LogAppendTime, all
+// records in a batch share one timestamp.
 
 import type { Routine } from "../runtime/routine.ts";
 import { need } from "../../protocol/src/base/outcome.ts";
@@ -21,10 +21,10 @@ import type { LogState } from "./log-state.ts";
 import type { OffsetAtTime } from "./log-types.ts";
 import type { Segment } from "./segment.ts";
 
-/** A log changes its old segments seldom; a look-up that is disturbed so often has met a bug. */
+/** Old segments rarely change, so this many restarts indicate a bug. */
 const ATTEMPTS_MAX = 8;
 
-/** The first record not older than `timestamp`, if it lies below `end`. */
+/** Returns the first record at or after `timestamp`, if it's below `end`. */
 export function findTimestamp(
   state: LogState,
   timestamp: Timestamp,
@@ -33,12 +33,12 @@ export function findTimestamp(
   return undisturbed(state, () => firstNotBefore(state, timestamp, end));
 }
 
-/** The first of the records with the largest timestamp, if it lies below `end`. */
+/** Returns the first record with the largest timestamp, if it's below `end`. */
 export function findMaxTimestamp(state: LogState, end: number): Routine<OffsetAtTime | null> {
   return undisturbed(state, () => firstOfLatest(state, end));
 }
 
-/** Looks again when compaction has moved what was looked at, or retention taken it away. */
+/** Retries a lookup if compaction or retention changed the segments under it. */
 function* undisturbed<T>(state: LogState, look: () => Routine<T>): Routine<T> {
   for (let attempts = 1; ; attempts++) {
     const { layout, removals } = state;
@@ -54,7 +54,7 @@ function* firstNotBefore(
   timestamp: Timestamp,
   end: number,
 ): Routine<OffsetAtTime | null> {
-  // Retention may take segments away meanwhile; those seen here are the ones there were.
+  // Iterate over a copy, since the list can change meanwhile.
   for (const segment of [...state.segments]) {
     if (segment.baseOffset >= end) break;
     if ((yield* maxTimestampIn(state, segment)) < timestamp) continue;
@@ -78,7 +78,7 @@ function* firstOfLatest(state: LogState, end: number): Routine<OffsetAtTime | nu
     timestamp = inSegment;
     latest.push(segment);
   }
-  // One after the other: a header may tell of a later record than there is.
+  // Try each in turn, since a header's max timestamp may not match any of its records.
   for (const segment of latest) {
     const found = yield* findInSegment(state, segment, timestamp);
     if (found !== null) return found.offset < end ? found : null;
@@ -91,7 +91,7 @@ function* maxTimestampIn(state: LogState, segment: Segment): Routine<Timestamp> 
   return segment.maxTimestamp ?? -1;
 }
 
-/** Of the records that have not been deleted: what the index says may be of one that has. */
+/** Ignores records below the log start offset, which the index still includes. */
 function* maxTimestampFromStart(state: LogState, segment: Segment): Routine<Timestamp> {
   const { logStartOffset } = state;
   const { offsets } = yield* indexesOf(state, segment);

@@ -1,11 +1,13 @@
-// Which transactions of a log were aborted, so that `read_committed` readers can pass their records over
-// (`UnifiedLog.collectAbortedTransactions` of Kafka).
+// Tracks a log's aborted transactions, so that `read_committed` consumers can skip their records
+// (Kafka's `UnifiedLog.collectAbortedTransactions`).
 //
-// Each segment has an index of the transactions that were aborted by a marker in it. What was written since the
-// recovery point is read again by an opening log; the rest is in `.txnindex` files, which are therefore on disk
-// before the recovery point passes them. From the first segment with transactions on each has such a file, if only an
-// empty one. Kafka leaves out the empty ones, and versions of this program that knew no transactions took files away:
-// where one is missing and a reader needs to know, the log's headers are read once from its start.
+// Each segment indexes the transactions whose abort markers it contains. Recovery rebuilds the
+// entries above the recovery point, so the `.txnindex` files must be on disk before that point
+// passes them.
+//
+// Every segment from the first transactional one on has such a file, even if it's empty. Kafka
+// omits empty ones, and Gofka versions without transactions deleted them. If a reader needs a
+// missing file, the log's headers are scanned once from the start.
 
 import { failure, need } from "../../protocol/src/base/outcome.ts";
 import type { EndMarker } from "../../protocol/src/kafka/record-batch.ts";
@@ -30,16 +32,16 @@ import type { Segment } from "./segment.ts";
 import type { AbortedTransaction } from "./transaction-index.ts";
 import { decodeTransactionIndex, TransactionIndex } from "./transaction-index.ts";
 
-/** Four million transactions. */
+/** About four million transactions. */
 const INDEX_FILE_BYTES_MAX = 128 * 1024 * 1024;
-/** A log that changes so often while it is read is read again by the next who asks. */
+/** If the log changes during this many scans, give up and let the next request retry. */
 const WALKS_MAX = 4;
 
 const NONE: readonly AbortedTransaction[] = [];
 
-// ------------------------------------------------------------ as the log grows
+// ------------------------------------------------------------ appending
 
-/** The batch at `at` is in the segment now: what follows for its producer, and for its transaction. */
+/** Updates the producer state and transaction index for the batch at `at`, now in the segment. */
 export function noteBatch(
   state: LogState,
   segment: Segment,
@@ -58,7 +60,7 @@ export function markerOf(info: BatchInfo, bytes: Uint8Array, at: number): EndMar
   return info.isControl ? endMarkerAt(bytes, at) : undefined;
 }
 
-/** Before the recovery point moves: what lies below it is not read again. */
+/** Writes the `.txnindex` files. Call this before advancing the recovery point. */
 export function* writeAborted(state: LogState): Routine<void> {
   if (state.transactionsFrom === Infinity) return;
   for (const segment of state.segments) {
@@ -67,7 +69,7 @@ export function* writeAborted(state: LogState): Routine<void> {
     const count = aborted?.size ?? Math.max(0, segment.abortedOnDisk);
     if (segment.abortedOnDisk !== count) {
       const path = segment.path(TRANSACTION_INDEX_SUFFIX);
-      // An empty one that a power cut takes away is only looked for again.
+      // An empty file needs no sync: losing it only causes a rescan.
       if (count === 0) yield* writeDerivedFile(path, new Uint8Array(0));
       else yield* replaceFile(path, aborted!.encode());
       segment.abortedOnDisk = count;
@@ -78,7 +80,7 @@ export function* writeAborted(state: LogState): Routine<void> {
   }
 }
 
-/** What the file says of a segment that is going to be appended to, up to `end`. */
+/** Loads the entries below `end` for a segment that will be appended to. */
 export function* takeAborted(segment: Segment, end: number): Routine<void> {
   if (segment.abortedOnDisk <= 0) return;
   const index = yield* readAborted(segment);
@@ -88,7 +90,6 @@ export function* takeAborted(segment: Segment, end: number): Routine<void> {
   if (index?.size !== segment.abortedOnDisk) segment.abortedOnDisk = -1;
 }
 
-/** It is going to be told again, from the segment's first batch on. */
 export function forgetAborted(segment: Segment): void {
   segment.aborted = undefined;
   segment.isAbortedKnown = true;
@@ -101,9 +102,9 @@ function* readAborted(segment: Segment): Routine<TransactionIndex | null> {
   return bytes === null ? null : decodeTransactionIndex(segment.baseOffset, bytes);
 }
 
-// ------------------------------------------------------------ for readers
+// ------------------------------------------------------------ reading
 
-/** The aborted transactions that have records among `batches`, which were read from `offset` on. */
+/** Returns the aborted transactions with records in `batches`, which were read from `offset`. */
 export function* abortedAmong(
   state: LogState,
   offset: number,
@@ -116,7 +117,7 @@ export function* abortedAmong(
   return end < 0 ? NONE : yield* abortedBetween(state, offset, end);
 }
 
-/** Where the last batch of a transaction ends; -1: there is none. */
+/** Returns the offset after the last transactional data batch, or -1. */
 function endOfTransactional(batches: Uint8Array): number {
   let end = -1;
   for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
@@ -126,7 +127,7 @@ function endOfTransactional(batches: Uint8Array): number {
   return end;
 }
 
-/** Those that may have records in `[from, end)`, by their markers. */
+/** Returns the aborted transactions that may have records in `[from, end)`, in marker order. */
 export function* abortedBetween(
   state: LogState,
   from: number,
@@ -135,12 +136,12 @@ export function* abortedBetween(
   for (let walks = 0; ; walks++) {
     const found = yield* collect(state, from, end);
     if (found !== null) return found;
-    if (walks === WALKS_MAX) need(failure("refused", "the log changes while it is being read"));
+    if (walks === WALKS_MAX) need(failure("refused", "the log kept changing while it was being read"));
     yield* findAborted(state);
   }
 }
 
-/** Null: of some segment it is not known. */
+/** Returns null if a segment's index is missing. */
 function* collect(
   state: LogState,
   from: number,
@@ -161,7 +162,7 @@ function* collect(
   return found;
 }
 
-/** Null: that is not known. */
+/** Returns the segment's transaction index, or null if it's missing. */
 export function* abortedIn(state: LogState, segment: Segment): Routine<TransactionIndex | null> {
   if (!segment.isAbortedKnown) return null;
   if (segment.aborted !== undefined) return segment.aborted;
@@ -170,7 +171,7 @@ export function* abortedIn(state: LogState, segment: Segment): Routine<Transacti
   const known = state.abortedCache.get(path);
   if (known !== undefined) return known;
   const index = yield* readAborted(segment);
-  // It may have been set aside, or another have taken its place.
+  // The segment may have been deleted or replaced during the read.
   if (segment.isReplaced || !state.segments.includes(segment))
     return index ?? new TransactionIndex();
   if (index === null) segment.isAbortedKnown = false;
@@ -178,9 +179,11 @@ export function* abortedIn(state: LogState, segment: Segment): Routine<Transacti
   return index;
 }
 
-// ------------------------------------------------------------ where nobody has kept it
+// ------------------------------------------------------------ rebuilding missing indexes
 
-/** Finds out what of all there is was aborted. May run beside whatever changes the log; one at a time. */
+/**
+ * Scans the whole log for aborted transactions, outside the write queue. Callers share one scan.
+ */
 export function* findAborted(state: LogState): Routine<void> {
   if (state.transactionWalk !== undefined) {
     yield* state.transactionWalk.wait(Infinity);
@@ -192,7 +195,7 @@ export function* findAborted(state: LogState): Routine<void> {
   const walked = yield* attempt(walkTransactions(state));
   state.transactionWalk = undefined;
   ended.fire();
-  // Of a log that has changed meanwhile it is no wonder: whoever needs to know asks again.
+  // A fault is expected if the log changed during the scan. The caller retries.
   if (state.segments === segments) need(walked);
 }
 
@@ -220,7 +223,7 @@ function* walkTransactions(state: LogState): Routine<void> {
   }
 }
 
-/** `open`: by producer, where its transaction began; the earliest first. */
+/** `open` maps producer IDs to the first offsets of their open transactions, earliest first. */
 function follow(
   open: Map<number, number>,
   index: TransactionIndex,
@@ -240,7 +243,6 @@ function follow(
   index.append({ producerId, firstOffset, lastOffset, lastStableOffset: firstOpen });
 }
 
-/** What has been aborted since is behind it. */
 function takeFound(segment: Segment, index: TransactionIndex): void {
   const { aborted } = segment;
   for (let slot = 0; slot < (aborted?.size ?? 0); slot++) index.append(aborted!.at(slot));

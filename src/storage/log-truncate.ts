@@ -1,8 +1,7 @@
-// Cutting a log: its end, when a leader says that what is there was never agreed on; its start, when
-// records are deleted; all of it, when it is to begin elsewhere.
+// Truncates a log's tail, restarts a log at another offset, and advances the log start offset.
 //
-// Every step leaves a log that is an honest earlier or later state: the hindmost goes first, and what
-// is derived from bytes that go is gone from disk before the bytes are.
+// A crash after any step leaves a valid log. Segments are deleted newest first, and derived files
+// are deleted before the bytes that they describe.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import { failure, need } from "../../protocol/src/base/outcome.ts";
@@ -31,8 +30,8 @@ import { writeEpochs } from "./log-sync.ts";
 import { Segment } from "./segment.ts";
 
 /**
- * Removes every batch that reaches `offset` or lies behind it. The log then ends at `offset`, or
- * before it when `offset` was inside a batch.
+ * Removes every batch that contains `offset` or follows it. The log then ends at `offset`, or
+ * earlier if `offset` was inside a batch.
  */
 export function* truncateTo(state: LogState, offset: number, nowMs: number): Routine<void> {
   if (offset >= state.logEndOffset) return;
@@ -46,7 +45,7 @@ export function* truncateTo(state: LogState, offset: number, nowMs: number): Rou
   yield* unlinkSegments(state, index + 1);
   const path = segment.path(LOG_SUFFIX);
   yield* disk("truncate", { path, size: cut.position });
-  // Before anything is written here again: half of the old and half of the new must never mix.
+  // Sync before appending again, so that a crash can't mix old and new bytes.
   yield* disk("datasync", { path });
 
   indexes.offsets.truncateTo(cut.nextOffset);
@@ -65,7 +64,7 @@ export function* truncateTo(state: LogState, offset: number, nowMs: number): Rou
   yield* endAt(state, cut.nextOffset, nowMs);
 }
 
-/** The whole log goes; the next record will be that of `offset`. */
+/** Removes all records. The next record gets `offset`. */
 export function* truncateFully(state: LogState, offset: number, nowMs: number): Routine<void> {
   const first = state.segments[0]!;
   yield* forgetDerived(state, first, 0);
@@ -93,7 +92,7 @@ export function* truncateFully(state: LogState, offset: number, nowMs: number): 
   yield* endAt(state, offset, nowMs);
 }
 
-/** Records below `offset` are no more. Segments that hold nothing else are set aside. */
+/** Deletes the records below `offset`, and removes the segments that contain nothing else. */
 export function* advanceLogStart(state: LogState, offset: number, nowMs: number): Routine<void> {
   if (offset <= state.logStartOffset) return;
   if (offset > state.logEndOffset)
@@ -103,14 +102,14 @@ export function* advanceLogStart(state: LogState, offset: number, nowMs: number)
   yield* removeBelowStart(state, nowMs);
 }
 
-/** The beginning of the first batch that reaches `offset`, and the end of the one before it. */
+/** Returns the position of the first batch that reaches `offset`, and the previous batch's end. */
 function* placeOf(
   state: LogState,
   segment: Segment,
   offset: number,
 ): Routine<{ position: number; nextOffset: number }> {
   const { offsets } = yield* indexesOf(state, segment);
-  // The batch that an entry names ends at the entry's offset: it stays when that lies below.
+  // An index entry holds its batch's last offset, so a batch with an entry below `offset` stays.
   const slot = offsets.floor(offset - 1);
   let position = slot < 0 ? 0 : offsets.positionAt(slot);
   let nextOffset = segment.baseOffset;
@@ -122,7 +121,7 @@ function* placeOf(
   return { position, nextOffset };
 }
 
-/** Index files and snapshots that tell of what is about to go. */
+/** Deletes the index files and snapshots that describe the records about to be truncated. */
 function* forgetDerived(state: LogState, segment: Segment, offset: number): Routine<void> {
   for (const suffix of [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
     yield* unlinkIfThere(segment.path(suffix));
@@ -134,7 +133,7 @@ function* forgetDerived(state: LogState, segment: Segment, offset: number): Rout
   state.hints.clear();
 }
 
-/** From the end towards the start, each before the next: what is left is always a log without holes. */
+/** Deletes segments newest first, syncing after each, so that the log never has a hole. */
 function* unlinkSegments(state: LogState, firstIndex: number): Routine<void> {
   while (state.segments.length > firstIndex) {
     const segment = state.active;
@@ -145,10 +144,10 @@ function* unlinkSegments(state: LogState, firstIndex: number): Routine<void> {
   }
 }
 
-/** What the index says of times ends at its last entry; the batches behind that are few. */
+/** Restores the max timestamp by scanning the few batches after the last index entry. */
 function* readTimesBehindIndex(state: LogState, segment: Segment): Routine<void> {
   const { indexes } = segment;
-  assert(indexes !== undefined, "a segment that is cut has its indexes in memory");
+  assert(indexes !== undefined, "a truncated segment must have its indexes in memory");
   const last = indexes.offsets.size - 1;
   const from = last < 0 ? 0 : indexes.offsets.positionAt(last);
   yield* walkBatches(segment, from, state.boundsOf(segment), (bytes, at, position) => {

@@ -1,4 +1,4 @@
-// What callers of a log give and get: settings, options, what recovery found.
+// The public types of a log: settings, options and results.
 
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { DirectoryEntry } from "../runtime/ports.ts";
@@ -6,65 +6,65 @@ import type { IndexCache } from "./index-cache.ts";
 import type { SharedReads } from "./shared-reads.ts";
 import type { TransactionIndex } from "./transaction-index.ts";
 
-/** The settings of a topic that its log works by. `TopicSettings` of the configuration fits. */
+/** The topic settings that a log uses. A subset of `TopicSettings`. */
 export type LogSettings = {
   readonly segmentBytes: number;
   readonly segmentMs: number;
   readonly segmentJitterMs: number;
   readonly segmentIndexBytes: number;
   readonly indexIntervalBytes: number;
-  /** -1: kept for ever. */
+  /** -1 means no time limit. */
   readonly retentionMs: number;
-  /** -1: however large. */
+  /** -1 means no size limit. */
   readonly retentionBytes: number;
   readonly fileDeleteDelayMs: number;
   readonly cleanupPolicy: readonly ("delete" | "compact")[];
   readonly producerIdExpirationMs: number;
-  /** Of a compacted log: a segment that holds older records is rolled, so that it can be compacted. */
+  /** For compacted logs: a segment with older records is rolled, so that it can be compacted. */
   readonly maxCompactionLagMs?: number;
 };
 
 export type LogOptions = {
-  /** The partition's own directory: `<data directory>/<topic>-<index>`. */
+  /** The partition's directory: `<data directory>/<topic>-<index>`. */
   readonly directory: string;
-  /** Kept in `partition.metadata` when given. */
+  /** Stored in `partition.metadata`, unless null. */
   readonly topicId: string | null;
   readonly settings: LogSettings;
-  /** Wall clock: from when producers that are not heard of count as idle. */
+  /** Wall-clock time. Producers restored from disk count as idle from this time on. */
   readonly nowMs: number;
-  /** Shared by the logs of a worker, so that all their old indexes together stay below one bound. */
+  /** Index cache shared by all logs on a worker. */
   readonly indexCache?: IndexCache;
-  /** The same for those of aborted transactions. */
+  /** Transaction index cache shared by all logs on a worker. */
   readonly abortedCache?: IndexCache<TransactionIndex>;
-  /** Likewise, of what one of many consumers has read for all of them. */
+  /** Cache of recent reads shared by all logs on a worker. */
   readonly sharedReads?: SharedReads;
 };
 
 export type OpenOptions = LogOptions & {
-  /** The node stopped in good order: what is on disk is what was written. */
+  /** Whether the node shut down cleanly, so that everything written is on disk. */
   readonly cleanStart: boolean;
-  /** Hints of the log directory's checkpoints: clamped to what is there. 0 when not known. */
+  /** Hints from the data directory's checkpoints, or 0 if unknown. Clamped to the actual log. */
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
   /**
-   * Whoever wrote here may have been killed while a sync failed, which leaves no mark (suspect-tail.ts):
-   * what is not known to be on disk is written again in any case.
+   * Rewrite the unsynced tail even without a suspect-tail mark. A process that's killed during a
+   * failing sync leaves no mark (see suspect-tail.ts).
    */
   readonly mayLackMark?: boolean;
   /**
-   * Others have what a power cut has taken here. It may take one batch and leave the next ones: nothing behind the
-   * first that is not in order counts, unless it is known to have been on disk.
+   * Whether replicas can restore lost data. A power failure may lose one batch and keep later ones,
+   * so the log is then truncated at the first invalid batch that wasn't known to be synced.
    */
   readonly hasCopies?: boolean;
-  /** Compaction has looked at everything below. Not known: all of it is looked at again. */
+  /** Everything below this offset has been compacted. Default: 0. */
   readonly firstDirtyOffset?: number;
-  /** What is in its directory, if that has just been looked at. */
+  /** A fresh listing of the directory, if the caller has one. */
   readonly entries?: readonly DirectoryEntry[];
 };
 
-/** Bytes of a log that do not hold what they should. They are kept, and never served. */
+/** A corrupt range of a log. The bytes are kept but never served. */
 export type DamagedRange = {
-  /** The first offset that cannot be read, and the first that can again. */
+  /** The unreadable offsets are `[fromOffset, toOffset)`. */
   readonly fromOffset: number;
   readonly toOffset: number;
   readonly path: string;
@@ -74,20 +74,20 @@ export type DamagedRange = {
 };
 
 export type RecoveryReport = {
-  /** Bytes read and checked batch by batch. 0 when the start was clean and nothing was amiss. */
+  /** Bytes checked batch by batch. 0 after a clean shutdown. */
   readonly scannedBytes: number;
-  /** Bytes cut off the end: a write that had not ended when the node did. */
+  /** Bytes truncated from the tail because a write was incomplete when the node stopped. */
   readonly tornBytes: number;
-  /** Segments that lay behind the torn place and went with it. */
+  /** Segments deleted because they followed a torn write. */
   readonly tornSegments: number;
   readonly damaged: readonly DamagedRange[];
-  /** Derived files (indexes, snapshots, the epoch checkpoint) that were missing or no use. */
+  /** Derived files (indexes, snapshots, the epoch checkpoint) that were missing or invalid. */
   readonly rebuiltFiles: readonly string[];
-  /** The recovery point that was given lay beyond the end of the log. */
+  /** Whether the given recovery point was past the end of the log. */
   readonly recoveryPointClamped: boolean;
 };
 
-/** A record found by its time. */
+/** The result of a timestamp lookup. */
 export type OffsetAtTime = {
   readonly offset: number;
   readonly timestamp: Timestamp;

@@ -1,9 +1,10 @@
-// A partition's log on top of the Disk port: segments, indexes, leader epochs, producer states, in the
-// directory and file formats of Kafka. This is the door; the work is done in the files beside it.
+// A partition's log on top of the Disk port: segments, indexes, leader epochs and producer states,
+// in Kafka's file formats. This class is the interface for actors. The state is in log/state.ts,
+// and the operations are in the folders next to this file.
 //
-// One routine that changes the log may be in flight at a time: its actor has a queue for them. Reads may run
-// beside it. After a fault of a changing routine other than ENOSPC the log must not be written to any
-// more: what the disk then holds is not known.
+// Only one routine may modify the log at a time, which the actor's write queue ensures. Reads can
+// run concurrently. If a modifying routine fails with anything but ENOSPC, the state on disk is
+// unknown and the log must not be written again.
 
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -59,14 +60,14 @@ export class Log {
     this.state = state;
   }
 
-  /** A new, empty log. The directory and its files are on disk when the routine ends. */
+  /** Creates an empty log. Its directory and files are durable when the routine returns. */
   static *create(options: LogOptions): Routine<Log> {
     return new Log(yield* createLog(options));
   }
 
   /**
-   * The log in a directory, this node's or another Kafka's. After a stop that was not clean its end is
-   * read and checked; `report` says what was found. Bytes above `recoveryPoint` may not be on disk.
+   * Opens a log written by Gofka or Kafka. After an unclean shutdown, checks the tail and describes
+   * the result in `report`. Bytes above `recoveryPoint` may not be durable yet.
    */
   static *open(options: OpenOptions): Routine<{ log: Log; report: RecoveryReport }> {
     const { state, report } = yield* openLog(options);
@@ -79,19 +80,18 @@ export class Log {
   get logStartOffset(): number {
     return this.state.logStartOffset;
   }
-  /** The offset the next record will get. */
+  /** The offset that the next record will get. */
   get logEndOffset(): number {
     return this.state.logEndOffset;
   }
-  /** Everything below is on disk, and so is what is derived from it. For the checkpoint file. */
+  /** Everything below this offset is durable, including derived files. */
   get recoveryPoint(): number {
     return this.state.recoveryPoint;
   }
-  /** Compaction has looked at everything below. For the checkpoint file. */
+  /** Everything below this offset has been compacted. */
   get firstDirtyOffset(): number {
     return this.state.firstDirtyOffset;
   }
-  /** Where the segment that is appended to begins. */
   get activeBaseOffset(): number {
     return this.state.active.baseOffset;
   }
@@ -110,44 +110,48 @@ export class Log {
   get producers(): ProducerStates {
     return this.state.producers;
   }
-  /** What cannot be read, as far as is known. */
+  /** The unreadable ranges found so far. */
   get damaged(): readonly DamagedRange[] {
     return this.state.damaged;
   }
 
-  /** From here on batches may be missing that others have; `Infinity`: none are. */
+  /** Offset from which this log may lack batches that other replicas have, or `Infinity`. */
   get unsureFrom(): number {
     return this.state.unsureFrom;
   }
 
-  /** What is there is what counts, as it does when a leader begins with it. */
+  /** Accepts the log as complete. Call this when the replica becomes leader. */
   makeSure(): void {
     this.state.unsureFrom = Infinity;
   }
 
-  /** The file that is appended to: what durability has to sync. */
+  /** Path of the active segment, for the durability actor to sync. */
   activePath(): string {
     return this.state.active.path(LOG_SUFFIX);
   }
 
   /**
-   * Appends a batch that has been validated and stamped. It may begin a new segment first. ENOSPC
-   * leaves the log as it was.
+   * Appends a validated and stamped batch, rolling first if needed. ENOSPC leaves the log
+   * unchanged.
    */
   append(bytes: Uint8Array, info: BatchInfo, nowMs: number): Routine<void> {
     return appendBatches(this.state, [{ bytes, info }], nowMs);
   }
 
-  /** Several in order, with one write where they go to one segment. Those before a fault are in. */
+  /**
+   * Appends batches in order, with one write per segment. Batches written before a fault remain.
+   */
   appendAll(batches: readonly Batch[], nowMs: number, wrote?: Wrote): Routine<void> {
     return appendBatches(this.state, batches, nowMs, wrote);
   }
 
   /**
-   * Whole batches from the one that holds `offset` on, all below `end`, up to `maxBytes` or the end of
-   * a segment; in an ArrayBuffer that nobody else has, unless `isShared` says so. With `wholeFirstBatch` the first comes whatever
-   * its size. Empty when there is nothing yet. `refused`: the offset is not in the log. `corrupt`: the
-   * batch has gone bad on disk.
+   * Returns whole batches below `end`, starting with the one that contains `offset`, up to
+   * `maxBytes` or the end of a segment. With `wholeFirstBatch`, the first batch may exceed
+   * `maxBytes`. The result is empty if there's nothing to read yet. The caller owns the buffer
+   * unless `isShared` returns true.
+   *
+   * Fails with `refused` if the offset is out of range, or `corrupt` if the batch is damaged.
    */
   read(
     offset: number,
@@ -158,41 +162,43 @@ export class Log {
     return readBatches(this.state, { offset, maxBytes, end, wholeFirstBatch });
   }
 
-  /** The aborted transactions that have records among batches that were read from `offset` on. */
+  /** Returns the aborted transactions with records in `batches`, which were read from `offset`. */
   abortedAmong(offset: number, batches: Uint8Array): Routine<readonly AbortedTransaction[]> {
     return abortedAmong(this.state, offset, batches);
   }
 
-  /** Up to where nothing is part of a transaction that may still be aborted (KIP-98). */
+  /** Returns the offset below which no transaction is undecided (KIP-98). */
   lastStableOffset(highWatermark: number): number {
     const { transactions } = this.state.producers;
     transactions.settle(highWatermark);
     return Math.max(this.logStartOffset, Math.min(transactions.firstOffset, highWatermark));
   }
 
-  /** Whether other readers may have been handed the same bytes. */
+  /** Whether other readers may hold the same buffer. */
   isShared(read: Uint8Array): boolean {
     return this.state.sharedReads.isShared(read);
   }
 
-  /** The first record below `end` that is not older than `timestamp` (KIP-79); null: there is none. */
+  /** Returns the first record below `end` at or after `timestamp`, or null (KIP-79). */
   offsetForTimestamp(timestamp: Timestamp, end: number): Routine<OffsetAtTime | null> {
     return findTimestamp(this.state, timestamp, end);
   }
 
-  /** The first record with the largest timestamp of all (KIP-734); null: none below `end`. */
+  /**
+   * Returns the first record with the largest timestamp, or null if it isn't below `end` (KIP-734).
+   */
   maxTimestamp(end: number): Routine<OffsetAtTime | null> {
     return findMaxTimestamp(this.state, end);
   }
 
-  /** Records below `offset` are deleted. `refused` behind the log's end. */
+  /** Deletes the records below `offset`. Fails with `refused` past the log end offset. */
   advanceLogStart(offset: number, nowMs: number): Routine<void> {
     return advanceLogStart(this.state, offset, nowMs);
   }
 
   /**
-   * Removes what reaches `offset`, at once and for good. Before anything is appended again the log
-   * directory's checkpoint must not tell of more than the new `recoveryPoint`.
+   * Durably removes every batch that contains `offset` or follows it. Before appending again, the
+   * caller must lower the data directory's checkpoint to the new `recoveryPoint`.
    */
   truncateTo(offset: number, nowMs: number): Routine<void> {
     return truncateTo(this.state, offset, nowMs);
@@ -202,89 +208,101 @@ export class Log {
     return truncateFully(this.state, offset, nowMs);
   }
 
-  /** Sets old segments aside by size, age and log start, so many `atMost`. Says how many. */
+  /** Removes up to `atMost` old segments by size, age and log start offset. Returns the count. */
   applyRetention(nowMs: number, highWatermark: number, atMost = Infinity): Routine<number> {
     return applyRetention(this.state, nowMs, highWatermark, atMost);
   }
 
-  /** Whether a power cut may undo the beginning or the end of a segment: `syncNames` is due. */
+  /**
+   * Whether a power failure could still undo a roll or a segment removal. If so, call `syncNames`.
+   */
   get owesNames(): boolean {
     return this.state.owedNames.any;
   }
 
-  /** From here on a power cut may take the file, whatever has been synced of it. */
+  /**
+   * Offset from which a power failure could lose the segment file itself, even if its data is
+   * synced.
+   */
   get namedEnd(): number {
     return this.state.owedNames.begun?.baseOffset ?? Infinity;
   }
 
-  /** May run beside the one routine that changes the log. */
+  /** Syncs the directory. Can run outside the write queue. */
   syncNames(): Routine<void> {
     return syncNames(this.state);
   }
 
-  /** What of the log compaction may look at now. `end`: everything below is visible and on disk. */
+  /**
+   * Returns the range that can be compacted now. Everything below `end` must be visible and
+   * durable.
+   */
   cleanable(settings: CompactionSettings, end: number, nowMs: number): Routine<Cleanable> {
     return cleanableOf(this.state, settings, end, nowMs);
   }
 
-  /** One at a time. */
+  /** Prepares a compaction. Only one may run at a time. */
   compaction(options: CompactionOptions): Compaction {
     return new Compaction(this.state, options);
   }
 
-  /** When the next file that was set aside may be unlinked; null: there is none. */
+  /** Returns when the next deleted file can be unlinked, or null if no file is waiting. */
   nextUnlinkMs(): number | null {
     const { setAside } = this.state;
     return setAside.length === 0 ? null : Math.min(...setAside.map(({ dueMs }) => dueMs));
   }
 
-  /** Unlinks files that were set aside long enough ago. Says how many. May run beside whatever changes the log. */
+  /**
+   * Unlinks the deleted files that are due, and returns the count. Can run outside the write queue.
+   */
   unlinkDue(nowMs: number): Routine<number> {
     return unlinkDue(this.state, nowMs);
   }
 
-  /** Begins a new segment when the active one has lasted for `segment.ms`. */
+  /** Rolls a new segment if the active one is older than `segment.ms`. */
   rollIfDue(nowMs: number): Routine<void> {
     return rollIfOld(this.state, nowMs);
   }
 
-  /** Takes effect with the next append, roll or retention. */
+  /** Takes effect at the next append, roll or retention check. */
   reconfigure(settings: LogSettings): void {
     this.state.settings = settings;
     this.state.producers.expirationMs = settings.producerIdExpirationMs;
   }
 
-  /** Puts the leader epochs on disk if they have changed: after an epoch without records. */
+  /** Writes the leader epochs if they've changed. Needed for an epoch that has no records. */
   writeEpochs(): Routine<void> {
     return writeEpochs(this.state);
   }
 
-  /** Files were synced by the caller's own means: everything below `end` is on disk. */
+  /** Records that the caller has synced everything below `end`. */
   recordSynced(end: number): Routine<void> {
     return recordSynced(this.state, end);
   }
 
-  /** Every byte appended so far is on disk. The recovery point stays, and with it what the next start reads. */
+  /** Syncs all appended bytes without advancing the recovery point. */
   syncSegments(): Routine<void> {
     return syncSegments(this.state);
   }
 
-  /** Everything appended so far is on disk, and the recovery point is moved up to it. */
+  /** Syncs all appended bytes and advances the recovery point. */
   sync(): Routine<void> {
     return syncLog(this.state);
   }
 
-  /** `sync`, and what makes the next start quick: index files, a snapshot of the producers. */
+  /**
+   * Like `sync`, and also writes the indexes and a producer snapshot to speed up the next startup.
+   */
   checkpoint(): Routine<void> {
     return checkpointLog(this.state);
   }
 
-  /** After it the log must not be used. The next open may be a clean start. */
+  /** Prepares for a clean start. The log must not be used afterward. */
   close(): Routine<void> {
     return checkpointLog(this.state);
   }
 
-  /** Removes the directory and all in it. */
+  /** Deletes the log's directory. */
   remove(): Routine<void> {
     return removeLog(this.state);
   }

@@ -1,7 +1,7 @@
-// Telling a write that never reached the disk from bytes that went bad on it. After a power cut a file
-// may be longer than what was written of it: whole sectors then read as zeros. Such a hole was never
-// acknowledged as being on disk and the log ends before it. Anything else that is wrong is damage, and
-// damage is kept for whoever can mend it (ALICE, OSDI'14; CTRL, FAST'18).
+// Distinguishes a write that never reached the disk from data that was corrupted on it. After a
+// power failure, a file can be longer than the data written, and whole sectors read as zeros. Such
+// a hole was never acknowledged as durable, so the log ends before it. Anything else is damage,
+// which is kept so that it can be repaired (ALICE, OSDI'14; CTRL, FAST'18).
 
 import { crc32cOf } from "../../protocol/src/base/crc32c.ts";
 import {
@@ -16,26 +16,23 @@ import {
 
 const SECTOR_BYTES = 512;
 
-/** Zeros at the edges of a hole may be the data's own: so many are let pass. */
+/** Up to this many zeros at the edge of a hole may belong to the data. */
 const OWN_ZEROS_MAX = 4;
 
-/** Fewer zeros at the very end of a batch are nothing special: records often end with some. */
+/** Fewer trailing zeros are normal, since records often end with some. */
 const TAIL_ZEROS_MIN = 16;
 
 export type Suspect = {
-  /** What is in the file from where the batch should begin. */
+  /** The file's content from where the batch should start. */
   readonly bytes: Uint8Array;
   readonly position: number;
-  /** The base offset it should have. */
+  /** The expected base offset. */
   readonly baseOffset: number;
-  /** They reach to the end of the file, and hold no whole batch. */
+  /** Whether `bytes` reaches the end of the file and contains no valid batch. */
   readonly isFileEnd: boolean;
 };
 
-/**
- * Whether the batch that should be here looks as if it, or whole sectors of it, had never been
- * written.
- */
+/** Whether the batch, or whole sectors of it, appear never to have been written. */
 export function looksUnwritten(suspect: Suspect): boolean {
   const { bytes, position, isFileEnd } = suspect;
   if (hasLostHead(suspect)) return true;
@@ -45,47 +42,46 @@ export function looksUnwritten(suspect: Suspect): boolean {
   return hasSectorHole(bytes, position, Math.min(batchSizeOf(bytes), bytes.length));
 }
 
-/** The header is missing, or the part of it that lies in one of its sectors. */
+/** Whether the header is zeroed, entirely or in one of the two sectors that it spans. */
 function hasLostHead({ bytes, position, baseOffset }: Suspect): boolean {
   const zeros = zerosFrom(bytes, 0);
   if (zeros >= Math.min(recordsAt, bytes.length)) return true;
   const toSector = (SECTOR_BYTES - (position % SECTOR_BYTES)) % SECTOR_BYTES;
   if (zeros >= toSector && wouldShow(baseOffset, toSector)) return true;
-  // A header ends with a count, which is never zero.
+  // A header ends with the record count, which is never zero.
   const rest = recordsAt - toSector;
   return rest > 0 && zerosFrom(bytes, toSector) >= rest;
 }
 
 /**
- * Whether the last batch of a log is whole but for something that has gone bad in it, so that it was
- * written all of it, and may have been promised. In doubt it is not: torn ends are common, rot is not.
+ * Whether the log's last batch was fully written and corrupted later, so it may have been
+ * acknowledged. Returns false when in doubt, because torn tails are far more common than bit rot.
  */
 export function looksRotten(suspect: Suspect): boolean {
   const { bytes, position, baseOffset } = suspect;
   if (bytes.length < recordsAt || hasLostHead(suspect)) return false;
   const size = batchSizeOf(bytes);
   if (size > bytes.length || size < recordsAt) return isWholeButForLength(bytes);
-  // Then it is the offset, the epoch or the magic: nothing else lies outside the checksum.
+  // The error is then in the offset, epoch or magic, the only other fields outside the CRC.
   if (isCrcRight(bytes)) return true;
   if (baseOffsetOf(bytes) !== baseOffset || magicOf(bytes) !== 2) return false;
   return !looksUnwritten(suspect) && !hasZeroTail(bytes, position, size);
 }
 
-/** From some sector on there are but zeros to the end of the batch. */
+/** Whether the batch is all zeros from its last sector boundary on. */
 function hasZeroTail(bytes: Uint8Array, position: number, size: number): boolean {
   const lastSector = Math.floor((position + size - 1) / SECTOR_BYTES) * SECTOR_BYTES - position;
   return lastSector > 0 && zerosFrom(bytes, lastSector) >= size - lastSector;
 }
 
 /**
- * A file that ends before its last batch does has lost bytes, unless it is the length that has gone
- * bad: the checksum does not cover it, and is still that of what is there.
+ * Detects a corrupt length field. The CRC doesn't cover it, so it still matches the bytes present.
  */
 function isWholeButForLength(bytes: Uint8Array): boolean {
   return crc32cOf(bytes, attributesAt) === crcOf(bytes);
 }
 
-/** Whether a batch whose first `count` bytes are missing can be told from one that has zeros there. */
+/** Whether a valid batch would have a nonzero byte among its first `count` bytes. */
 function wouldShow(baseOffset: number, count: number): boolean {
   // The length field, bytes 8 to 11, is never zero.
   if (count >= 12) return true;
@@ -99,7 +95,7 @@ function zerosFrom(bytes: Uint8Array, start: number): number {
   return at - start;
 }
 
-/** A run of zeros in the batch `[0, end)` that begins and ends where sectors do. */
+/** Whether the batch `[0, end)` has a run of zeros aligned to sector boundaries. */
 function hasSectorHole(bytes: Uint8Array, position: number, end: number): boolean {
   let at = 0;
   while (at < end) {
@@ -117,7 +113,7 @@ function hasSectorHole(bytes: Uint8Array, position: number, end: number): boolea
 function isSectorHole(from: number, to: number, batchEnd: number): boolean {
   const start = Math.ceil(from / SECTOR_BYTES) * SECTOR_BYTES;
   if (start - from > OWN_ZEROS_MAX || start >= batchEnd) return false;
-  // Where the next batch should be there is none either: its length would not be zero.
+  // The next batch is missing too, since its length field is zero.
   if (to >= batchEnd + 12) return true;
   if (to >= batchEnd) return batchEnd - start >= TAIL_ZEROS_MIN;
   const end = Math.floor(to / SECTOR_BYTES) * SECTOR_BYTES;

@@ -1,5 +1,5 @@
-// A Disk that keeps everything in memory, for a node embedded without a data directory. Nothing
-// outlives the process; every operation is answered on the spot.
+// An in-memory Disk, for an embedded node without a data directory. Every operation completes
+// synchronously. The simulator's disk builds on the same files and directory tree.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -8,7 +8,7 @@ import { MemoryFile } from "./memory-file.ts";
 import type { MemoryNode } from "./memory-tree.ts";
 import { MemoryDirectory, MemoryTree } from "./memory-tree.ts";
 
-/** What a disk without a limit says of its size. */
+/** The size reported by a disk without a limit. */
 const NO_LIMIT_BYTES = 2 ** 44;
 
 export function memoryDisk(bytesMax: number = NO_LIMIT_BYTES): Disk {
@@ -26,7 +26,7 @@ export function memoryDisk(bytesMax: number = NO_LIMIT_BYTES): Disk {
   };
 }
 
-/** Every operation but `write`. Syncs succeed at once: nothing here can be lost by itself. */
+/** Performs any operation except `write`. Syncs succeed immediately. */
 export function carryOut<F extends MemoryFile>(
   tree: MemoryTree<F>,
   request: Exclude<DiskRequest, { operation: "write" }>,
@@ -78,7 +78,9 @@ export function carryOut<F extends MemoryFile>(
   }
 }
 
-/** `freeBytes` null: there is no limit. What is overwritten counts as room too. */
+/**
+ * Writes as much as fits in `freeBytes`, where null means unlimited. Overwriting needs no space.
+ */
 export function writeWithin<F extends MemoryFile>(
   tree: MemoryTree<F>,
   { path, position, chunks }: DiskArgs<"write">,

@@ -1,5 +1,7 @@
-// The bytes of a file kept in memory. The first block grows with the file, so that a thousand small
-// files stay small; the blocks after it have one size, so that a large file is never copied whole.
+// ------------------------------------------------------------ files
+//
+// The first block grows with the file, so small files stay small. Later blocks have a fixed size,
+// so a large file is never copied.
 
 const BLOCK_BYTES = 1024 * 1024;
 const FIRST_BYTES = 1024;
@@ -26,7 +28,7 @@ export class MemoryFile {
     this.size = Math.max(this.size, position + bytes.length);
   }
 
-  /** Fewer bytes at the end of the file; in a buffer of their own. */
+  /** Returns a copy, which is shorter than `length` at the end of the file. */
   read(position: number, length: number): Uint8Array<ArrayBuffer> {
     const end = Math.min(position + length, this.size);
     if (position < end && end <= BLOCK_BYTES) return this.blocks[0]!.slice(position, end);
@@ -44,7 +46,7 @@ export class MemoryFile {
     return result;
   }
 
-  /** What was cut off reads as zeros if the file grows again. */
+  /** Truncated bytes read as zeros if the file grows again. */
   truncate(size: number): void {
     if (size > this.size) {
       this.reserve(size);
@@ -70,7 +72,7 @@ export class MemoryFile {
     while (this.blocks.length * BLOCK_BYTES < size) this.blocks.push(new Uint8Array(BLOCK_BYTES));
   }
 
-  /** A first block that is followed by others has its full size. */
+  /** The first block reaches its full size before a second one is added. */
   private growFirst(size: number): void {
     const first = this.blocks[0];
     const capacity = first?.length ?? 0;

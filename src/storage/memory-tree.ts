@@ -1,5 +1,7 @@
-// Names and directories of a file system kept in memory, with the answers a POSIX system gives. A name
-// points at a node: whoever holds the node is not disturbed by what becomes of the name.
+// ------------------------------------------------------------ directories
+//
+// Names follow POSIX semantics. A name points to a node, and a node stays usable after its name is
+// changed or removed.
 
 import type { Fault, Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -12,7 +14,7 @@ export class MemoryDirectory<F extends MemoryFile> {
 
 export type MemoryNode<F extends MemoryFile> = F | MemoryDirectory<F>;
 
-/** Names of one directory that changed together. Null: the name is gone. */
+/** A change to one directory entry. A null `node` removes the name. */
 export type NameChange<F extends MemoryFile> = {
   readonly name: string;
   readonly node: MemoryNode<F> | null;
@@ -30,7 +32,7 @@ type Place<F extends MemoryFile> = {
 };
 
 const NAME_BYTES_MAX = 255;
-/** So many paths are remembered with their names. */
+/** Maximum number of cached split paths. */
 const PATHS_MAX = 4096;
 
 export class MemoryTree<F extends MemoryFile> {
@@ -62,7 +64,7 @@ export class MemoryTree<F extends MemoryFile> {
     const node = this.node(path);
     if (!node.ok) return node;
     if (node.value instanceof MemoryDirectory) return success(node.value);
-    return failure("EINVAL", `${path} is no directory`);
+    return failure("EINVAL", `${path} is not a directory`);
   }
 
   list(path: string): Outcome<DirectoryEntry[]> {
@@ -124,7 +126,7 @@ export class MemoryTree<F extends MemoryFile> {
     if (!place.ok) return place;
     const { directory, name, node } = place.value;
     if (node === undefined) return failure("ENOENT", path);
-    if (!(node instanceof MemoryDirectory)) return failure("EINVAL", `${path} is no directory`);
+    if (!(node instanceof MemoryDirectory)) return failure("EINVAL", `${path} is not a directory`);
     if (node.entries.size > 0) return failure("ENOTEMPTY", path);
     return this.change(directory, [{ name, node: null }]);
   }
@@ -140,7 +142,7 @@ export class MemoryTree<F extends MemoryFile> {
     return this.follow(path, names, names.length);
   }
 
-  /** The directory a path's last name is or would be in. */
+  /** Resolves a path to its parent directory and last name. */
   private place(path: string): Outcome<Place<F>> {
     const names = namesOf(path);
     const name = names.at(-1);
@@ -153,7 +155,7 @@ export class MemoryTree<F extends MemoryFile> {
     return success({ directory, name, node: directory.entries.get(name) });
   }
 
-  /** Where the first `count` names of a path lead. */
+  /** Resolves the first `count` names of a path. */
   private follow(path: string, names: readonly string[], count: number): Outcome<MemoryNode<F>> {
     let node: MemoryNode<F> = this.root;
     for (let at = 0; at < count; at++) {
@@ -181,7 +183,7 @@ export function applyNames<F extends MemoryFile>(
 
 const known = new Map<string, readonly string[]>();
 
-/** The few files that are open are asked for again and again. */
+/** Splits a path. Cached, because the same few paths are used constantly. */
 function namesOf(path: string): readonly string[] {
   let names = known.get(path);
   if (names === undefined) {
@@ -197,7 +199,7 @@ function nameTooLong(path: string): Fault {
 }
 
 function notWithin(path: string): Fault {
-  return failure("EINVAL", `${path}: what is above it is no directory`);
+  return failure("EINVAL", `${path}: a parent is not a directory`);
 }
 
 function refuseReplacing<F extends MemoryFile>(

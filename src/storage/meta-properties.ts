@@ -1,5 +1,5 @@
-// `meta.properties` of a data directory: which cluster, node and directory it is (`MetaProperties` of
-// Kafka, KIP-858). Written once; version 0 is what nodes wrote that came from ZooKeeper's days.
+// A data directory's `meta.properties`: its cluster, node and directory IDs (Kafka's
+// `MetaProperties`, KIP-858). Written once. Version 0 comes from ZooKeeper-era brokers.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -11,7 +11,7 @@ export const META_PROPERTIES_BYTES_MAX = 64 * 1024;
 export type MetaProperties = {
   readonly clusterId: string;
   readonly nodeId: number;
-  /** Empty when the file names none: it was written before directories had ids (KIP-858). */
+  /** Empty if the file predates directory IDs (KIP-858). */
   readonly directoryId: string;
 };
 
@@ -24,7 +24,6 @@ export function encodeMetaProperties(properties: MetaProperties): Uint8Array {
   );
 }
 
-/** A missing `directory.id` comes as the empty string. */
 export function decodeMetaProperties(bytes: Uint8Array): Outcome<MetaProperties> {
   const values = propertiesOf(bytes);
   if (values.size === 0) {
@@ -34,7 +33,7 @@ export function decodeMetaProperties(bytes: Uint8Array): Outcome<MetaProperties>
   if (version !== "0" && version !== "1") {
     return failure(
       "corrupt",
-      `meta.properties has version=${version ?? ""}, and only 0 and 1 are known`,
+      `meta.properties has version=${version ?? ""}, but only 0 and 1 are supported`,
     );
   }
   const nodeKey = version === "1" ? "node.id" : "broker.id";
@@ -54,7 +53,7 @@ export function decodeMetaProperties(bytes: Uint8Array): Outcome<MetaProperties>
   return success({ clusterId, nodeId, directoryId });
 }
 
-/** `key=value` lines as java.util.Properties writes them for values that need no escapes. */
+/** Parses `key=value` lines as java.util.Properties writes them, for values without escapes. */
 function propertiesOf(bytes: Uint8Array): Map<string, string> {
   const values = new Map<string, string>();
   for (const line of linesOf(bytes)) {

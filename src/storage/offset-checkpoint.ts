@@ -1,7 +1,5 @@
-// The checkpoints of a data directory: one offset per partition (`OffsetCheckpointFile` of Kafka).
-// Four files have this form: how far logs are surely on disk, where they start, their high watermarks,
-// and how far compaction has looked at them. All are hints: whoever reads them holds them against the
-// logs.
+// A data directory has four checkpoints with one offset per partition (Kafka's
+// `OffsetCheckpointFile`). They're only hints, which readers must check against the logs.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
@@ -13,7 +11,7 @@ export const LOG_START_FILE = "log-start-offset-checkpoint";
 export const CLEANER_OFFSET_FILE = "cleaner-offset-checkpoint";
 export const HIGH_WATERMARK_FILE = "replication-offset-checkpoint";
 
-/** Beyond this a checkpoint file is taken for garbage. */
+/** A larger checkpoint file is treated as corrupt. */
 export const OFFSET_CHECKPOINT_BYTES_MAX = 64 * 1024 * 1024;
 
 export type PartitionOffset = {
@@ -29,7 +27,7 @@ export function encodeOffsetCheckpoint(entries: readonly PartitionOffset[]): Uin
 }
 
 export function decodeOffsetCheckpoint(bytes: Uint8Array): Outcome<PartitionOffset[]> {
-  // Kafka makes its checkpoint files before it has anything to write in them.
+  // Kafka creates these files empty.
   return bytes.length === 0 ? success([]) : decodeCheckpoint(bytes, parseEntry);
 }
 

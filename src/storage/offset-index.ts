@@ -1,13 +1,13 @@
-// The sparse offset index of a segment, in memory and as Kafka's `.index` file: entries of offset
-// less base offset and file position, four bytes each, both ascending. An entry names the *last*
-// offset of the batch that begins at its position (`OffsetIndex` and `LogSegment.append` of Kafka).
+// A segment's sparse offset index, in memory and in Kafka's `.index` format. Each entry is a
+// relative offset and a file position, four bytes each, both ascending. The offset is the *last*
+// one of the batch at that position (Kafka's `OffsetIndex` and `LogSegment.append`).
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import { readInt32, writeInt32 } from "../../protocol/src/kafka/record-batch.ts";
 
 export const OFFSET_INDEX_ENTRY_BYTES = 8;
 
-/** The largest distance from the base offset that an entry can tell. */
+/** The largest relative offset that fits in an entry. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff;
 
 const NONE_BEFORE = -1;
@@ -57,7 +57,7 @@ export class OffsetIndex {
     return this.positions[slot]!;
   }
 
-  /** The last slot whose offset is at most `offset`; -1 when there is none. */
+  /** Returns the last slot whose offset is at most `offset`, or -1. */
   floor(offset: number): number {
     let low = 0;
     let high = this.count;
@@ -70,19 +70,19 @@ export class OffsetIndex {
     return low - 1;
   }
 
-  /** The position of a batch from which the one that holds `offset` is reached going forward. */
+  /** Returns a position from which a forward scan finds the batch that contains `offset`. */
   positionBefore(offset: number): number {
     const slot = this.floor(offset);
     return slot < 0 ? 0 : this.positions[slot]!;
   }
 
-  /** The position of a batch that does not end below `offset`; `none` when the index knows of none. */
+  /** Returns the position of the first indexed batch that ends at or after `offset`, or `none`. */
   positionFrom(offset: number, none: number): number {
     const slot = this.floor(offset - 1) + 1;
     return slot < this.count ? this.positions[slot]! : none;
   }
 
-  /** Entries of offsets from `offset` on go. */
+  /** Drops the entries at or above `offset`. */
   truncateTo(offset: number): void {
     this.count = this.floor(offset - 1) + 1;
   }
@@ -108,8 +108,8 @@ export class OffsetIndex {
 }
 
 /**
- * Null when the bytes are no index of a segment of `segmentBytes`. A file that Kafka had open when it
- * died is padded with zeros to its full size; they are left out.
+ * Returns null if the bytes aren't a valid index for a segment of `segmentBytes`. Ignores the zero
+ * padding that Kafka leaves in files it had open when it died.
  */
 export function decodeOffsetIndex(
   baseOffset: number,
@@ -133,7 +133,7 @@ export function decodeOffsetIndex(
   return index;
 }
 
-/** Where the entries end that are not zeros all over. */
+/** Returns the length without trailing all-zero entries. */
 export function endWithoutZeros(bytes: Uint8Array, entryBytes: number): number {
   let last = bytes.length;
   while (last > 0 && bytes[last - 1] === 0) last -= 1;

@@ -1,6 +1,6 @@
-// Records of formats 0 and 1, which Kafka wrote before 0.11 and clusters upgraded since may still have. They are
-// not served, but they are not damaged either: they stay in their files, nothing of them is taken for a torn
-// write, and the log goes on behind their offsets.
+// Detects records in formats 0 and 1, which Kafka wrote before 0.11 and upgraded clusters may still
+// have. Gofka doesn't serve them, but keeps them, never treats them as torn, and continues the log
+// after their offsets.
 //
 //   0 offset int64    8 length int32    12 CRC-32 int32    16 magic int8    17 attributes int8    18 ...
 
@@ -15,22 +15,22 @@ import {
 } from "../../protocol/src/kafka/record-batch.ts";
 
 export const OLD_FORMAT_REASON =
-  "the records have a format from before Kafka 0.11: they are kept, and not served. " +
+  "the records have a format from before Kafka 0.11: they are kept but not served. " +
   "Copy the topic with Kafka (MirrorMaker, or a consumer and a producer), and use the copy";
 
 const CRC_AT = 12;
-/** With neither key nor value, in format 0. */
+/** Size of a format 0 record without key or value. */
 const RECORD_BYTES_MIN = 26;
 const CHUNK_BYTES = 1024 * 1024;
 
-/** Whether a whole record of an old format stands at `position`, one of more than a mebibyte apart. */
+/** Whether a valid old-format record is at `position`. Records over 1 MiB aren't recognized. */
 export function* isOldFormatAt(path: string, position: number, to: number): Routine<boolean> {
   const length = Math.min(CHUNK_BYTES, to - position);
   const bytes = yield* disk("read", { path, position, length });
   return isOldRecord(bytes, 0) && crc32(bytes, magicAt, batchSizeOf(bytes)) === crcOf(bytes);
 }
 
-/** The offset after the last of those that stand in a row from `from` on. */
+/** Returns the offset after the run of old-format records that starts at `from`. */
 export function* endOfOldFormat(path: string, from: number, to: number): Routine<number> {
   let nextOffset = 0;
   for (let position = from; ;) {
@@ -38,7 +38,7 @@ export function* endOfOldFormat(path: string, from: number, to: number): Routine
     const bytes = yield* disk("read", { path, position, length });
     let at = 0;
     for (; isOldRecord(bytes, at); at += batchSizeOf(bytes, at)) {
-      // A compressed one has the offset of the last record in it.
+      // A compressed record carries the offset of the last record inside it.
       nextOffset = baseOffsetOf(bytes, at) + 1;
     }
     yield* recycle(bytes);
@@ -57,7 +57,7 @@ function crcOf(bytes: Uint8Array): number {
   return readInt32(bytes, CRC_AT) >>> 0;
 }
 
-/** That of gzip, bit by bit: one record is checked, and seldom. */
+/** gzip's CRC-32, computed bit by bit. It rarely runs, and only on one record. */
 function crc32(bytes: Uint8Array, from: number, to: number): number {
   let crc = -1;
   for (let at = from; at < to; at++) {

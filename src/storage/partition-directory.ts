@@ -1,4 +1,5 @@
-// A partition's directory: what its name says, and whose it is.
+// Identifies a partition directory: its topic and index from the name, and its topic ID from
+// `partition.metadata`.
 
 import type { Routine } from "../runtime/routine.ts";
 import { tryDisk } from "../runtime/routine.ts";
@@ -8,11 +9,11 @@ import {
   PARTITION_METADATA_FILE,
 } from "./partition-metadata.ts";
 
-/** `orders-7`; what is on its way out or in has a suffix: `-delete`, `-future`, `-stray`. */
+/** Matches `orders-7`, but not names with a `-delete`, `-future` or `-stray` suffix. */
 const PARTITION_DIRECTORY = /^(?<topic>[a-zA-Z0-9._-]{1,249})-(?<index>\d{1,6})$/;
-/** What a node does without on a full disk (disk-reserve.ts). */
+/** The only internal log that can't use the disk reserve (disk-reserve.ts). */
 export const HISTORY_LOG = "gofka-history";
-/** Directories that look like a topic's, and are none. */
+/** Internal logs whose directories are named like a topic's. */
 export const NODE_LOGS: ReadonlySet<string> = new Set([
   "__cluster_metadata",
   "gofka-metadata",
@@ -27,7 +28,7 @@ export function partitionOfDirectory(name: string): NamedPartition | undefined {
   return { topic: groups["topic"] ?? "", index: Number(groups["index"]) };
 }
 
-/** From `partition.metadata`; undefined when that is missing or damaged. */
+/** Returns undefined if `partition.metadata` is missing or corrupt. */
 export function* readTopicId(directory: string): Routine<string | undefined> {
   const path = `${directory}/${PARTITION_METADATA_FILE}`;
   const read = yield* tryDisk("read", { path, position: 0, length: PARTITION_METADATA_BYTES_MAX });

@@ -1,5 +1,5 @@
-// Whether a batch fits what is known of its producer, and whether a transaction may end with a marker
-// (`ProducerAppendInfo` of Kafka; KIP-98, KIP-360, KIP-890).
+// Validates a batch or a transaction marker against its producer's state (Kafka's
+// `ProducerAppendInfo`; KIP-98, KIP-360, KIP-890).
 //
 // Hot: once per idempotent batch.
 
@@ -12,7 +12,7 @@ import type { UnstableTransaction } from "./unstable-transactions.ts";
 export const NO_SEQUENCE = -1;
 const NO_EPOCH = -1;
 
-/** Values of Kafka's error codes; storage does not know the whole table. */
+/** Kafka error codes, repeated here because storage doesn't import the full table. */
 export const OUT_OF_ORDER_SEQUENCE_NUMBER = 45;
 export const INVALID_PRODUCER_EPOCH = 47;
 export const INVALID_TXN_STATE = 48;
@@ -24,7 +24,7 @@ export type ProducerErrorCode =
 
 export type ProducerCheck =
   | { readonly kind: "append" }
-  /** The very same batch is in the log already: the answer is that of its first append. */
+  /** The batch is already in the log. Respond with the result of the original append. */
   | {
       readonly kind: "duplicate";
       readonly baseOffset: number;
@@ -33,7 +33,7 @@ export type ProducerCheck =
     }
   | { readonly kind: "error"; readonly code: ProducerErrorCode; readonly detail: string };
 
-/** Kafka gives out none above; that of a producer whose epochs are used up stays. */
+/** Kafka's highest epoch. A producer that has reached it can't be bumped. */
 const EPOCH_MAX = 0x7fff;
 
 export type MarkerToCheck = {
@@ -48,17 +48,19 @@ export const APPEND: ProducerCheck = { kind: "append" };
 export type ProducerState = {
   epoch: number;
   coordinatorEpoch: number;
-  /** The largest timestamp of the last batch or marker: record time, not the wall clock. */
+  /** Max record timestamp of the last batch or marker. Not wall-clock time. */
   lastTimestamp: Timestamp;
-  /** The one that is open. */
+  /** The open transaction, if any. */
   transaction: UnstableTransaction | undefined;
-  /** By the wall clock of this process: record time may be of any year. */
+  /**
+   * Wall-clock time of the last activity. Record timestamps can be arbitrary, so expiry uses this.
+   */
   heardOfMs: number;
   /** Oldest first, at most `BATCHES_REMEMBERED`. */
   readonly batches: RememberedBatch[];
 };
 
-/** The producer is known. */
+/** Checks a batch from a known producer. */
 export function checkBatch(state: ProducerState, info: BatchInfo): ProducerCheck {
   const same = findSame(state, info);
   if (same !== undefined) {
@@ -68,16 +70,16 @@ export function checkBatch(state: ProducerState, info: BatchInfo): ProducerCheck
   if (info.producerEpoch < state.epoch) {
     return refuse(
       INVALID_PRODUCER_EPOCH,
-      `the batch has producer epoch ${info.producerEpoch}, and a producer with epoch ${state.epoch} has taken over`,
+      `the batch has producer epoch ${info.producerEpoch}, but a producer with epoch ${state.epoch} has taken over`,
     );
   }
   if (info.isControl) return APPEND;
-  // Commits of offsets inside a transaction come from the coordinator, without sequences.
+  // Transactional offset commits come from the coordinator and have no sequence numbers.
   if (info.baseSequence >= 0 && !isInOrder(state, info)) {
     const expected = state.batches.at(-1)?.lastSequence ?? NO_SEQUENCE;
     return refuse(
       OUT_OF_ORDER_SEQUENCE_NUMBER,
-      `the batch has sequence number ${info.baseSequence} at epoch ${info.producerEpoch}, and the last one ` +
+      `the batch has sequence number ${info.baseSequence} at epoch ${info.producerEpoch}, but the last one ` +
         `was ${expected} at epoch ${state.epoch}`,
     );
   }
@@ -90,14 +92,14 @@ export function checkBatch(state: ProducerState, info: BatchInfo): ProducerCheck
   return APPEND;
 }
 
-/** `transactionVersion`: from 2 on each end of a transaction has an epoch of its own. */
+/** From transaction version 2 on, every transaction ends with a new epoch. */
 export function checkMarker(
   state: ProducerState,
   { producerEpoch, coordinatorEpoch }: MarkerToCheck,
   transactionVersion: number,
 ): MarkerProblem | undefined {
   const { epoch, transaction } = state;
-  // One that is told twice has ended its transaction already; what is open now is a later one.
+  // A duplicate marker has already ended its transaction, so the open one must be a later one.
   const isOfEarlier =
     transactionVersion >= 2 &&
     producerEpoch === epoch &&

@@ -1,5 +1,7 @@
-// Kafka's producer snapshot file (`<offset>.snapshot`, `ProducerStateManager`): version int16,
-// CRC-32C uint32 of all that follows, and per producer id one entry of 46 bytes.
+// The file formats for producer state: Kafka's snapshot, and Gofka's companion file.
+//
+// `<offset>.snapshot` (Kafka's `ProducerStateManager`) has a version int16, a CRC-32C uint32 of all
+// that follows, an entry count int32, and 46 bytes per producer:
 //
 //   0 producerId int64     10 lastSequence int32    22 offsetDelta int32    34 coordinatorEpoch int32
 //   8 producerEpoch int16  14 lastOffset int64      26 timestamp int64      38 transaction's first
@@ -26,7 +28,7 @@ const COUNT_AT = 6;
 const ENTRIES_AT = 10;
 const ENTRY_BYTES = 46;
 
-/** Producer ids of one partition: beyond this a snapshot is taken for garbage. */
+/** A snapshot with more producers than this is treated as corrupt. */
 const ENTRIES_MAX = 4_000_000;
 
 export const SNAPSHOT_BYTES_MAX = ENTRIES_AT + ENTRIES_MAX * ENTRY_BYTES;
@@ -34,10 +36,10 @@ export const SNAPSHOT_BYTES_MAX = ENTRIES_AT + ENTRIES_MAX * ENTRY_BYTES;
 export type ProducerSnapshotEntry = {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** -1: nothing but a transaction marker is known of this producer. */
+  /** -1 if the producer has only a transaction marker. */
   readonly lastSequence: number;
   readonly lastOffset: number;
-  /** Last offset less first offset of the last batch. */
+  /** The last batch's last offset minus its first offset. */
   readonly offsetDelta: number;
   readonly timestamp: Timestamp;
   readonly coordinatorEpoch: number;
@@ -64,7 +66,7 @@ export function encodeProducerSnapshot(entries: readonly ProducerSnapshotEntry[]
   return bytes;
 }
 
-/** By which a snapshot is told from another of the same offset. */
+/** Returns the snapshot's CRC, which distinguishes it from others at the same offset. */
 export function snapshotCrcOf(snapshot: Uint8Array): number {
   return readInt32(snapshot, CRC_AT) >>> 0;
 }

@@ -1,8 +1,9 @@
-// What a log remembers of the producers that wrote to it: per producer id the epoch and the last five
-// batches, so that a batch sent again is recognised and one out of order is refused
-// (`ProducerStateManager`, `ProducerStateEntry` and `ProducerAppendInfo` of Kafka; KIP-98, KIP-360).
+// A log's producer state: the epoch and last five batches of each producer ID, used to detect
+// duplicates and reject out-of-order batches (Kafka's `ProducerStateManager` and
+// `ProducerStateEntry`; KIP-98, KIP-360).
 //
-// Built from the newest snapshot and the batches after it; `check` before an append, `update` after.
+// The state is built from the newest snapshot and the batches after it. Call `check` before an
+// append and `update` after it.
 //
 // Hot: once per idempotent batch.
 
@@ -29,10 +30,10 @@ import { batchOf, lastBatchOf, rememberedBatch } from "./remembered-batches.ts";
 import type { AbortedTransaction } from "./transaction-index.ts";
 import { UnstableTransactions } from "./unstable-transactions.ts";
 
-/** A client may have five batches in flight; `NUM_BATCHES_TO_RETAIN` of Kafka. */
+/** A client may have five batches in flight (Kafka's `NUM_BATCHES_TO_RETAIN`). */
 export const BATCHES_REMEMBERED = 5;
 
-/** What DescribeProducers tells. */
+/** A producer as reported by DescribeProducers. */
 export type ActiveProducer = {
   readonly producerId: number;
   readonly producerEpoch: number;
@@ -42,7 +43,7 @@ export type ActiveProducer = {
   readonly currentTransactionStartOffset: number;
 };
 
-/** By producer: the offset of its last record, or -1 when it has written none in its epoch. */
+/** Each producer's last offset, or -1 if it has written nothing in its current epoch. */
 export type LastOfProducers = ReadonlyMap<
   number,
   { readonly offset: number; readonly epoch: number }
@@ -62,12 +63,12 @@ export class ProducerStates {
     return this.byId.size;
   }
 
-  /** The states tell of every batch below this offset. */
+  /** The states reflect every batch below this offset. */
   get endOffset(): number {
     return this.end;
   }
 
-  /** Whether the batch may be appended, has been already, or breaks the producer's order. */
+  /** Returns whether the batch can be appended, is a duplicate, or must be rejected. */
   check(info: BatchInfo, nowMs: number): ProducerCheck {
     if (info.producerId < 0) return APPEND;
     const state = this.byId.get(info.producerId);
@@ -75,15 +76,15 @@ export class ProducerStates {
     return checkBatch(state, info);
   }
 
-  /** Whether a marker may be written (`ProducerAppendInfo.appendEndTxnMarker`). */
+  /** Checks whether a marker can be written (Kafka's `ProducerAppendInfo.appendEndTxnMarker`). */
   checkMarker(marker: MarkerToCheck, transactionVersion: number): MarkerProblem | undefined {
     const state = this.byId.get(marker.producerId);
     return state === undefined ? undefined : checkMarker(state, marker, transactionVersion);
   }
 
   /**
-   * Takes a batch that is now in the log, in log order. What was checked is not checked again. `marker`: what a
-   * control batch says. Answers with the transaction that it has aborted.
+   * Applies an appended batch without validating it. Call it in log order, with `marker` for a
+   * control batch. Returns the transaction that the marker aborted, if any.
    */
   update(info: BatchInfo, nowMs: number, marker?: EndMarker): AbortedTransaction | undefined {
     this.end = info.lastOffset + 1;
@@ -101,8 +102,8 @@ export class ProducerStates {
   }
 
   /**
-   * A batch below `endOffset` that is read again. The snapshot may have had no room for it: Kafka's own, and those
-   * of versions before the file of earlier batches, hold one of each producer.
+   * Remembers a rescanned batch below `endOffset`. The snapshot may lack it, since snapshots
+   * without a companion file hold only one batch per producer.
    */
   recall(info: BatchInfo): void {
     const state = this.byId.get(info.producerId);
@@ -114,7 +115,9 @@ export class ProducerStates {
     if (batches.length > BATCHES_REMEMBERED) batches.shift();
   }
 
-  /** Forgets producers that have been idle for too long. For now and then, not for every batch. */
+  /**
+   * Removes expired producers. Scans all of them, so call it periodically rather than per batch.
+   */
   removeExpired(nowMs: number): number {
     let removed = 0;
     for (const [producerId, state] of this.byId) {
@@ -125,13 +128,13 @@ export class ProducerStates {
     return removed;
   }
 
-  /** Whether the producer has a transaction open in that epoch: what it sends belongs to it. */
+  /** Whether the producer has an open transaction in this epoch. */
   hasTransaction(producerId: number, producerEpoch: number): boolean {
     const state = this.byId.get(producerId);
     return state?.transaction !== undefined && state.epoch === producerEpoch;
   }
 
-  /** What a marker for the producer has to name at least. */
+  /** Returns the lowest epochs that a marker for this producer may have. */
   epochsOf(
     producerId: number,
   ): Pick<MarkerToCheck, "producerEpoch" | "coordinatorEpoch"> | undefined {
@@ -139,7 +142,7 @@ export class ProducerStates {
     return state && { producerEpoch: state.epoch, coordinatorEpoch: state.coordinatorEpoch };
   }
 
-  /** Whether batches of the producer are remembered: of what it sends next it is known what comes before. */
+  /** Whether the producer has remembered batches to check its next sequence number against. */
   knows(producerId: number, nowMs: number): boolean {
     const state = this.byId.get(producerId);
     return state !== undefined && state.batches.length > 0 && !this.isExpired(state, nowMs);
@@ -161,7 +164,7 @@ export class ProducerStates {
     return active;
   }
 
-  /** What compaction has to keep, so that a log that is read again knows its producers. */
+  /** Returns what compaction must keep so that producer state can be rebuilt from the log. */
   lastOfProducers(nowMs: number): LastOfProducers {
     const all = new Map<number, { offset: number; epoch: number }>();
     for (const [producerId, state] of this.byId) {
@@ -172,19 +175,19 @@ export class ProducerStates {
     return all;
   }
 
-  /** Forgets everything; the log starts anew at `endOffset`. */
+  /** Clears all state and restarts at `endOffset`. */
   clear(endOffset: number): void {
     this.byId.clear();
     this.transactions.clear();
     this.end = endOffset;
   }
 
-  /** Offsets below `endOffset` need not be told any more: nothing of them is in the log. */
+  /** Advances past offsets that have no batches in the log. */
   skipTo(endOffset: number): void {
     this.end = Math.max(this.end, endOffset);
   }
 
-  /** Kafka's snapshot of the states as they are. It holds one batch per producer, as Kafka's does. */
+  /** Encodes a snapshot in Kafka's format, which holds one batch per producer. */
   snapshot(): Uint8Array {
     const entries: ProducerSnapshotEntry[] = [];
     for (const [producerId, state] of this.byId) {
@@ -203,7 +206,7 @@ export class ProducerStates {
     return encodeProducerSnapshot(entries);
   }
 
-  /** The first offset of the oldest batch that is remembered; `Infinity` when there is none. */
+  /** Returns the first offset of the oldest remembered batch, or `Infinity`. */
   firstRemembered(): number {
     let first = Infinity;
     for (const { batches } of this.byId.values()) {
@@ -212,7 +215,7 @@ export class ProducerStates {
     return first;
   }
 
-  /** What `snapshot` has no room for; undefined: nothing. */
+  /** Encodes the batches that `snapshot` omits. Returns undefined if it omits nothing. */
   earlierBatches(snapshot: Uint8Array): Uint8Array | undefined {
     const earlier = new Map<number, EarlierBatch[]>();
     for (const [producerId, { batches }] of this.byId) {
@@ -227,7 +230,7 @@ export class ProducerStates {
     return earlier.size === 0 ? undefined : encodeEarlierBatches(earlier, snapshotCrcOf(snapshot));
   }
 
-  /** After `load` of that snapshot. What does not belong to it is not believed. */
+  /** Call after `load`. Ignores a file that belongs to a different snapshot. */
   loadEarlier(bytes: Uint8Array, snapshot: Uint8Array): void {
     const earlier = decodeEarlierBatches(bytes, snapshotCrcOf(snapshot));
     for (const [producerId, batches] of earlier ?? []) {
@@ -235,7 +238,7 @@ export class ProducerStates {
     }
   }
 
-  /** Replaces everything by a snapshot taken at `offset`; nothing is changed when it is corrupt. */
+  /** Replaces all state with a snapshot taken at `offset`. A corrupt snapshot changes nothing. */
   load(bytes: Uint8Array, offset: number, nowMs: number): Outcome<null> {
     const decoded = decodeProducerSnapshot(bytes);
     if (!decoded.ok) return decoded;
@@ -260,7 +263,7 @@ export class ProducerStates {
     return success(null);
   }
 
-  /** In the order of the log, which a snapshot does not have. */
+  /** Restores open transactions in log order, which the snapshot doesn't preserve. */
   private loadTransactions(entries: readonly ProducerSnapshotEntry[], nowMs: number): void {
     const open = entries.filter((entry) => entry.currentTransactionFirstOffset >= 0);
     open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset);
@@ -315,8 +318,8 @@ export class ProducerStates {
 }
 
 /**
- * -1 is of no producer. Kafka gives the ids out from 0 on and stores whatever a client makes up; of two beyond
- * 2^53 a number cannot tell which is whose, and nobody may send such a one here (`hasExactNumbers`).
+ * -1 means no producer. Kafka stores any ID that a client invents, but IDs above 2^53 can't be told
+ * apart as numbers. Clients can't send those to Gofka (`hasExactNumbers`).
  */
 function isRemembered(producerId: number): boolean {
   return producerId >= 0 && producerId <= Number.MAX_SAFE_INTEGER;

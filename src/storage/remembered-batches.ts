@@ -1,6 +1,3 @@
-// One batch of a producer, as a log remembers it to recognise it when it is sent again: from the batch itself, from
-// Kafka's snapshot, or from the file of what that has no room for.
-
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import type { EarlierBatch } from "./earlier-batches.ts";
@@ -28,7 +25,7 @@ export function batchOf(info: BatchInfo): RememberedBatch {
 
 export function rememberedBatch(batch: EarlierBatch): RememberedBatch {
   const { firstOffset, offsetDelta, firstSequence, timestamp } = batch;
-  // Sequences wrap: 0 follows 2^31 - 1. Without them both are -1.
+  // Sequence numbers wrap from 2^31 - 1 to 0. A batch without them has -1 for both.
   const lastSequence =
     firstSequence < 0 ? firstSequence : (firstSequence + offsetDelta) % (SEQUENCE_MAX + 1);
   const lastOffset = firstOffset + offsetDelta;
@@ -39,7 +36,7 @@ export function lastBatchOf(entry: ProducerSnapshotEntry): RememberedBatch {
   const { lastSequence, lastOffset, offsetDelta, timestamp } = entry;
   const firstSequence = lastSequence - offsetDelta;
   return {
-    // Sequences wrap: 0 follows 2^31 - 1.
+    // Sequence numbers wrap from 2^31 - 1 to 0.
     firstSequence: firstSequence < 0 ? firstSequence + SEQUENCE_MAX + 1 : firstSequence,
     lastSequence,
     firstOffset: lastOffset - offsetDelta,

@@ -1,6 +1,4 @@
-// Replaces a small file so that a crash leaves the old content or the new, never a mixture
-// (`Utils.atomicMoveWithFallback` and `CheckpointFile.write` of Kafka): temporary file, sync, rename,
-// sync of the directory.
+// Replaces a small file atomically and durably, like Kafka's `CheckpointFile.write`.
 
 import type { Routine } from "../runtime/routine.ts";
 import { disk } from "../runtime/routine.ts";

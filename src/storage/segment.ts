@@ -1,5 +1,5 @@
-// One segment of a log: a file of record batches and what is known of it. The last one of a log is
-// active: it alone grows, and its indexes are always in memory (`LogSegment` of Kafka).
+// One segment of a log: a file of record batches and its in-memory state (Kafka's `LogSegment`).
+// Only the last segment is active. It receives the appends, and its indexes are always in memory.
 
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import { LOG_SUFFIX, offsetFileName } from "./file-names.ts";
@@ -7,7 +7,9 @@ import { OFFSET_INDEX_ENTRY_BYTES, OffsetIndex, RELATIVE_OFFSET_MAX } from "./of
 import { TIME_INDEX_ENTRY_BYTES, TimeIndex } from "./time-index.ts";
 import type { TransactionIndex } from "./transaction-index.ts";
 
-/** A last segment up to this size is read whole at a start rather than by way of its index files. */
+/**
+ * At startup, a last segment up to this size is scanned in full instead of using its index files.
+ */
 export const SMALL_SEGMENT_BYTES = 256 * 1024;
 
 export type SegmentIndexes = { readonly offsets: OffsetIndex; readonly times: TimeIndex };

@@ -1,10 +1,11 @@
-// What was read of logs a moment ago, for the others who are about to ask for the same: where many
-// consumers follow a log, one of them reads the file and all are handed the same bytes. A worker has one
-// of these for all its logs, so that their memory has one bound; the least recently used go first.
+// Caches that speed up consumers at the tail of a log: shared buffers and position hints.
 //
-// A buffer that is kept has a holder more for that (`retain`), and each reader who finds it is another: when
-// the last has recycled it, it is read into again. Fresh ones made the collector a third of the worker's time
-// with ten consumers at the tail (the bench's rows `tail-10`, `tail-100`).
+// When many consumers follow a log, one reads the file and the rest get the same bytes from
+// `SharedReads`. All logs on a worker share one LRU cache, so that one limit bounds its memory.
+//
+// The cache and each reader `retain` a shared buffer, and it's reused once the last one recycles
+// it. With fresh buffers, garbage collection took a third of the worker's time with ten consumers
+// (benchmarks `tail-10` and `tail-100`).
 //
 // Hot: once per fetched partition.
 
@@ -12,20 +13,20 @@ import { batchSizeAt } from "../../protocol/src/kafka/record-batch.ts";
 import type { Segment } from "./segment.ts";
 
 export const SHARED_READS_BYTES_DEFAULT = 8 * 1024 * 1024;
-/** One log is not to take the place of all others. */
+/** Keeps one log from evicting all the others. */
 const READ_BYTES_MAX = 1024 * 1024;
 
 type Kept = { readonly position: number; readonly bytes: Uint8Array };
 
 export class SharedReads {
   readonly bytesMax: number;
-  /** Not by path: a topic that is made anew has the same. */
+  /** Keyed by segment rather than path, because a recreated topic has the same paths. */
   readonly #bySegment = new Map<Segment, Kept>();
-  /** Also those let go: answers may still be on their way. */
+  /** Includes evicted buffers, which responses in flight may still use. */
   readonly #shared = new WeakSet<ArrayBufferLike>();
   #unkept: Uint8Array[] = [];
   #bytes = 0;
-  /** How often files have changed under what may be kept of them. */
+  /** Incremented whenever a cached file may have changed. */
   changes = 0;
 
   constructor(bytesMax = SHARED_READS_BYTES_DEFAULT) {
@@ -36,7 +37,9 @@ export class SharedReads {
     return this.#bytes;
   }
 
-  /** `length` bytes from `position` on, if all of them are there and a whole batch comes first. Read only. */
+  /**
+   * Returns the range if it's fully cached and starts with a whole batch. Don't modify the result.
+   */
   find(segment: Segment, position: number, length: number): Uint8Array | undefined {
     const kept = this.#bySegment.get(segment);
     if (kept === undefined) return undefined;
@@ -46,7 +49,9 @@ export class SharedReads {
     return batchSizeAt(found, 0) > 0 ? found : undefined;
   }
 
-  /** The bytes must be held for it; `takeUnkept` says when they need not be any more. */
+  /**
+   * The caller must retain `bytes` for the cache, and recycle them when `takeUnkept` returns them.
+   */
   keep(segment: Segment, position: number, bytes: Uint8Array): void {
     this.#letGo(segment);
     this.#bySegment.set(segment, { position, bytes });
@@ -58,24 +63,24 @@ export class SharedReads {
     }
   }
 
-  /** What was kept and is not any more since the last time. */
+  /** Returns the buffers evicted since the last call. */
   takeUnkept(): readonly Uint8Array[] {
     const unkept = this.#unkept;
     this.#unkept = [];
     return unkept;
   }
 
-  /** These are one reader's own. Their buffer may have been shared in an earlier use. */
+  /** Marks a buffer as private to one reader. It may have been shared before it was recycled. */
   noteUnshared({ buffer }: Uint8Array): void {
     this.#shared.delete(buffer);
   }
 
-  /** Whether others may have the same bytes in hand: then they can be given to nobody for good. */
+  /** Whether other readers may hold the same buffer, in which case it must not be transferred. */
   isShared({ buffer }: Uint8Array): boolean {
     return this.#shared.has(buffer);
   }
 
-  /** After what the file holds there has changed, or gone. */
+  /** Call when the segment's content has changed or been deleted. */
   drop(segment: Segment): void {
     this.changes += 1;
     this.#letGo(segment);
@@ -93,17 +98,17 @@ export class SharedReads {
 const CROWD_MAX = 60;
 const CROWDED_FROM = 20;
 
-/** Whether a log has so many readers at one place that keeping what one has read pays: three or more. */
+/** Detects three or more readers at the same position, the point at which caching pays off. */
 export class ReadCrowd {
   #score = 0;
   #position = -1;
 
-  /** Somebody was handed what another had read. */
+  /** Counts a cache hit. */
   shared(): void {
     this.#score = Math.min(this.#score + 2, CROWD_MAX);
   }
 
-  /** Somebody reads from the file; whether what comes of it is worth keeping. */
+  /** Counts a read from the file. Returns whether its result is worth caching. */
   reads(position: number, length: number): boolean {
     if (position === this.#position) this.shared();
     else this.#score = Math.max(this.#score - 3, 0);

@@ -1,8 +1,5 @@
-// What is known of every record in the part of a log that has been mapped, by its offset: whether a
-// later one has its key, and whether it is a tombstone. So the second look at it takes neither digests
-// nor the map.
-//
-// Hot: once per record that is looked at.
+// `SupersededOffsets` has two bits per mapped offset: whether a later record has the same key, and
+// whether the record is a tombstone. With them, the second pass needs neither digests nor the map.
 
 import {
   baseOffsetOf,
@@ -10,17 +7,16 @@ import {
   recordCountOf,
 } from "../../protocol/src/kafka/record-batch.ts";
 
-/** A bit each. */
 const BITMAPS = 2;
 
 export class SupersededOffsets {
   private readonly from: number;
   private readonly superseded: Uint8Array;
   private readonly tombstones: Uint8Array;
-  /** Of the offsets that there is room for. */
+  /** End of the offset range that the bitmaps cover. */
   private readonly end: number;
 
-  /** Where the bound does not allow for all the offsets, nothing is known of any. */
+  /** Covers no offsets at all if the range doesn't fit in `bytesMax`. */
   constructor(from: number, end: number, bytesMax: number) {
     const bytes = Math.ceil((end - from) / 8);
     const isTooLong = bytes * BITMAPS > bytesMax;
@@ -30,7 +26,7 @@ export class SupersededOffsets {
     this.tombstones = new Uint8Array(isTooLong ? 0 : bytes);
   }
 
-  /** Also one without a key: nobody needs it either. */
+  /** Marks a record as obsolete. Also used for records without a key. */
   supersede(offset: number): void {
     this.set(this.superseded, offset);
   }
@@ -47,7 +43,7 @@ export class SupersededOffsets {
     return this.has(this.tombstones, offset);
   }
 
-  /** Whether all is known of a batch that has been mapped: that it has a record at each of its offsets. */
+  /** Whether the bitmaps fully describe a mapped batch, which requires a record at every offset. */
   covers(batches: Uint8Array, at: number): boolean {
     const base = baseOffsetOf(batches, at);
     const last = lastOffsetOf(batches, at);

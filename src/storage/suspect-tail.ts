@@ -1,15 +1,14 @@
-// What a failed sync leaves behind. The kernel has told of the error once and taken the pages for
-// clean: they still read as if nothing had happened, the next sync has nothing to do and succeeds, and
-// a power cut takes them all the same (fsyncgate; Rebello et al., ATC'20). Within the process nobody
-// asks a second time. The next process would be told the same lie, so a mark is left for it, and
-// whoever finds the mark writes the end of the log once more before it syncs it: then the pages are
-// dirty, and an answer is an answer.
+// Recovers from a failed sync. The kernel reports the error once and marks the pages clean. They
+// still read fine and the next sync succeeds, but a power failure loses them (fsyncgate; Rebello et
+// al., ATC'20). This process never retries the sync, and leaves a mark for the next one. On finding
+// the mark, recovery rewrites the log's tail to dirty the pages, so that a sync means something
+// again.
 //
-// A process that is killed at the moment of a failing sync leaves no mark, nor does one that cannot
-// create a file on that device any more. So where an acknowledgement means "on disk", a log is written again
-// from its recovery point on after every start that was not clean (`mayLackMark`); that is read anyway.
+// There's no mark if the process was killed during the failing sync, or couldn't create the file.
+// So if acknowledgements promise durability, the tail is rewritten after every unclean shutdown
+// (`mayLackMark`). Recovery reads that part anyway.
 //
-// The mark itself needs no sync. A power cut that takes it takes with it what it warns of.
+// The mark needs no sync: a power failure that loses it also loses the pages it warns about.
 
 import { need } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
@@ -22,17 +21,17 @@ import type { LogState } from "./log-state.ts";
 export const SUSPECT_TAIL_FILE = "gofka-suspect-tail";
 
 /**
- * So little that it is written on the spot (real-disk/writes.ts) and its buffer is there again for the next
- * one. Larger ones wait for the thread pool, and a thousand logs that are opened at once hold one each.
+ * Small enough to be written synchronously (real-disk/writes.ts), so one buffer is reused. Larger
+ * writes wait for the thread pool, and a thousand logs opening at once would each hold a buffer.
  */
 const CHUNK_BYTES = 128 * 1024;
 
-/** Leaves the mark, if the device allows as much. */
+/** Creates the mark. Best effort. */
 export function* markSuspectTail(directory: string): Routine<void> {
   yield* attempt(writeDerivedFile(`${directory}/${SUSPECT_TAIL_FILE}`, new Uint8Array(0)));
 }
 
-/** Everything from where recovery began: written again, synced, and no longer suspect. */
+/** Rewrites and syncs everything from where recovery started, then removes the mark. */
 export function* writeTailAgain(state: LogState, start: ScanStart): Routine<void> {
   for (const [index, segment] of state.segments.slice(start.index).entries()) {
     const path = segment.path(LOG_SUFFIX);

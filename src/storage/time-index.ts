@@ -1,8 +1,7 @@
-// The sparse time index of a segment, in memory and as Kafka's `.timeindex` file: entries of eight
-// bytes timestamp and four bytes offset less base offset, both ascending. An entry says that no
-// record up to the offset has a larger timestamp, and that the batch which ends at the offset has
-// this one (`TimeIndex` of Kafka, KIP-33). In memory the entries are those bytes, too: timestamps may use all
-// 64 bits of them.
+// A segment's sparse time index, in Kafka's `.timeindex` format (`TimeIndex`, KIP-33). Each entry
+// is an eight-byte timestamp and a four-byte relative offset, both ascending. The batch that ends
+// at the offset has that timestamp, and no earlier record has a larger one. Entries stay encoded in
+// memory, because timestamps may use all 64 bits.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
@@ -23,7 +22,7 @@ export class TimeIndex {
   readonly baseOffset: number;
   private entries: Uint8Array;
   private count = 0;
-  /** -1 when the index is empty. */
+  /** -1 if the index is empty. */
   lastTimestamp: Timestamp = -1;
 
   constructor(baseOffset: number, capacity = FIRST_CAPACITY) {
@@ -43,7 +42,7 @@ export class TimeIndex {
     return this.count === 0 ? this.baseOffset : this.offsetAt(this.count - 1);
   }
 
-  /** Only a timestamp larger than all before makes an entry. */
+  /** Adds an entry only if the timestamp is larger than all earlier ones. */
   append(timestamp: Timestamp, offset: number): void {
     if (timestamp <= this.lastTimestamp) return;
     const relative = offset - this.baseOffset;
@@ -68,7 +67,7 @@ export class TimeIndex {
     return this.baseOffset + readInt32(this.entries, slot * TIME_INDEX_ENTRY_BYTES + OFFSET_AT);
   }
 
-  /** An offset such that no batch which ends below it has a record as late as `timestamp`. */
+  /** Returns an offset such that every batch ending below it is older than `timestamp`. */
   offsetBefore(timestamp: Timestamp): number {
     let low = 0;
     let high = this.count;
@@ -80,7 +79,7 @@ export class TimeIndex {
     return low === 0 ? this.baseOffset : this.offsetAt(low - 1);
   }
 
-  /** Entries of offsets from `offset` on go. */
+  /** Drops the entries at or above `offset`. */
   truncateTo(offset: number): void {
     while (this.count > 0 && this.offsetAt(this.count - 1) >= offset) this.count -= 1;
     this.lastTimestamp = this.count === 0 ? -1 : this.timestampAt(this.count - 1);
@@ -99,7 +98,7 @@ export class TimeIndex {
   }
 }
 
-/** Null when the bytes are no time index. Zeros that pad a file which Kafka had open are left out. */
+/** Returns null if the bytes aren't a valid time index. Ignores Kafka's zero padding. */
 export function decodeTimeIndex(baseOffset: number, bytes: Uint8Array): TimeIndex | null {
   if (bytes.length % TIME_INDEX_ENTRY_BYTES !== 0) return null;
   const end = endWithoutZeros(bytes, TIME_INDEX_ENTRY_BYTES);

@@ -1,8 +1,8 @@
-// The aborted transactions whose markers lie in one segment, in memory and as Kafka's `.txnindex` file: entries of
-// 34 bytes, in the order of their markers (`TransactionIndex` and `AbortedTxn` of Kafka).
+// The aborted transactions whose markers are in one segment, in memory and in Kafka's `.txnindex`
+// format (`TransactionIndex`, `AbortedTxn`). Entries have 34 bytes and are in marker order:
 //
 //   0 version int16        10 first offset int64    26 last stable offset int64
-//   2 producer id int64    18 last offset int64, that of the marker
+//   2 producer id int64    18 last offset int64 (the marker's)
 
 import {
   readInt16,
@@ -15,14 +15,14 @@ export const TRANSACTION_INDEX_ENTRY_BYTES = 34;
 
 const VERSION = 0;
 const FIRST_CAPACITY = 4;
-/** Numbers an entry in memory. */
+/** Numbers per entry in memory. */
 const FIELDS = 4;
 
 export type AbortedTransaction = {
   readonly producerId: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Where the log was stable up to when this one was aborted: whoever reads no further needs no later entry. */
+  /** The last stable offset after the abort. A read that ends below it needs no later entries. */
   readonly lastStableOffset: number;
 };
 
@@ -38,7 +38,9 @@ export class TransactionIndex {
     return this.#fields.byteLength;
   }
 
-  /** One that is there already, because its marker is read again, is passed over. */
+  /**
+   * Returns false for an entry that's already present, which happens when a marker is rescanned.
+   */
   append({ producerId, firstOffset, lastOffset, lastStableOffset }: AbortedTransaction): boolean {
     if (this.#count > 0 && lastOffset <= this.#lastOffsetAt(this.#count - 1)) return false;
     const at = this.#count * FIELDS;
@@ -62,7 +64,7 @@ export class TransactionIndex {
     };
   }
 
-  /** The first slot whose marker is at `offset` or behind it. */
+  /** Returns the first slot whose marker is at or after `offset`. */
   slotFrom(offset: number): number {
     let low = 0;
     let high = this.#count;
@@ -74,7 +76,7 @@ export class TransactionIndex {
     return low;
   }
 
-  /** Those go whose markers are at `offset` or behind it. */
+  /** Drops the entries whose markers are at or after `offset`. */
   truncateTo(offset: number): void {
     this.#count = this.slotFrom(offset);
   }
@@ -96,7 +98,7 @@ export class TransactionIndex {
   }
 }
 
-/** Null when the bytes are none of a segment that begins with `baseOffset`. */
+/** Returns null if the bytes aren't a valid index for the segment at `baseOffset`. */
 export function decodeTransactionIndex(
   baseOffset: number,
   bytes: Uint8Array,

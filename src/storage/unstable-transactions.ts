@@ -1,6 +1,6 @@
-// Transactions of a log that its `read_committed` readers must wait for: those that are open, and those that have
-// ended with a marker that not everybody in sync has yet (`ongoingTxns` and `unreplicatedTxns` of Kafka's
-// `ProducerStateManager`). The first offset of the earliest is the last stable offset.
+// The transactions that `read_committed` consumers must wait for: open ones, and ended ones whose
+// marker isn't fully replicated (Kafka's `ongoingTxns` and `unreplicatedTxns`). The first offset of
+// the earliest one is the last stable offset.
 
 import type { Linked } from "../base/linked-list.ts";
 import { LinkedList } from "../base/linked-list.ts";
@@ -8,9 +8,9 @@ import { LinkedList } from "../base/linked-list.ts";
 export class UnstableTransaction implements Linked<UnstableTransaction> {
   readonly producerId: number;
   readonly firstOffset: number;
-  /** When this process heard of it, by the wall clock. */
+  /** Wall-clock time when this process first saw the transaction. */
   readonly heardOfMs: number;
-  /** That of its marker; `Infinity` while it is open. */
+  /** Offset of the marker, or `Infinity` while the transaction is open. */
   lastOffset = Infinity;
 
   before: UnstableTransaction | undefined;
@@ -25,9 +25,9 @@ export class UnstableTransaction implements Linked<UnstableTransaction> {
 }
 
 export class UnstableTransactions {
-  /** By first offset: they begin in the order of the log. */
+  /** Ordered by first offset. */
   readonly #all = new LinkedList<UnstableTransaction>();
-  /** By last offset. */
+  /** Ordered by last offset. */
   #ended: UnstableTransaction[] = [];
 
   begin(producerId: number, firstOffset: number, nowMs: number): UnstableTransaction {
@@ -36,13 +36,13 @@ export class UnstableTransactions {
     return transaction;
   }
 
-  /** Its marker is in the log, at `lastOffset`. */
+  /** Records that the transaction's marker was appended at `lastOffset`. */
   end(transaction: UnstableTransaction, lastOffset: number): void {
     transaction.lastOffset = lastOffset;
     this.#ended.push(transaction);
   }
 
-  /** Everybody in sync has what lies below. */
+  /** Drops the ended transactions whose markers are below the high watermark. */
   settle(highWatermark: number): void {
     if (this.#ended.length === 0 || this.#ended[0]!.lastOffset >= highWatermark) return;
     const left = this.#ended.findIndex(({ lastOffset }) => lastOffset >= highWatermark);
@@ -50,12 +50,12 @@ export class UnstableTransactions {
     for (const transaction of settled) this.#all.delete(transaction);
   }
 
-  /** Of the earliest; `Infinity`: there is none. */
+  /** First offset of the earliest transaction, or `Infinity`. */
   get firstOffset(): number {
     return this.#all.first?.firstOffset ?? Infinity;
   }
 
-  /** The earliest that is open; undefined: none is. */
+  /** The earliest open transaction, if any. */
   get firstOpen(): UnstableTransaction | undefined {
     let transaction = this.#all.first;
     while (transaction !== undefined && transaction.lastOffset !== Infinity) {
@@ -64,7 +64,7 @@ export class UnstableTransactions {
     return transaction;
   }
 
-  /** In the order in which they began. */
+  /** Returns the open transactions, earliest first. */
   open(): UnstableTransaction[] {
     return this.#all.all().filter(({ lastOffset }) => lastOffset === Infinity);
   }

@@ -35,7 +35,7 @@ for (const magic of [0, 1] as const) {
         assert.equal(tornBytes, 0);
         const [range] = damaged;
         assert.deepEqual([range?.fromOffset, range?.toOffset], [0, 10]);
-        assert.match(range!.reason, /before Kafka 0\.11: they are kept, and not served/);
+        assert.match(range!.reason, /before Kafka 0\.11: they are kept but not served/);
         assert.equal(desk.log.logEndOffset, 10);
         desk.append();
         assert.ok(desk.read(10).length > 0);
