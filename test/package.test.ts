@@ -151,7 +151,7 @@ describe("a bundle of a program that uses the package", () => {
       cpSync(join(project.folder, name), join(elsewhere, name));
       assert.match(
         project.run([name], elsewhere).output,
-        /Gofka is part of a bundle here.*--external:gofka/,
+        /Gofka has been bundled.*--external:gofka/,
       );
     }
     rmSync(elsewhere, { recursive: true });

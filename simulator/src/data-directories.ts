@@ -1,6 +1,9 @@
 // The data directories of simulated nodes, each on a disk of its own, and where in them a partition lies.
 
-import { decodeMetaProperties, META_PROPERTIES_FILE } from "../../src/storage/meta-properties.ts";
+import {
+  decodeMetaProperties,
+  META_PROPERTIES_FILE,
+} from "../../src/storage/data-directory/meta-properties.ts";
 import type { SimDisk } from "./disk.ts";
 
 /** The first one also holds the metadata log. A node uses as many as its settings list. */

@@ -3,9 +3,13 @@
 // (ALICE, OSDI'14): a file may keep its bytes and lose its name, or the other way round.
 
 import type { Prng } from "../../src/base/prng.ts";
-import { MemoryFile } from "../../src/storage/memory-file.ts";
-import type { MemoryNode, NameChange } from "../../src/storage/memory-tree.ts";
-import { applyNames, MemoryDirectory, MemoryTree } from "../../src/storage/memory-tree.ts";
+import type { MemoryNode, NameChange } from "../../src/storage/memory-disk.ts";
+import {
+  applyNames,
+  MemoryDirectory,
+  MemoryFile,
+  MemoryTree,
+} from "../../src/storage/memory-disk.ts";
 
 const nothing: ReadonlyMap<string, MemoryNode<SimFile>> = new Map();
 const SECTOR_BYTES = 512;

@@ -8,10 +8,14 @@ import type { Prng } from "../../src/base/prng.ts";
 import type { FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import type { Disk, DiskRequest } from "../../src/runtime/ports.ts";
-import { leavesReserve, reserveBytesOf } from "../../src/storage/disk-reserve.ts";
-import { bytesBelow, carryOut, writeWithin } from "../../src/storage/memory-disk.ts";
-import { MemoryDirectory } from "../../src/storage/memory-tree.ts";
-import type { MemoryNode } from "../../src/storage/memory-tree.ts";
+import { leavesReserve, reserveBytesOf } from "../../src/storage/data-directory/disk-reserve.ts";
+import type { MemoryNode } from "../../src/storage/memory-disk.ts";
+import {
+  bytesBelow,
+  carryOut,
+  MemoryDirectory,
+  writeWithin,
+} from "../../src/storage/memory-disk.ts";
 import { DiskImage, SimFile } from "./disk-image.ts";
 
 export type SimDiskOptions = {

@@ -2,7 +2,7 @@
 // workers. The simulated disk overwrites what nobody holds, and the simulated links what has moved.
 
 import { LentBuffers } from "../../src/base/lent-buffers.ts";
-import { SharedReads } from "../../src/storage/shared-reads.ts";
+import { SharedReads } from "../../src/storage/log/read-cache.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
 import { replaceMethod } from "./replace-method.ts";
 

@@ -6,16 +6,19 @@ import { Watches } from "../../src/actors/partition/leader/watches.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type { Connection, WorkerPorts } from "../../src/runtime/ports.ts";
-import { CLEAN_SHUTDOWN_FILE } from "../../src/storage/clean-shutdown.ts";
+import { CLEAN_SHUTDOWN_FILE } from "../../src/storage/data-directory/shutdown-marks.ts";
 import { Log } from "../../src/storage/log.ts";
-import { Recovery } from "../../src/storage/log-recovery.ts";
-import { LOG_START_FILE, RECOVERY_POINT_FILE } from "../../src/storage/offset-checkpoint.ts";
-import { OffsetIndex } from "../../src/storage/offset-index.ts";
+import { Recovery } from "../../src/storage/recovery/recovery.ts";
+import {
+  LOG_START_FILE,
+  RECOVERY_POINT_FILE,
+} from "../../src/storage/data-directory/checkpoints.ts";
+import { OffsetIndex } from "../../src/storage/indexes/offset-index.ts";
 import {
   INVALID_PRODUCER_EPOCH,
   OUT_OF_ORDER_SEQUENCE_NUMBER,
-} from "../../src/storage/producer-checks.ts";
-import { ProducerStates } from "../../src/storage/producer-states.ts";
+  ProducerStates,
+} from "../../src/storage/producers/producer-states.ts";
 import type { Life } from "./life.ts";
 import { bufferBugs } from "./planted-buffer-bugs.ts";
 import { compactionBugs } from "./planted-compaction-bugs.ts";

@@ -1,11 +1,10 @@
 // Known bugs of compaction, planted like the others (planted-bugs.ts).
 
 import { success } from "../../protocol/src/base/outcome.ts";
-import { ChunkReader } from "../../src/storage/compaction-chunks.ts";
-import { KeyMap } from "../../src/storage/key-map.ts";
-import { Compaction } from "../../src/storage/log-compaction.ts";
-import type { CompactionReport } from "../../src/storage/log-compaction.ts";
-import { SupersededOffsets } from "../../src/storage/superseded-offsets.ts";
+import { ChunkReader } from "../../src/storage/compaction/chunk-reader.ts";
+import { KeyMap, SupersededOffsets } from "../../src/storage/compaction/key-map.ts";
+import { Compaction } from "../../src/storage/compaction/compaction.ts";
+import type { CompactionReport } from "../../src/storage/compaction/compaction.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
 import { replaceMethod } from "./replace-method.ts";
 import { neverDone, pathOf, spoiltDisk } from "./spoil-disk.ts";

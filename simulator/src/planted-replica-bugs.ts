@@ -13,7 +13,7 @@ import { PartitionState } from "../../src/actors/partition/state.ts";
 import { UnsyncedFiles } from "../../src/actors/partition/unsynced-files.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import { sleep } from "../../src/runtime/routine.ts";
-import { LeaderEpochCache } from "../../src/storage/leader-epochs.ts";
+import { LeaderEpochCache } from "../../src/storage/log/leader-epochs.ts";
 import type { Log } from "../../src/storage/log.ts";
 import type { Replication } from "./cluster-plan.ts";
 import type { ClusterBug } from "./planted-cluster-bugs.ts";

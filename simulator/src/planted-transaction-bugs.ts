@@ -13,7 +13,7 @@ import type {
 import { transactionActor } from "../../src/actors/transaction/transaction.ts";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
 import { Log } from "../../src/storage/log.ts";
-import { ProducerStates } from "../../src/storage/producer-states.ts";
+import { ProducerStates } from "../../src/storage/producers/producer-states.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
 import { replaceMethod } from "./replace-method.ts";
 import type { TransactionDraw } from "./transactions/transaction-draw.ts";

@@ -21,7 +21,7 @@ import type {
   WorkerStats,
 } from "../../src/runtime/ports.ts";
 import { SimClock } from "./clock.ts";
-import { BOOT_MARK_FILE, decodeMark } from "../../src/storage/boot-mark.ts";
+import { BOOT_MARK_FILE, decodeMark } from "../../src/storage/data-directory/shutdown-marks.ts";
 import type { SimWall } from "./clock.ts";
 import type { SimDisk } from "./disk.ts";
 import { SimJobs } from "./jobs.ts";

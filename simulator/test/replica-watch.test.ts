@@ -12,7 +12,10 @@ import { disk } from "../../src/runtime/routine.ts";
 import { ReplicaWatch } from "../src/checkers/replica-watch.ts";
 import type { SimDisk } from "../src/disk.ts";
 import { Verdict } from "../src/verdict.ts";
-import { encodeMetaProperties, META_PROPERTIES_FILE } from "../../src/storage/meta-properties.ts";
+import {
+  encodeMetaProperties,
+  META_PROPERTIES_FILE,
+} from "../../src/storage/data-directory/meta-properties.ts";
 import { batchOf, benchOf } from "../../test/support/log-fixtures.ts";
 
 const TOPIC = "records";

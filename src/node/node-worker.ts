@@ -37,7 +37,7 @@ import { transactionLinkActor } from "../actors/transaction-link/transaction-lin
 import type { BrokerSettings } from "../config/broker-config.ts";
 import type { ActorRef, Call, Calls, Protocol } from "../runtime/actor.ts";
 import type { AnyKind } from "../runtime/cell.ts";
-import { HISTORY_LOG } from "../storage/partition-directory.ts";
+import { HISTORY_LOG } from "../storage/data-directory/partition-directory.ts";
 import { AwakeClock } from "../runtime/awake-clock.ts";
 import type { ReportRequests } from "./node-report.ts";
 import { reportRequests } from "./node-report.ts";

@@ -18,7 +18,7 @@ import type { Disk, Logger } from "../runtime/ports.ts";
 import type { CreateWorker, ThreadPorts } from "../runtime/threads/worker-module.ts";
 import { guardedDisk } from "../storage/directory-lock/guarded-disk.ts";
 import type { SharedLease } from "../storage/directory-lock/lease.ts";
-import { leavesReserve, reserveBytesOf } from "../storage/disk-reserve.ts";
+import { leavesReserve, reserveBytesOf } from "../storage/data-directory/disk-reserve.ts";
 import { descriptorLimit, shareDescriptors } from "../storage/real-disk/descriptors.ts";
 import { realDisk } from "../storage/real-disk/disk.ts";
 import { memoryDisk } from "../storage/memory-disk.ts";

@@ -4,6 +4,7 @@ import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, need, success } from "../../protocol/src/base/outcome.ts";
 import type { Routine } from "../runtime/routine.ts";
 import { disk, tryDisk } from "../runtime/routine.ts";
+import { parentOf, TEMPORARY_SUFFIX } from "./file-names.ts";
 
 export { attempt } from "../runtime/routine.ts";
 
@@ -67,4 +68,14 @@ export function* readSmallFile(
 export function* unlinkIfThere(path: string): Routine<void> {
   const outcome = yield* tryDisk("unlink", { path });
   if (outcome.ok || outcome.fault !== "ENOENT") need(outcome);
+}
+
+// Replaces a small file atomically and durably, like Kafka's `CheckpointFile.write`.
+
+export function* replaceFile(path: string, bytes: Uint8Array): Routine<void> {
+  const temporary = path + TEMPORARY_SUFFIX;
+  yield* writeDerivedFile(temporary, bytes);
+  yield* disk("datasync", { path: temporary });
+  yield* disk("rename", { from: temporary, to: path });
+  yield* disk("syncDirectory", { path: parentOf(path) });
 }

@@ -10,18 +10,18 @@ import type { Timestamp } from "../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../runtime/routine.ts";
 import type { BatchInfo } from "./batch-info.ts";
 import { LOG_SUFFIX } from "./file-names.ts";
-import type { Cleanable, CompactionSettings } from "./log-cleanable.ts";
-import { cleanableOf } from "./log-cleanable.ts";
-import type { CompactionOptions } from "./log-compaction.ts";
-import { Compaction } from "./log-compaction.ts";
-import type { LeaderEpochCache } from "./leader-epochs.ts";
-import type { Batch, Wrote } from "./log-append.ts";
-import { appendBatches, rollIfOld } from "./log-append.ts";
-import { createLog, openLog } from "./log-open.ts";
-import { readBatches } from "./log-read.ts";
-import { syncNames } from "./log-names.ts";
-import { applyRetention, unlinkDue } from "./log-retention.ts";
-import type { LogState } from "./log-state.ts";
+import type { Cleanable, CompactionSettings } from "./compaction/cleanable.ts";
+import { cleanableOf } from "./compaction/cleanable.ts";
+import type { CompactionOptions } from "./compaction/compaction.ts";
+import { Compaction } from "./compaction/compaction.ts";
+import type { LeaderEpochCache } from "./log/leader-epochs.ts";
+import type { Batch, Wrote } from "./log/append.ts";
+import { appendBatches, rollIfOld } from "./log/append.ts";
+import { createLog, openLog } from "./recovery/open.ts";
+import { readBatches } from "./log/read.ts";
+import type { LogState } from "./log/state.ts";
+import { syncNames } from "./log/state.ts";
+import { applyRetention, unlinkDue } from "./log/retention.ts";
 import {
   checkpointLog,
   recordSynced,
@@ -29,10 +29,10 @@ import {
   syncLog,
   syncSegments,
   writeEpochs,
-} from "./log-sync.ts";
-import { abortedAmong } from "./log-transactions.ts";
-import { findMaxTimestamp, findTimestamp } from "./log-times.ts";
-import { advanceLogStart, truncateFully, truncateTo } from "./log-truncate.ts";
+} from "./log/sync.ts";
+import { abortedAmong } from "./producers/aborted-transactions.ts";
+import { findMaxTimestamp, findTimestamp } from "./log/timestamps.ts";
+import { advanceLogStart, truncateFully, truncateTo } from "./log/truncate.ts";
 import type {
   DamagedRange,
   LogOptions,
@@ -40,18 +40,18 @@ import type {
   OffsetAtTime,
   OpenOptions,
   RecoveryReport,
-} from "./log-types.ts";
-import type { ProducerStates } from "./producer-states.ts";
-import type { AbortedTransaction } from "./transaction-index.ts";
+} from "./log/types.ts";
+import type { ProducerStates } from "./producers/producer-states.ts";
+import type { AbortedTransaction } from "./indexes/transaction-index.ts";
 
 export type { BatchInfo } from "./batch-info.ts";
-export type { Cleanable, CompactionSettings } from "./log-cleanable.ts";
-export type { Compaction, CompactionOptions, CompactionReport } from "./log-compaction.ts";
-export type { CompactionLimits } from "./compaction-chunks.ts";
+export type { Cleanable, CompactionSettings } from "./compaction/cleanable.ts";
+export type { Compaction, CompactionOptions, CompactionReport } from "./compaction/compaction.ts";
+export type { CompactionLimits } from "./compaction/chunk-reader.ts";
 export { batchInfoAt } from "./batch-info.ts";
-export type { Batch } from "./log-append.ts";
-export { removeLogDirectory, removeTopicDirectory } from "./log-sync.ts";
-export type * from "./log-types.ts";
+export type { Batch } from "./log/append.ts";
+export { removeLogDirectory, removeTopicDirectory } from "./log/sync.ts";
+export type * from "./log/types.ts";
 
 export class Log {
   private readonly state: LogState;

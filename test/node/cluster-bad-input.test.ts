@@ -12,7 +12,7 @@ import { dataOf, logOf } from "../../src/cli/cluster/plan.ts";
 import type { GofkaCluster } from "../../src/library/index.ts";
 import { Gofka } from "../../src/library/index.ts";
 import { grpcPeers } from "../../src/net/peers.ts";
-import { decodeMetaProperties } from "../../src/storage/meta-properties.ts";
+import { decodeMetaProperties } from "../../src/storage/data-directory/meta-properties.ts";
 import type { PeerStream } from "../../src/runtime/ports.ts";
 import {
   RemoveRaftVoterRequest,

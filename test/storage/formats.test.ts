@@ -5,27 +5,30 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import fc from "fast-check";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
-import { decodeCleanShutdown, encodeCleanShutdown } from "../../src/storage/clean-shutdown.ts";
-import { offsetFileName, offsetOfFileName, parentOf } from "../../src/storage/file-names.ts";
 import {
-  decodeLeaderEpochs,
-  encodeLeaderEpochs,
-} from "../../src/storage/leader-epoch-checkpoint.ts";
-import { decodeMetaProperties, encodeMetaProperties } from "../../src/storage/meta-properties.ts";
+  decodeCleanShutdown,
+  encodeCleanShutdown,
+} from "../../src/storage/data-directory/shutdown-marks.ts";
+import { offsetFileName, offsetOfFileName, parentOf } from "../../src/storage/file-names.ts";
+import { decodeLeaderEpochs, encodeLeaderEpochs } from "../../src/storage/log/leader-epochs.ts";
+import {
+  decodeMetaProperties,
+  encodeMetaProperties,
+} from "../../src/storage/data-directory/meta-properties.ts";
 import {
   decodeOffsetCheckpoint,
   encodeOffsetCheckpoint,
-} from "../../src/storage/offset-checkpoint.ts";
-import { decodeOffsetIndex, OffsetIndex } from "../../src/storage/offset-index.ts";
+} from "../../src/storage/data-directory/checkpoints.ts";
+import { decodeOffsetIndex, OffsetIndex } from "../../src/storage/indexes/offset-index.ts";
 import {
   decodePartitionMetadata,
   encodePartitionMetadata,
-} from "../../src/storage/partition-metadata.ts";
+} from "../../src/storage/data-directory/partition-directory.ts";
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
-} from "../../src/storage/producer-snapshot.ts";
-import { decodeTimeIndex, TimeIndex } from "../../src/storage/time-index.ts";
+} from "../../src/storage/producers/snapshot-format.ts";
+import { decodeTimeIndex, TimeIndex } from "../../src/storage/indexes/time-index.ts";
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);

@@ -16,7 +16,7 @@ import type { Routine } from "../../src/runtime/routine.ts";
 import type { SimDisk } from "../../simulator/src/disk.ts";
 import { batchInfoAt, Log } from "../../src/storage/log.ts";
 import type { Batch, DamagedRange, LogSettings, RecoveryReport } from "../../src/storage/log.ts";
-import { ProducerStates } from "../../src/storage/producer-states.ts";
+import { ProducerStates } from "../../src/storage/producers/producer-states.ts";
 import type { Bench } from "../support/log-fixtures.ts";
 import { batchOf, benchOf, optionsOf, START_MS } from "../support/log-fixtures.ts";
 import { committedOf } from "../support/read-committed.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { looksRotten, looksUnwritten } from "../../src/storage/lost-write.ts";
+import { looksRotten, looksUnwritten } from "../../src/storage/recovery/lost-write.ts";
 import { batchOf } from "../support/log-fixtures.ts";
 
 /** Sectors of a batch at `position` that the disk never got. */

@@ -6,8 +6,8 @@ import {
   INVALID_PRODUCER_EPOCH,
   INVALID_TXN_STATE,
   OUT_OF_ORDER_SEQUENCE_NUMBER,
-} from "../../src/storage/producer-checks.ts";
-import { ProducerStates } from "../../src/storage/producer-states.ts";
+  ProducerStates,
+} from "../../src/storage/producers/producer-states.ts";
 
 const DAY_MS = 86_400_000;
 const LAST_SEQUENCE = 0x7fff_ffff;

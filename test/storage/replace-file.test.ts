@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { disk } from "../../src/runtime/routine.ts";
-import { replaceFile } from "../../src/storage/replace-file.ts";
+import { replaceFile } from "../../src/storage/disk-steps.ts";
 import { benchOf } from "../support/log-fixtures.ts";
 
 const path = "/data/file";

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import type { BatchInfo, LogSettings } from "../../src/storage/log.ts";
-import { BATCHES_REMEMBERED } from "../../src/storage/producer-states.ts";
+import { BATCHES_REMEMBERED } from "../../src/storage/producers/producer-states.ts";
 import { compact } from "../support/compaction-fixtures.ts";
 import { LogDesk } from "../support/log-desk.ts";
 import { batchOf, directory } from "../support/log-fixtures.ts";

@@ -9,9 +9,8 @@ import {
   DigestWriter,
   stampCrc,
 } from "../../protocol/src/kafka/record-batch.ts";
-import { decideFates, needsDigests } from "../../src/storage/compaction-fates.ts";
-import { KeyMap } from "../../src/storage/key-map.ts";
-import { SupersededOffsets } from "../../src/storage/superseded-offsets.ts";
+import { decideFates, needsDigests } from "../../src/storage/compaction/filter.ts";
+import { KeyMap, SupersededOffsets } from "../../src/storage/compaction/key-map.ts";
 
 const KEYS = [
   [1, 2],

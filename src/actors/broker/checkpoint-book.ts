@@ -3,13 +3,13 @@
 // start that was true of a deleted topic would cut away the records of a new one of the same name.
 // So an entry is forgotten, on disk too, before a directory of its name is made.
 
-import type { PartitionOffset } from "../../storage/offset-checkpoint.ts";
+import type { PartitionOffset } from "../../storage/data-directory/checkpoints.ts";
 import {
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
   LOG_START_FILE,
   RECOVERY_POINT_FILE,
-} from "../../storage/offset-checkpoint.ts";
+} from "../../storage/data-directory/checkpoints.ts";
 import type { DirectoryCheckpoint } from "./messages.ts";
 
 /** Kafka's four files (`LogManager`, `LogCleanerManager`, `ReplicaManager`), all of one format. */

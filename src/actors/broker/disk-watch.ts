@@ -6,8 +6,8 @@
 
 import type { Routine } from "../../runtime/routine.ts";
 import { tryDisk } from "../../runtime/routine.ts";
-import { hasRoomAgain } from "../../storage/disk-reserve.ts";
-import { META_PROPERTIES_FILE } from "../../storage/meta-properties.ts";
+import { hasRoomAgain } from "../../storage/data-directory/disk-reserve.ts";
+import { META_PROPERTIES_FILE } from "../../storage/data-directory/meta-properties.ts";
 import { controllerRef } from "../controller/messages.ts";
 import { directoryAt, failDirectory, suspectDirectory } from "./directories.ts";
 import type { BrokerState, LogDirectory, OwnPartition } from "./state.ts";

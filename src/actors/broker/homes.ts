@@ -7,7 +7,7 @@
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt, sleep } from "../../runtime/routine.ts";
-import { readTopicId } from "../../storage/partition-directory.ts";
+import { readTopicId } from "../../storage/data-directory/partition-directory.ts";
 import { controllerRef } from "../controller/messages.ts";
 import { retireDirectory } from "./log-directory.ts";
 import { registrationOf } from "./registrations.ts";

@@ -15,8 +15,8 @@ import { removeLogDirectory } from "../../storage/log.ts";
 import {
   decodeOffsetCheckpoint,
   OFFSET_CHECKPOINT_BYTES_MAX,
-} from "../../storage/offset-checkpoint.ts";
-import { partitionOfDirectory } from "../../storage/partition-directory.ts";
+} from "../../storage/data-directory/checkpoints.ts";
+import { partitionOfDirectory } from "../../storage/data-directory/partition-directory.ts";
 import type { CheckpointedValue } from "./checkpoint-book.ts";
 import { CHECKPOINT_FILES } from "./checkpoint-book.ts";
 import type { BrokerState, LogDirectory } from "./state.ts";

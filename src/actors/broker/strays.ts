@@ -4,7 +4,11 @@
 
 import type { Routine } from "../../runtime/routine.ts";
 import { ask } from "../../runtime/routine.ts";
-import { NODE_LOGS, partitionOfDirectory, readTopicId } from "../../storage/partition-directory.ts";
+import {
+  NODE_LOGS,
+  partitionOfDirectory,
+  readTopicId,
+} from "../../storage/data-directory/partition-directory.ts";
 import { placePartition } from "../partition/messages.ts";
 import { brokerRef } from "./messages.ts";
 import type { BrokerState } from "./state.ts";

@@ -5,7 +5,11 @@
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { writesEpochs } from "../../metadata/features.ts";
 import type { BrokerRegistration, PartitionRegistration } from "../../metadata/image.ts";
-import { COPIED_EPOCH, DOUBTFUL_EPOCH, UNTOLD_EPOCH } from "../../storage/clean-shutdown.ts";
+import {
+  COPIED_EPOCH,
+  DOUBTFUL_EPOCH,
+  UNTOLD_EPOCH,
+} from "../../storage/data-directory/shutdown-marks.ts";
 import { hasDisk } from "./partition-planner.ts";
 
 export type FoundDirectory = {

@@ -8,8 +8,12 @@ import {
   decodeLeaderEpochs,
   LEADER_EPOCH_BYTES_MAX,
   LEADER_EPOCH_FILE,
-} from "../../storage/leader-epoch-checkpoint.ts";
-import { NODE_LOGS, partitionOfDirectory, readTopicId } from "../../storage/partition-directory.ts";
+} from "../../storage/log/leader-epochs.ts";
+import {
+  NODE_LOGS,
+  partitionOfDirectory,
+  readTopicId,
+} from "../../storage/data-directory/partition-directory.ts";
 
 /** Names that Kafka, this node or a file system puts beside the partitions. */
 const KNOWN_NAMES =

@@ -13,13 +13,14 @@ import type {
   Environment,
 } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { leaveBootMark, removeBootMark } from "../../storage/boot-mark.ts";
 import {
   CLEAN_SHUTDOWN_FILE,
   DOUBTFUL_EPOCH,
   encodeCleanShutdown,
-} from "../../storage/clean-shutdown.ts";
-import { replaceFile } from "../../storage/replace-file.ts";
+  leaveBootMark,
+  removeBootMark,
+} from "../../storage/data-directory/shutdown-marks.ts";
+import { replaceFile } from "../../storage/disk-steps.ts";
 import type {
   DirectoryFacts,
   LogDirectoryProtocol,

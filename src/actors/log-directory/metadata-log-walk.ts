@@ -18,7 +18,7 @@ import {
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
-import { findBatch } from "../../storage/batch-scan.ts";
+import { findBatch } from "../../storage/log/batch-scan.ts";
 
 export type MetadataSegment = {
   readonly name: string;

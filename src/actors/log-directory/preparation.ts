@@ -12,22 +12,25 @@ import type { Outbox } from "../../runtime/actor.ts";
 import type { DirectoryEntry } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
-import { readBootMark } from "../../storage/boot-mark.ts";
-import type { CleanShutdown } from "../../storage/clean-shutdown.ts";
+import type { CleanShutdown } from "../../storage/data-directory/shutdown-marks.ts";
 import {
   CLEAN_SHUTDOWN_FILE,
   DOUBTFUL_EPOCH,
+  readBootMark,
   readCleanShutdown,
-} from "../../storage/clean-shutdown.ts";
-import type { MetaProperties } from "../../storage/meta-properties.ts";
+} from "../../storage/data-directory/shutdown-marks.ts";
+import type { MetaProperties } from "../../storage/data-directory/meta-properties.ts";
 import {
   decodeMetaProperties,
   encodeMetaProperties,
   META_PROPERTIES_BYTES_MAX,
   META_PROPERTIES_FILE,
-} from "../../storage/meta-properties.ts";
-import { partitionOfDirectory, readTopicId } from "../../storage/partition-directory.ts";
-import { replaceFile } from "../../storage/replace-file.ts";
+} from "../../storage/data-directory/meta-properties.ts";
+import {
+  partitionOfDirectory,
+  readTopicId,
+} from "../../storage/data-directory/partition-directory.ts";
+import { replaceFile } from "../../storage/disk-steps.ts";
 import { firstForeignName } from "./found-topics.ts";
 import { KAFKA_METADATA_DIRECTORY } from "./kafka-metadata.ts";
 import type {

@@ -13,7 +13,7 @@ import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, attempt } from "../../runtime/routine.ts";
-import { markSuspectTail } from "../../storage/suspect-tail.ts";
+import { markSuspectTail } from "../../storage/recovery/suspect-tail.ts";
 import { brokerRef } from "../broker/messages.ts";
 import { durabilityRef } from "../durability/messages.ts";
 import { isDeviceFault, suspectDevice } from "./device-faults.ts";

@@ -7,7 +7,7 @@ import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
-import { readSmallFile, unlinkIfThere } from "../../storage/disk-steps.ts";
+import { readSmallFile, replaceFile, unlinkIfThere } from "../../storage/disk-steps.ts";
 import { parentOf } from "../../storage/file-names.ts";
 import type { LogSettings, RecoveryReport } from "../../storage/log.ts";
 import { Log } from "../../storage/log.ts";
@@ -15,8 +15,7 @@ import {
   decodeOffsetCheckpoint,
   encodeOffsetCheckpoint,
   RECOVERY_POINT_FILE,
-} from "../../storage/offset-checkpoint.ts";
-import { replaceFile } from "../../storage/replace-file.ts";
+} from "../../storage/data-directory/checkpoints.ts";
 import type { VoterSet } from "../../metadata/control-records.ts";
 import { votersIn } from "../../metadata/control-records.ts";
 import {

@@ -5,7 +5,7 @@
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";
-import { isCopy, readMark, writeMark } from "../../storage/boot-mark.ts";
+import { isCopy, readMark, writeMark } from "../../storage/data-directory/shutdown-marks.ts";
 
 export const ORIGIN_FILE = "origin";
 

@@ -5,8 +5,7 @@ import type { VoterSet } from "../../metadata/control-records.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { readSmallFile } from "../../storage/disk-steps.ts";
-import { replaceFile } from "../../storage/replace-file.ts";
+import { readSmallFile, replaceFile } from "../../storage/disk-steps.ts";
 import { SpareRoom } from "./spare-room.ts";
 
 export const VOTE_FILE = "quorum-state";

@@ -12,12 +12,12 @@ import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metada
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
 import { readSmallFile } from "../../storage/disk-steps.ts";
-import type { MetaProperties } from "../../storage/meta-properties.ts";
+import type { MetaProperties } from "../../storage/data-directory/meta-properties.ts";
 import {
   decodeMetaProperties,
   META_PROPERTIES_BYTES_MAX,
   META_PROPERTIES_FILE,
-} from "../../storage/meta-properties.ts";
+} from "../../storage/data-directory/meta-properties.ts";
 import { addEntries } from "./applier.ts";
 import type { VoterSet } from "./core/voters.ts";
 import { isVacant, isVoter, LOST_DIRECTORY, majorityOf, voterOf } from "./core/voters.ts";

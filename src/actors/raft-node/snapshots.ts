@@ -5,7 +5,7 @@ import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
 import type { VoterSet } from "../../metadata/control-records.ts";
 import type { Log } from "../../storage/log.ts";
-import { replaceFile } from "../../storage/replace-file.ts";
+import { replaceFile } from "../../storage/disk-steps.ts";
 import { removeSnapshots, writeRecoveryPoint } from "./metadata-store.ts";
 import type { SnapshotId } from "../../metadata/snapshot-file.ts";
 import { encodeSnapshot, snapshotName } from "../../metadata/snapshot-file.ts";

@@ -6,7 +6,7 @@ import { logDirectoryActor } from "../../../src/actors/log-directory/log-directo
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
-import { DOUBTFUL_EPOCH } from "../../../src/storage/clean-shutdown.ts";
+import { DOUBTFUL_EPOCH } from "../../../src/storage/data-directory/shutdown-marks.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { decodeMetaProperties } from "../../../src/storage/meta-properties.ts";
+import { decodeMetaProperties } from "../../../src/storage/data-directory/meta-properties.ts";
 import { Bench, CLUSTER_ID, DIRECTORY, DIRECTORY_ID, MARK, TOPIC_IDS } from "./bench.ts";
 
 describe("preparing a new data directory", () => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { leavesReserve, reserveBytesOf } from "../../../src/storage/disk-reserve.ts";
+import { leavesReserve, reserveBytesOf } from "../../../src/storage/data-directory/disk-reserve.ts";
 import { Room } from "../../../src/storage/real-disk/room.ts";
 import { blockBytesOf } from "../../../src/storage/real-disk/space.ts";
 

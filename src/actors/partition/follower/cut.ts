@@ -4,8 +4,8 @@
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";
-import type { EpochEnd } from "../../../storage/leader-epochs.ts";
-import { OLD_FORMAT_REASON } from "../../../storage/old-format.ts";
+import type { EpochEnd } from "../../../storage/log/leader-epochs.ts";
+import { OLD_FORMAT_REASON } from "../../../storage/recovery/old-format.ts";
 import { brokerRef } from "../../broker/messages.ts";
 import { failPartition, syncInWriteQueue } from "../commit.ts";
 import { isPassing } from "../device-faults.ts";

@@ -5,7 +5,7 @@
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { ask } from "../../../runtime/routine.ts";
-import type { UnstableTransaction } from "../../../storage/unstable-transactions.ts";
+import type { UnstableTransaction } from "../../../storage/producers/unstable-transactions.ts";
 import { transactionLinkRef } from "../../transaction-link/messages.ts";
 import type { PartitionState } from "../state.ts";
 

@@ -7,7 +7,7 @@ import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt, exchange } from "../../../runtime/routine.ts";
-import type { EpochEnd } from "../../../storage/leader-epochs.ts";
+import type { EpochEnd } from "../../../storage/log/leader-epochs.ts";
 import type { FetchArgs, FetchReply } from "../messages.ts";
 import { fetchRefusal } from "../refusals.ts";
 import type { PartitionState, ReplyOf } from "../state.ts";

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { attempt } from "../../../runtime/routine.ts";
-import type { OffsetAtTime } from "../../../storage/log-types.ts";
+import type { OffsetAtTime } from "../../../storage/log/types.ts";
 import { refusals } from "../refusals.ts";
 import type { ArgsOf, PartitionState, ReplyOf } from "../state.ts";
 import { leaderEpochError } from "../state.ts";

@@ -3,8 +3,8 @@
 // has been written.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
-import type { EpochEntry } from "../../../storage/leader-epochs.ts";
-import { LeaderEpochCache } from "../../../storage/leader-epochs.ts";
+import type { EpochEntry } from "../../../storage/log/leader-epochs.ts";
+import { LeaderEpochCache } from "../../../storage/log/leader-epochs.ts";
 
 /** A place in a log: its offset, and the epoch of the entry before it. */
 export type LogPlace = { readonly offset: number; readonly epoch: number };

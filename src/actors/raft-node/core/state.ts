@@ -15,7 +15,7 @@
 // A quorum of one goes the same way: it waits for its own vote to be on disk and has a majority. One
 // who is no voter stays a follower: it asks the voters for the log when nothing is heard of a leader.
 
-import type { EpochEntry } from "../../../storage/leader-epochs.ts";
+import type { EpochEntry } from "../../../storage/log/leader-epochs.ts";
 import type { LogPlace } from "./log.ts";
 import { RaftLog } from "./log.ts";
 import type { MessageOf, RaftBatch, RaftMessage } from "./messages.ts";

@@ -5,7 +5,7 @@ import type { LogDirectory } from "../../../../clients/node/src/admin/log-dirs.t
 import { describeLogDirs } from "../../../../clients/node/src/admin/log-dirs.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { GOFKA_VERSION } from "../../../metadata/features.ts";
-import { reserveBytesOf } from "../../../storage/disk-reserve.ts";
+import { reserveBytesOf } from "../../../storage/data-directory/disk-reserve.ts";
 
 /** The largest batch by default. */
 const BATCH_BYTES = 1024 * 1024;
