@@ -2,7 +2,7 @@
 //   node bench/authorizing.ts
 
 import type { Acl } from "../src/security/acl.ts";
-import type { Asker } from "../src/security/authorizer.ts";
+import type { Requester } from "../src/security/authorizer.ts";
 import { StandardAuthorizer } from "../src/security/standard-authorizer.ts";
 
 const ROUNDS = 3_000;
@@ -17,7 +17,7 @@ const acl: Acl = {
   operation: 3,
   permissionType: 3,
 };
-const asker: Asker = {
+const requester: Requester = {
   principal: { type: "User", name: "ANONYMOUS" },
   clientAddress: "10.1.2.3",
 };
@@ -51,7 +51,7 @@ for (const [what, [count, aclOf]] of Object.entries(kinds)) {
   const rounds = Array.from({ length: ROUNDS }, () => {
     const roundMs = performance.now();
     for (const name of names) {
-      if (authorizer.allows(asker, "READ", { type: "TOPIC", name })) allowed++;
+      if (authorizer.allows(requester, "READ", { type: "TOPIC", name })) allowed++;
     }
     return (1e6 * (performance.now() - roundMs)) / QUESTIONS;
   }).toSorted((a, b) => a - b);

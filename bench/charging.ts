@@ -2,7 +2,7 @@
 // and of four. And what 100,000 clients with quotas take of memory.
 //   node --expose-gc bench/charging.ts
 
-import { Quotas } from "../src/actors/front-door/quotas/quotas.ts";
+import { Account, Quotas } from "../src/actors/front-door/quotas/quotas.ts";
 import type { RequestContext } from "../src/actors/front-door/request-context.ts";
 import { MetadataImage } from "../src/metadata/image.ts";
 import { ANONYMOUS } from "../src/security/principal.ts";
@@ -19,7 +19,7 @@ const now = performance.now.bind(performance);
 function quotasOf(names: readonly string[], doorCount: number, perSecond = 1e12): Quotas {
   const out = { workerIndex: 0, run: () => {}, tell: () => {} };
   const quotas = new Quotas(out as never, doorCount, now);
-  quotas.allowances.burstMs = 10_000;
+  quotas.allowances.configure(10_000);
   const image = new MetadataImage();
   for (const key of names) {
     const entity = [{ entityType: "client-id", entityName: null }];
@@ -31,7 +31,7 @@ function quotasOf(names: readonly string[], doorCount: number, perSecond = 1e12)
 }
 
 function contextOf(clientId: string): RequestContext {
-  const connection = { login: undefined, account: undefined };
+  const connection = { login: undefined, account: new Account() };
   const context = { connection, principal: ANONYMOUS, clientId, throttleTimeMs: 0, workMs: 0 };
   return context as unknown as RequestContext;
 }

@@ -1,14 +1,12 @@
 // What clients need to be allowed, API by API, as the handlers declare it: the table of docs/AUTHORIZATION.md.
 // Declarations are functions of requests, so they are asked about sample requests of every version.
 
-import type { Rules } from "../src/actors/front-door/access.ts";
-import type { Fields } from "../src/actors/front-door/access-rules.ts";
+import type { Fields, Rules } from "../src/actors/front-door/access.ts";
 import type { Handler } from "../src/actors/front-door/handlers/handler.ts";
 import type { RequestContext } from "../src/actors/front-door/request-context.ts";
 import { TokenBook } from "../src/metadata/token-book.ts";
 import { apiOf } from "../protocol/src/kafka/api-keys.ts";
-import type { ResourceType } from "../src/security/authorizer.ts";
-import type { Need } from "../src/security/need.ts";
+import type { Need, ResourceType } from "../src/security/authorizer.ts";
 import { SampleRequests } from "../test/support/sample-requests.ts";
 
 const sample = new SampleRequests(["a", "b"], (name) => name.padEnd(22, "A"));
@@ -47,41 +45,41 @@ function describeNeed(need: Need): string {
 export type Note = (need: Need, refused: string) => void;
 
 /** Kinds of rules that do nothing but tell what they need. */
-function telling(note: Note, request: Fields, response: Fields, context: RequestContext) {
-  const nobody = () => ({ request });
+function recordingRules(note: Note, request: Fields, response: Fields, context: RequestContext) {
+  const passThrough = () => ({ request });
   const listIn = (fields: Fields, name: string) => (fields[name] ?? []) as readonly Fields[];
   const rules: Rules<Fields, Fields> = {
     whole: ({ needs }) => {
       note(needs(request, context), "the whole request");
-      return nobody;
+      return passThrough;
     },
     each: ({ of, needs, all }) => {
       for (const element of all?.(request, context) ?? listIn(request, of)) {
         note(needs(element as never, context, request), "that part of the request");
       }
-      return nobody;
+      return passThrough;
     },
     shown: ({ in: list, needs, refused }) => {
       const how = refused === undefined ? "left out of the response" : "that part of the response";
       for (const element of listIn(response, list)) note(needs(element as never, context), how);
-      return nobody;
+      return passThrough;
     },
     inEach: ({ of, into, access }) => {
       for (const [i, element] of listIn(request, of).entries()) {
-        access(telling(note, element, listIn(response, into)[i]!, context) as never);
+        access(recordingRules(note, element, listIn(response, into)[i]!, context) as never);
       }
-      return nobody;
+      return passThrough;
     },
     sessionTopics: ({ needs, isShown }) => {
       const how = isShown === true ? "left out of the response" : "that part of the request";
       note(needs(context.image.topicById("")!.name, request), how);
-      return nobody;
+      return passThrough;
     },
   };
   return rules;
 }
 
-type Asked = {
+type SampleRequest = {
   readonly apiVersion: number;
   readonly values: Fields;
   readonly names: SampleRequests;
@@ -91,8 +89,8 @@ type Asked = {
 };
 
 /** Tells of each need of one request, and of its response. */
-export function tellNeeds({ apiKey, access }: Handler, asked: Asked, note: Note): void {
-  const { apiVersion, values, names, topic, autoCreateTopics } = asked;
+export function collectNeeds({ apiKey, access }: Handler, spec: SampleRequest, note: Note): void {
+  const { apiVersion, values, names, topic, autoCreateTopics } = spec;
   const { request, response } = apiOf(apiKey)!;
   const topics = [{ name: topic }];
   const image = {
@@ -107,7 +105,7 @@ export function tellNeeds({ apiKey, access }: Handler, asked: Asked, note: Note)
     ([, value]) => value !== null && !(Array.isArray(value) && value.length === 0),
   );
   const answered = names.decoded(response, apiVersion, Object.fromEntries(named)) as Fields;
-  access(telling(note, sent!, answered!, context));
+  access(recordingRules(note, sent!, answered!, context));
 }
 
 /** For each need of an API, in words, what is refused to those who do not have it. */
@@ -121,8 +119,8 @@ export function needsOf(handler: Handler): ReadonlyMap<string, string> {
   for (let apiVersion = versions[0]; apiVersion <= versions[1]; apiVersion++) {
     for (const values of variations) {
       for (const autoCreateTopics of [false, true]) {
-        const asked = { apiVersion, values, names: sample, topic: "a", autoCreateTopics };
-        tellNeeds(handler, asked, note);
+        const spec = { apiVersion, values, names: sample, topic: "a", autoCreateTopics };
+        collectNeeds(handler, spec, note);
       }
     }
   }

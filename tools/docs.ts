@@ -4,7 +4,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { handlers } from "../src/actors/front-door/handlers/index.ts";
-import { attributes } from "../src/actors/front-door/tracing/conventions.ts";
+import { attributes } from "../src/actors/front-door/tracing.ts";
 import { eventFields, happenings } from "../protocol/src/kafka/history-event.ts";
 import { plantedBugs } from "../simulator/src/planted-bugs.ts";
 import { clusterBugs } from "../simulator/src/planted-cluster-bugs.ts";

@@ -48,7 +48,7 @@ const rules: readonly Rule[] = [
     place: "socket read",
     url: /^node:internal\/streams\/(readable|add-abort)|src\/net\/sockets\.ts$/,
   },
-  { place: "frame", url: /src\/actors\/front-door\/(frame-splitter|admission)\.ts$/ },
+  { place: "frame", url: /src\/actors\/front-door\/connection\/(frame-splitter|admission)\.ts$/ },
   { place: "frame", url: /src\/base\/buffer-pool\.ts$/ },
   { place: "decode", url: /^gofka\/\w*Request/ },
   { place: "encode", url: /^gofka\/\w*Response/ },

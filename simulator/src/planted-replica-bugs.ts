@@ -1,6 +1,6 @@
 // Known bugs of replicated partitions, planted in leaders, followers and the controller of whole nodes.
 
-import { Standing } from "../../src/actors/front-door/standing.ts";
+import { LeadershipCheck } from "../../src/actors/front-door/leadership-check.ts";
 import { alterPartition } from "../../src/actors/controller/operations/alter-partition.ts";
 import { PartitionPlanner } from "../../src/actors/controller/partition-planner.ts";
 import type { PlanContext } from "../../src/actors/controller/plan.ts";
@@ -309,7 +309,7 @@ export const replicaBugs: readonly ClusterBug[] = [
     seed: 8,
     what: "a leader that stood still goes on serving before it has asked who leads by now",
     provoke: { ...three, hasWitness: true, means: { pause: 2_000 } },
-    plant: () => replaceGetter(Standing.prototype, "isSure", () => true),
+    plant: () => replaceGetter(LeadershipCheck.prototype, "isConfirmed", () => true),
   },
   {
     name: "high-watermark-goes-back",

@@ -35,16 +35,16 @@ export type Resource = { readonly type: ResourceType; readonly name: string };
 export const theCluster: Resource = { type: "CLUSTER", name: "kafka-cluster" };
 
 /** Who wants to do something, and from where. */
-export type Asker = { readonly principal: Principal; readonly clientAddress: string };
+export type Requester = { readonly principal: Principal; readonly clientAddress: string };
 
 export type Authorizer = {
   /** Whoever asks may do everything: it need not be asked. */
   readonly allowsEverything: boolean;
-  allows(asker: Asker, operation: Operation, resource: Resource): boolean;
+  allows(requester: Requester, operation: Operation, resource: Resource): boolean;
   /** On at least one resource of the type, whichever. */
-  allowsOnAny(asker: Asker, operation: Operation, type: ResourceType): boolean;
+  allowsOnAny(requester: Requester, operation: Operation, type: ResourceType): boolean;
   /** For people: the rule by which `allows` says what it says, or without a name `allowsOnAny`. */
-  ruleFor(asker: Asker, operation: Operation, type: ResourceType, name?: string): string;
+  ruleFor(requester: Requester, operation: Operation, type: ResourceType, name?: string): string;
 };
 
 export const allowEverything: Authorizer = {
@@ -84,15 +84,104 @@ export const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> 
 /** A set of bits, each at the place that is its operation's code: the field `authorizedOperations`. */
 export function authorizedOperations(
   authorizer: Authorizer,
-  asker: Asker,
+  requester: Requester,
   resource: Resource,
 ): number {
   let bits = 0;
   for (const operation of operationsOn[resource.type]) {
-    if (authorizer.allows(asker, operation, resource)) bits |= 1 << Operation[operation];
+    if (authorizer.allows(requester, operation, resource)) bits |= 1 << Operation[operation];
   }
   return bits;
 }
 
 /** What stands in that field where nobody asked. */
 export const NOT_ASKED = -2147483648;
+
+// What a request needs to be allowed: one operation on one resource, or all or any of several such needs.
+
+export type Need =
+  | { readonly operation: Operation; readonly resource: Resource }
+  /** On at least one resource of the type. */
+  | { readonly operation: Operation; readonly anyOfType: ResourceType }
+  | { readonly allOf: readonly Need[] }
+  | { readonly anyOf: readonly Need[] };
+
+/** Everybody may. */
+export const noNeed: Need = { allOf: [] };
+
+export const onTopic = (operation: Operation, name: string): Need => ({
+  operation,
+  resource: { type: "TOPIC", name },
+});
+export const onGroup = (operation: Operation, name: string): Need => ({
+  operation,
+  resource: { type: "GROUP", name },
+});
+export const onTransactionalId = (operation: Operation, name: string): Need => ({
+  operation,
+  resource: { type: "TRANSACTIONAL_ID", name },
+});
+export const onCluster = (operation: Operation): Need => ({
+  operation,
+  resource: theCluster,
+});
+export const onToken = (operation: Operation, tokenId: string): Need => ({
+  operation,
+  resource: { type: "DELEGATION_TOKEN", name: tokenId },
+});
+/** `principal`: as `User:alice`. */
+export const onUser = (operation: Operation, principal: string): Need => ({
+  operation,
+  resource: { type: "USER", name: principal },
+});
+export const onAnyTopic = (operation: Operation): Need => ({ operation, anyOfType: "TOPIC" });
+export const allOf = (...needs: readonly Need[]): Need => ({ allOf: needs });
+/** A client that has none of them is told of the first. */
+export const anyOf = (...needs: readonly Need[]): Need => ({ anyOf: needs });
+
+/** The type of the resource that is refused, and undefined when the need is met. */
+export function refusedType(
+  authorizer: Authorizer,
+  requester: Requester,
+  need: Need,
+): ResourceType | undefined {
+  if ("allOf" in need) {
+    for (const each of need.allOf) {
+      const type = refusedType(authorizer, requester, each);
+      if (type !== undefined) return type;
+    }
+    return undefined;
+  }
+  if ("anyOf" in need) {
+    const types = need.anyOf.map((each) => refusedType(authorizer, requester, each));
+    return types.includes(undefined) ? undefined : types[0];
+  }
+  if ("anyOfType" in need) {
+    const { operation, anyOfType } = need;
+    return authorizer.allowsOnAny(requester, operation, anyOfType) ? undefined : anyOfType;
+  }
+  const { operation, resource } = need;
+  return authorizer.allows(requester, operation, resource) ? undefined : resource.type;
+}
+
+/** The rules by which a need is met, or not, for people. */
+export function rulesFor(
+  authorizer: Authorizer,
+  requester: Requester,
+  need: Need,
+): readonly string[] {
+  if ("anyOf" in need) {
+    const met = need.anyOf.find((each) => refusedType(authorizer, requester, each) === undefined);
+    const deciding = met === undefined ? need.anyOf : [met];
+    return [...new Set(deciding.flatMap((each) => rulesFor(authorizer, requester, each)))];
+  }
+  if ("allOf" in need) {
+    const unmet = need.allOf.find((each) => refusedType(authorizer, requester, each) !== undefined);
+    const deciding = unmet === undefined ? need.allOf : [unmet];
+    return [...new Set(deciding.flatMap((each) => rulesFor(authorizer, requester, each)))];
+  }
+  const { operation } = need;
+  return "anyOfType" in need
+    ? [authorizer.ruleFor(requester, operation, need.anyOfType)]
+    : [authorizer.ruleFor(requester, operation, need.resource.type, need.resource.name)];
+}

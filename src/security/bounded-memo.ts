@@ -9,11 +9,11 @@ export class BoundedMemo {
     this.#entriesMax = entriesMax;
   }
 
-  get(key: string, workOut: (key: string) => string): string {
+  get(key: string, compute: (key: string) => string): string {
     const known = this.#known.get(key);
     if (known !== undefined) return known;
     if (this.#known.size >= this.#entriesMax) this.#known.clear();
-    const value = workOut(key);
+    const value = compute(key);
     this.#known.set(key, value);
     return value;
   }

@@ -4,13 +4,11 @@
 
 import type { AuthorizerSettings } from "../config/authorizer-config.ts";
 import type { Acl } from "./acl.ts";
-import { PatternType, Permission, ResourceTypeCode } from "./acl.ts";
-import { sentenceOf } from "./acl-sentence.ts";
-import type { Asker, Authorizer, Operation, Resource, ResourceType } from "./authorizer.ts";
+import { PatternType, Permission, ResourceTypeCode, sentenceOf } from "./acl.ts";
+import type { Requester, Authorizer, Operation, Resource, ResourceType } from "./authorizer.ts";
 import { BoundedMemo } from "./bounded-memo.ts";
-import { bitOf, Grants } from "./grants.ts";
+import { bitOf, Grants, PatternMap } from "./acl-index.ts";
 import { bitsOfAddress } from "./host-bits.ts";
-import { PatternMap } from "./pattern-map.ts";
 import { textOf } from "./principal.ts";
 
 const EVERYBODY = "User:*";
@@ -70,10 +68,10 @@ export class StandardAuthorizer implements Authorizer {
 
   // ------------------------------------------------------------------ decisions
 
-  allows(asker: Asker, operation: Operation, { type, name }: Resource): boolean {
-    const principal = textOf(asker.principal);
+  allows(requester: Requester, operation: Operation, { type, name }: Resource): boolean {
+    const principal = textOf(requester.principal);
     if (this.#superUsers.has(principal)) return true;
-    const address = this.#addresses.get(asker.clientAddress, bitsOfAddress);
+    const address = this.#addresses.get(requester.clientAddress, bitsOfAddress);
     return this.#decide(principal, address, bitOf(operation), ResourceTypeCode[type], name);
   }
 
@@ -97,13 +95,13 @@ export class StandardAuthorizer implements Authorizer {
     return counts.length > 0;
   }
 
-  allowsOnAny(asker: Asker, operation: Operation, type: ResourceType): boolean {
-    if (this.allows(asker, operation, { type, name: UNRULED })) return true;
-    return this.#allowedName(asker, operation, type) !== "";
+  allowsOnAny(requester: Requester, operation: Operation, type: ResourceType): boolean {
+    if (this.allows(requester, operation, { type, name: UNRULED })) return true;
+    return this.#allowedName(requester, operation, type) !== "";
   }
 
   /** Of a resource on which an ACL allows it; "" when there is none. */
-  #allowedName({ principal, clientAddress }: Asker, operation: Operation, type: ResourceType) {
+  #allowedName({ principal, clientAddress }: Requester, operation: Operation, type: ResourceType) {
     const user = textOf(principal);
     const key = JSON.stringify([user, clientAddress, operation, type]);
     return this.#anywhere.get(key, () => {
@@ -119,13 +117,14 @@ export class StandardAuthorizer implements Authorizer {
     });
   }
 
-  ruleFor(asker: Asker, operation: Operation, type: ResourceType, name?: string): string {
-    const user = textOf(asker.principal);
+  ruleFor(requester: Requester, operation: Operation, type: ResourceType, name?: string): string {
+    const user = textOf(requester.principal);
     if (this.#superUsers.has(user)) return "super user";
-    const isUnruled = name === undefined && this.allows(asker, operation, { type, name: UNRULED });
-    const about = name ?? (isUnruled ? UNRULED : this.#allowedName(asker, operation, type));
+    const isUnruled =
+      name === undefined && this.allows(requester, operation, { type, name: UNRULED });
+    const about = name ?? (isUnruled ? UNRULED : this.#allowedName(requester, operation, type));
     const grants = this.#grantsFor(user, ResourceTypeCode[type], about);
-    const address = bitsOfAddress(asker.clientAddress);
+    const address = bitsOfAddress(requester.clientAddress);
     for (const permission of [Permission.DENY, Permission.ALLOW]) {
       for (const each of grants) {
         const acl = each.aclFor(address, permission, bitOf(operation));

@@ -82,7 +82,7 @@ describe("stages of a node", () => {
     assert.deepEqual(frameOf("node:fs:12:3"), frame("", "node:fs"));
     const stack = [
       "Array.map (<anonymous>)",
-      `#readBody (${root}/actors/front-door/frame-splitter.ts:151:22)`,
+      `#readBody (${root}/actors/front-door/connection/frame-splitter.ts:151:22)`,
       `Worker.take (${root}/runtime/worker.ts:173:17)`,
     ].join("\n");
     assert.deepEqual([...copiesByPlace({ [stack]: { calls: 2, bytes: 500 } })], [["frame", 500]]);

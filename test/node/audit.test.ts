@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { it, test } from "node:test";
-import { changes } from "../../src/actors/front-door/audit/changes.ts";
+import { changes } from "../../src/actors/front-door/audit/audit-log.ts";
 import { handlers } from "../../src/actors/front-door/handlers/index.ts";
 import { Gofka } from "../../src/library/index.ts";
 import {

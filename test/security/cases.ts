@@ -9,7 +9,7 @@
 import { Prng } from "../../src/base/prng.ts";
 import type { Acl } from "../../src/security/acl.ts";
 import { textOf } from "../../src/security/acl.ts";
-import type { Asker, ResourceType } from "../../src/security/authorizer.ts";
+import type { Requester, ResourceType } from "../../src/security/authorizer.ts";
 import { Operation } from "../../src/security/authorizer.ts";
 import { StandardAuthorizer } from "../../src/security/standard-authorizer.ts";
 
@@ -92,7 +92,7 @@ function aclOf([
   };
 }
 
-export function askerOf(name: string, clientAddress: string): Asker {
+export function askerOf(name: string, clientAddress: string): Requester {
   return { principal: { type: "User", name }, clientAddress };
 }
 
@@ -114,8 +114,8 @@ export function* verdicts(lines: Iterable<string>): Generator<{
     } else if (kind === "acl") authorizer.add(aclOf(fields));
     else {
       const [user, address, operation, type, ...rest] = fields;
-      const asker = askerOf(user!, address!);
-      const asked = [asker, operation as Operation] as const;
+      const requester = askerOf(user!, address!);
+      const asked = [requester, operation as Operation] as const;
       const resourceType = type as ResourceType;
       const isAllowed =
         kind === "any"

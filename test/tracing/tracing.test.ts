@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, it } from "node:test";
 import { Kafka, logLevel } from "kafkajs";
-import { traceParentIn } from "../../src/actors/front-door/tracing/traceparent.ts";
+import { traceParentIn } from "../../src/actors/front-door/tracing.ts";
 import { Gofka } from "../../src/library/index.ts";
 import type { Span } from "../../src/runtime/spans.ts";
 import { Exporter, exportBounds } from "../../src/tracing/exporter.ts";

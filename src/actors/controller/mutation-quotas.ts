@@ -5,7 +5,7 @@
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { Limit } from "../../metadata/quota-book.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { Allowance, msPerUnit } from "../../security/allowance.ts";
+import { Allowance } from "../../security/allowance.ts";
 import type { Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
 import type { ValueOf } from "./shape.ts";
@@ -62,7 +62,7 @@ export class MutationQuotas {
   #allowanceOf({ perSecond, sharedBy }: Limit): Allowance {
     const known = this.#allowances.get(sharedBy);
     if (known !== undefined) {
-      known.msPerUnit = msPerUnit(perSecond);
+      known.setRate(perSecond);
       return known;
     }
     if (this.#allowances.size >= ALLOWANCES_MAX) this.#forget();

@@ -18,9 +18,9 @@ export function endpointOf(context: RequestContext, nodeId: number): NodeEndpoin
 }
 
 function advertisedOf(context: RequestContext, nodeId: number): NodeEndpoint | undefined {
-  const { desk, config, connection, image } = context;
+  const { services, config, connection, image } = context;
   const { listener } = connection.facts;
-  if (nodeId === desk.nodeId) {
+  if (nodeId === services.nodeId) {
     const place = config.listeners.find(({ name }) => name === listener)?.advertised;
     return place ? { nodeId, host: place.host, port: place.port, rack: config.rack } : undefined;
   }
@@ -44,8 +44,11 @@ export function aliveEndpoints(context: RequestContext): readonly NodeEndpoint[]
  * Any broker passes admin requests on to the controller, so any of them may be named (KIP-500). This one is
  * there, and the client has come to it: another may be the one that dies next.
  */
-export function anyController({ desk }: RequestContext, alive: readonly NodeEndpoint[]): number {
-  const nearest = alive.find(({ nodeId }) => nodeId === desk.nodeId) ?? alive[0];
+export function anyController(
+  { services }: RequestContext,
+  alive: readonly NodeEndpoint[],
+): number {
+  const nearest = alive.find(({ nodeId }) => nodeId === services.nodeId) ?? alive[0];
   return nearest?.nodeId ?? -1;
 }
 

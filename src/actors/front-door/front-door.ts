@@ -5,35 +5,41 @@
 //
 //   socket bytes -> frame-splitter -> connection -> router -> handlers/NN-name -> router -> connection
 
-import { brokerRef } from "../broker/messages.ts";
+import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
 import type {
   ActorKind,
   Cast,
+  Environment,
   Handlers,
   Outbox,
   ReplyTo,
-  Environment,
 } from "../../runtime/actor.ts";
+import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { Authorizer } from "../../security/authorizer.ts";
-import { AdmissionPools } from "./admission.ts";
-import { ConnectionLimits } from "./connection-limits.ts";
-import type { ConnectionFacts, ConnectionOwner } from "./channel-owner.ts";
-import type { PendingRequest } from "./kafka-channel.ts";
-import { KafkaChannel } from "./kafka-channel.ts";
-import type { Frame, FrameProblem } from "./frame-splitter.ts";
-import { clientSoftwareOf } from "./counters/client-software.ts";
-import { Doorkeeper } from "./doorkeeper.ts";
-import { FrontDesk } from "./front-desk.ts";
-import { listedGroups, reportGroup } from "./groups/report.ts";
+import { brokerRef } from "../broker/messages.ts";
+import type { ResponseMemory } from "./connection/memory.ts";
+import type {
+  ConnectionFacts,
+  ConnectionOwner,
+  PendingRequest,
+} from "./connection/kafka-channel.ts";
+import { KafkaChannel } from "./connection/kafka-channel.ts";
+import type { Limit } from "./connection/limits.ts";
+import { ConnectionLimits, IdleRules, reasonOf } from "./connection/limits.ts";
+import { AdmissionPools } from "./connection/admission.ts";
+import type { Frame, FrameProblem } from "./connection/frame-splitter.ts";
+import { Listeners } from "./connection/listeners.ts";
+import { clientSoftwareOf } from "./counters/reading.ts";
+import { Authenticator } from "./login/authenticator.ts";
+import type { FrontDoorOutbox } from "./services.ts";
+import { FrontDoorServices } from "./services.ts";
+import { listedGroups, reportGroup } from "./group-report.ts";
 import { supportedApis } from "./handlers/index.ts";
-import type { AnswerMemory } from "./answer-memory.ts";
-import { IdleRules, reasonOf } from "./idle-rules.ts";
-import { Listening } from "./listening.ts";
+import { LogLimiter } from "./log-limiter.ts";
 import type { FrontDoorCounters, FrontDoorProtocol, FrontDoorSettings } from "./messages.ts";
 import { frontDoorKind } from "./messages.ts";
-import { RefusalLog } from "./refusal-log.ts";
 import { Router } from "./router.ts";
 
 type Args<K extends keyof FrontDoorProtocol> = FrontDoorProtocol[K]["args"];
@@ -65,22 +71,22 @@ const garbage: Readonly<Record<FrameProblem, string>> = {
   tls: "a TLS handshake on a plaintext listener",
 };
 
-export class FrontDoor implements Handlers<Self>, ConnectionOwner {
+class FrontDoor implements Handlers<Self>, ConnectionOwner {
   readonly pool: AdmissionPools;
   /** What is kept to be used again and what is admitted are at most `pool.bytesMax` when another buffer is made. */
   readonly lender: BufferPool;
   readonly bounds;
-  readonly memory: AnswerMemory;
+  readonly memory: ResponseMemory;
   readonly nowMs: () => number;
   private readonly out: Outbox<Self>;
   private readonly environment: Environment;
-  private readonly desk: FrontDesk;
+  private readonly services: FrontDoorServices;
   private readonly router: Router;
   private readonly connections = new Map<number, KafkaChannel>();
   private readonly limits: ConnectionLimits;
   private readonly refusals: RefusalLog;
-  private readonly doorkeeper: Doorkeeper;
-  private readonly listening: Listening;
+  private readonly authenticator: Authenticator;
+  private readonly listeners: Listeners;
   private isDraining = false;
   /** Who waits for the last connection to end. */
   private drains: Reply<"drain">[] = [];
@@ -96,14 +102,16 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.out = out;
     this.environment = environment;
     this.nowMs = () => environment.monotonicMs();
-    this.listening = new Listening(out, config.socketListenBacklogSize);
-    this.desk = new FrontDesk(settings, out, environment, supportedApis, authorizer);
-    this.memory = this.desk.memory;
+    this.listeners = new Listeners(out, config.socketListenBacklogSize);
+    this.services = new FrontDoorServices(settings, out, environment, supportedApis, authorizer);
+    this.memory = this.services.memory;
     this.refusals = new RefusalLog(out, environment);
-    this.router = new Router(this.desk, (connection, reason) => this.refuse(connection, reason));
-    this.doorkeeper = new Doorkeeper(config.listeners, this.desk);
+    this.router = new Router(this.services, (connection, reason) =>
+      this.refuse(connection, reason),
+    );
+    this.authenticator = new Authenticator(config.listeners, this.services);
     this.limits = new ConnectionLimits(config, settings.doorCount, settings.connectionsMax);
-    this.pool = new AdmissionPools(this.desk.memoryBounds.requestBytesMax);
+    this.pool = new AdmissionPools(this.services.memoryBounds.requestBytesMax);
     this.lender = new BufferPool(this.pool.bytesMax, { lentBytes: () => this.pool.bytes });
     this.bounds = {
       frameBytesMax: config.socketRequestMaxBytes,
@@ -115,27 +123,27 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   // ------------------------------------------------------------ the listeners
 
   onOpen(asked: Args<"open">, replyTo: Reply<"open">): void {
-    this.listening.open(asked, replyTo);
+    this.listeners.open(asked, replyTo);
   }
 
   onListenerOpened(opened: Args<"listenerOpened">): void {
-    this.listening.opened(opened);
+    this.listeners.opened(opened);
   }
 
   onListenerFailed(failed: Args<"listenerFailed">): void {
-    this.listening.failed(failed);
+    this.listeners.failed(failed);
   }
 
   onListenerRenewed(renewed: Args<"listenerRenewed">): void {
-    this.listening.renewed(renewed);
+    this.listeners.renewed(renewed);
   }
 
   onTokenKeys({ listener, jwks }: Args<"tokenKeys">, replyTo: Reply<"tokenKeys">): void {
-    this.out.reply(replyTo, { problem: this.desk.tokenKeys.take(listener, jwks) });
+    this.out.reply(replyTo, { problem: this.services.tokenKeys.take(listener, jwks) });
   }
 
   onTokenKeysWanted(_: Args<"tokenKeysWanted">, replyTo: Reply<"tokenKeysWanted">): void {
-    this.desk.tokenKeys.hear(replyTo);
+    this.services.tokenKeys.onWanted(replyTo);
   }
 
   // ------------------------------------------------------------ connections
@@ -147,18 +155,18 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     if (limit !== undefined || this.isDraining) {
       return this.out.socket({ do: "destroy", connectionId: id });
     }
-    const refusalDelayMs = this.desk.quotas.refusalDelayMs(remote.host);
+    const refusalDelayMs = this.services.quotas.refusalDelayMs(remote.host);
     if (refusalDelayMs > 0) return this.refuseLater(id, remote.host, refusalDelayMs);
     const facts: ConnectionFacts = { id, listener, remote, local };
-    const delayMs = this.desk.quotas.connectionDelayMs();
-    const login = this.doorkeeper.loginAt(listener, this.nowMs() + delayMs);
+    const delayMs = this.services.quotas.connectionDelayMs();
+    const login = this.authenticator.loginAt(listener, this.nowMs() + delayMs);
     const channel = new KafkaChannel(facts, this, this.nowMs(), login);
     this.connections.set(id, channel);
-    this.desk.counters.connection(listener, "opened");
+    this.services.counters.connection(listener, "opened");
     if (delayMs > 0) channel.mute(this.nowMs(), delayMs);
     this.sweepLater();
-    const principal = this.doorkeeper.principalOf(listener, certifiedName);
-    if (principal !== undefined) return void (channel.principal = principal);
+    const principal = this.authenticator.principalOf(listener, certifiedName);
+    if (principal !== undefined) return channel.identify(principal);
     this.refuse(channel, `no rule of ssl.principal.mapping.rules fits ${certifiedName}`);
     channel.destroy();
   }
@@ -199,28 +207,28 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     const connection = this.connections.get(connectionId);
     if (connection === undefined) return;
     this.connections.delete(connectionId);
-    this.desk.counters.connection(connection.facts.listener, "closed");
+    this.services.counters.connection(connection.facts.listener, "closed");
     this.limits.close(connection.facts.remote.host);
     if (connection.isMuted) {
       this.out.stopTimer(`muted ${connectionId}`);
-      if (connection.counters === undefined) this.desk.quotas.connectionGone();
+      if (connection.counters === undefined) this.services.quotas.connectionGone();
     }
     connection.closed();
-    this.desk.fetches.connectionClosed(connectionId);
+    this.services.fetches.connectionClosed(connectionId);
     if (this.connections.size === 0) this.drained();
   }
 
   onSweepDue(): void {
     this.isSweeping = false;
-    const rules = new IdleRules(this.desk.config.connectionsMaxIdleMs);
+    const rules = new IdleRules(this.services.config.connectionsMaxIdleMs);
     const nowMs = this.environment.monotonicMs();
     for (const connection of this.connections.values()) {
       // Each one that ends may let others in.
-      const crowd = { framesWait: this.pool.waiting > 0, answersPileUp: this.memory.isFull };
-      const verdict = rules.judge(connection, nowMs, crowd);
+      const pressure = { framesWait: this.pool.waiting > 0, answersPileUp: this.memory.isFull };
+      const verdict = rules.judge(connection, nowMs, pressure);
       if (verdict === undefined) continue;
       if (verdict === "idle") {
-        this.desk.counters.connection(connection.facts.listener, "expired");
+        this.services.counters.connection(connection.facts.listener, "expired");
       }
       const reason = reasonOf[verdict];
       if (reason !== undefined) this.refuse(connection, reason);
@@ -234,7 +242,7 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     const isAtRest = this.connections.size === 0 && this.lender.keptBytes <= KEPT_FRAME_BYTES;
     if (this.isSweeping || isAtRest) return;
     this.isSweeping = true;
-    const { sweepIntervalMs } = new IdleRules(this.desk.config.connectionsMaxIdleMs);
+    const { sweepIntervalMs } = new IdleRules(this.services.config.connectionsMaxIdleMs);
     this.out.startTimer("sweep", sweepIntervalMs, "sweepDue", {});
   }
 
@@ -257,14 +265,14 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   }
 
   loggedIn(connection: KafkaChannel): void {
-    this.desk.counters.connection(connection.facts.listener, "loggedIn");
-    this.desk.audit?.loggedIn(connection);
+    this.services.counters.connection(connection.facts.listener, "loggedIn");
+    this.services.audit?.loggedIn(connection);
   }
 
   loginFailed(connection: KafkaChannel, why: string): void {
-    this.desk.counters.connection(connection.facts.listener, "loginsFailed");
+    this.services.counters.connection(connection.facts.listener, "loginsFailed");
     this.refuse(connection, `the login has failed: ${why}`);
-    this.desk.audit?.loginFailed(connection, why);
+    this.services.audit?.loginFailed(connection, why);
   }
 
   sentGarbage(connection: KafkaChannel, problem: FrameProblem): void {
@@ -282,26 +290,26 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
     { image }: Args<"metadataReplaced">,
     replyTo: Reply<"metadataReplaced">,
   ): void {
-    this.desk.replaceImage(image);
-    this.limits.configure(this.desk.config);
+    this.services.replaceImage(image);
+    this.limits.configure(this.services.config);
     this.out.reply(replyTo, {});
-    this.listening.informed();
+    this.listeners.imageReceived();
   }
 
   onMetadataChanged({ delta }: Args<"metadataChanged">, replyTo: Reply<"metadataChanged">): void {
-    this.desk.advanceImage(delta);
-    this.limits.configure(this.desk.config);
+    this.services.advanceImage(delta);
+    this.limits.configure(this.services.config);
     this.out.reply(replyTo, {});
-    this.listening.informed();
+    this.listeners.imageReceived();
   }
 
   onQuotasUsed({ names, usedMs }: Args<"quotasUsed">): void {
-    this.desk.quotas.allowances.usedElsewhere(names, usedMs);
+    this.services.quotas.allowances.usedElsewhere(names, usedMs);
   }
 
   onMetadataBehind({ isBehind }: Args<"metadataBehind">): void {
-    this.desk.standing.isBehind = isBehind;
-    if (!this.desk.standing.isBehind) return;
+    this.services.leadership.noteBehind(isBehind);
+    if (!this.services.leadership.isBehind) return;
     // These requests may wait for followers that have turned to a new leader, and this node wouldn't learn of it.
     for (const connection of this.connections.values()) {
       if (connection.runningRequests > 0) connection.destroy();
@@ -309,7 +317,7 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   }
 
   onPartitionReadable(readable: Args<"partitionReadable">): void {
-    this.desk.fetches.watches.onReadable(readable);
+    this.services.fetches.watches.onReadable(readable);
   }
 
   // ------------------------------------------------------------ the end
@@ -317,8 +325,8 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   onDrain({ withinMs }: Args<"drain">, replyTo: Reply<"drain">): void {
     this.drains.push(replyTo);
     this.isDraining = true;
-    this.listening.close();
-    this.desk.drain();
+    this.listeners.close();
+    this.services.drain();
     // Members wait in their groups for one another, and would be waited for here.
     this.out.tell(brokerRef(this.out.workerIndex), "drainCoordinators", {});
     for (const connection of this.connections.values()) connection.endAfterAnswers();
@@ -345,17 +353,17 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   }
 
   onReadCounters(_: Args<"readCounters">, replyTo: Reply<"readCounters">): void {
-    this.out.reply(replyTo, this.desk.counters.read());
+    this.out.reply(replyTo, this.services.counters.read());
   }
 
   // ------------------------------------------------------------ for the program around the node
 
   onListGroups(_: Args<"listGroups">, replyTo: Reply<"listGroups">): void {
-    this.out.run(this.answer(listedGroups(this.desk), replyTo));
+    this.out.run(this.answer(listedGroups(this.services), replyTo));
   }
 
   onReportGroup({ groupId }: Args<"reportGroup">, replyTo: Reply<"reportGroup">): void {
-    this.out.run(this.answer(reportGroup(this.desk, groupId), replyTo));
+    this.out.run(this.answer(reportGroup(this.services, groupId), replyTo));
   }
 
   private *answer<R>(routine: Routine<R>, replyTo: ReplyTo<R>): Routine<void> {
@@ -363,7 +371,7 @@ export class FrontDoor implements Handlers<Self>, ConnectionOwner {
   }
 
   private counters(): FrontDoorCounters {
-    const { fetches, autoCreation } = this.desk;
+    const { fetches, autoCreation } = this.services;
     let requestsRunning = 0;
     for (const connection of this.connections.values()) {
       requestsRunning += connection.runningRequests;
@@ -402,3 +410,38 @@ export function frontDoorWith(authorizer?: Authorizer): ActorKind<Self, FrontDoo
 }
 
 export const frontDoorActor = frontDoorWith();
+
+// The lines about clients that were not let in, or were shown the door: a few of each kind, however many there are.
+
+class RefusalLog {
+  readonly #out: Pick<FrontDoorOutbox, "log">;
+  readonly #environment: Environment;
+  readonly #limiter = new LogLimiter();
+
+  constructor(out: Pick<FrontDoorOutbox, "log">, environment: Environment) {
+    this.#out = out;
+    this.#environment = environment;
+  }
+
+  closed({ host, port }: SocketAddress, reason: string, clientSoftware?: string): void {
+    const suppressed = this.#limiter.allow("connection refused", this.#environment.monotonicMs());
+    if (suppressed === undefined) return;
+    this.#out.log("warn", "closed a client connection", {
+      reason,
+      // One that has gone already does not tell where it was.
+      ...(host === "" ? {} : { remote: bootstrapAddress({ host, port }) }),
+      ...(clientSoftware === undefined ? {} : { clientSoftware }),
+      ...(suppressed === 0 ? {} : { linesSuppressed: suppressed }),
+    });
+  }
+
+  atLimit(remote: string, limit: Limit | "connection_creation_rate"): void {
+    const suppressed = this.#limiter.allow(limit, this.#environment.monotonicMs());
+    if (suppressed === undefined) return;
+    this.#out.log("warn", "refused a client connection: the limit is reached", {
+      limit,
+      remote,
+      ...(suppressed === 0 ? {} : { linesSuppressed: suppressed }),
+    });
+  }
+}

@@ -9,8 +9,7 @@ import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataDelta, MetadataSnapshot } from "../../metadata/image.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { GroupSummary, Rebalance } from "../group/messages.ts";
-import type { ClientSoftware } from "./counters/client-software.ts";
-import type { CountersReading } from "./counters/reading.ts";
+import type { ClientSoftware, CountersReading } from "./counters/reading.ts";
 
 export const frontDoorKind = "front-door";
 

@@ -5,7 +5,7 @@
 import type { Routine } from "../../runtime/routine.ts";
 import { SharedSignal } from "../../runtime/routine.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { Asker } from "./ask-controller.ts";
+import type { ControllerCaller } from "./ask-controller.ts";
 import { askController } from "./ask-controller.ts";
 
 const ALLOCATION_TIMEOUT_MS = 10_000;
@@ -20,18 +20,18 @@ export class ProducerIds {
   readonly #answered = new SharedSignal();
 
   /** An id that nobody else has; `undefined` when the controller gave none in time. */
-  *take(asker: Asker, broker: Broker): Routine<number | undefined> {
+  *take(caller: ControllerCaller, broker: Broker): Routine<number | undefined> {
     if (this.#next >= this.#end) {
       if (this.#isAsking) yield* this.#answered.wait(ALLOCATION_TIMEOUT_MS);
-      else yield* this.#askForBlock(asker, broker);
+      else yield* this.#askForBlock(caller, broker);
     }
     return this.#next < this.#end ? this.#next++ : undefined;
   }
 
-  *#askForBlock(asker: Asker, broker: Broker): Routine<void> {
+  *#askForBlock(caller: ControllerCaller, broker: Broker): Routine<void> {
     this.#isAsking = true;
     const answer = yield* askController(
-      asker,
+      caller,
       "allocateProducerIds",
       broker,
       ALLOCATION_TIMEOUT_MS,

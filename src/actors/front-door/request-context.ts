@@ -1,20 +1,22 @@
 // What is known of the request at hand, beside the request itself: who asks, by which listener, and what
 // the pipeline has found out. Handlers read it; the pipeline (request-pipeline.ts) writes it.
 
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Environment } from "../../runtime/actor.ts";
-import type { Asker } from "../../security/authorizer.ts";
+import type { Routine } from "../../runtime/routine.ts";
+import type { Requester } from "../../security/authorizer.ts";
 import { authorizedOperations, theCluster } from "../../security/authorizer.ts";
 import type { Principal } from "../../security/principal.ts";
-import type { KafkaChannel } from "./kafka-channel.ts";
-import type { Frame } from "./frame-splitter.ts";
-import type { FrontDesk } from "./front-desk.ts";
-import type { Traced } from "./tracing/tracer.ts";
+import { textOf } from "../../security/principal.ts";
+import type { Frame } from "./connection/frame-splitter.ts";
+import type { KafkaChannel } from "./connection/kafka-channel.ts";
+import type { FrontDoorServices } from "./services.ts";
+import type { Traced } from "./tracing.ts";
 
-export class RequestContext implements Asker {
-  readonly desk: FrontDesk;
+export class RequestContext implements Requester {
+  readonly services: FrontDoorServices;
   readonly connection: KafkaChannel;
   readonly apiVersion: number;
   readonly clientId: string | null;
@@ -38,13 +40,13 @@ export class RequestContext implements Asker {
   allowedBy: Set<string> | undefined = undefined;
 
   constructor(
-    desk: FrontDesk,
+    services: FrontDoorServices,
     connection: KafkaChannel,
     apiVersion: number,
     clientId: string | null,
     frame: Frame,
   ) {
-    this.desk = desk;
+    this.services = services;
     this.connection = connection;
     this.apiVersion = apiVersion;
     this.clientId = clientId;
@@ -66,31 +68,50 @@ export class RequestContext implements Asker {
 
   /** As it stands now: it moves on between two steps of a handler. */
   get image(): MetadataImage {
-    return this.desk.image;
+    return this.services.image;
   }
 
   get config(): BrokerSettings {
-    return this.desk.config;
+    return this.services.config;
   }
 
   get environment(): Environment {
-    return this.desk.environment;
+    return this.services.environment;
   }
 
   get nowMs(): number {
-    return this.desk.environment.monotonicMs();
+    return this.services.environment.monotonicMs();
   }
 
   /** The field `authorizedOperations` of a topic or group. */
   operationsOn(type: "TOPIC" | "GROUP", name: string): number {
-    return authorizedOperations(this.desk.authorizer, this, { type, name });
+    return authorizedOperations(this.services.authorizer, this, { type, name });
   }
 
   /** None for who may not even describe the cluster. */
   operationsOnCluster(): number {
-    const { authorizer } = this.desk;
+    const { authorizer } = this.services;
     return authorizer.allows(this, "DESCRIBE", theCluster)
       ? authorizedOperations(authorizer, this, theCluster)
       : 0;
   }
+}
+
+// Requests that wait for somebody else by their nature: a fetch for records, a member for the rest of its group.
+
+/** Runs the routine, and keeps its time apart from what the request costs the broker. */
+export function* waitingForOthers<T>(context: RequestContext, routine: Routine<T>): Routine<T> {
+  const sinceMs = context.nowMs;
+  const result = yield* routine;
+  context.remoteMs += context.nowMs - sinceMs;
+  return result;
+}
+
+// Who asks for a change, in the words in which the history tells it.
+
+const CLIENT_ID_MAX = 100;
+
+export function askedBy({ principal, clientId, clientAddress }: RequestContext): string {
+  const client = clientId ? `, client ${clientId.slice(0, CLIENT_ID_MAX)}` : "";
+  return `${textOf(principal)}${client}, from ${clientAddress}`;
 }

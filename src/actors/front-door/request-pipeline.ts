@@ -8,24 +8,21 @@ import type { RequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { beginFrame, endFrame, writeResponseHeader } from "../../../protocol/src/kafka/frame.ts";
 import { DraftError } from "../../../protocol/src/kafka/wire.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import type { ResourceType } from "../../security/authorizer.ts";
-import type { Need } from "../../security/need.ts";
-import { refusedType } from "../../security/need.ts";
-import type { Fields } from "./access-rules.ts";
-import { withCommonFields } from "./common-fields.ts";
-import type { ConnectionCounters } from "./counters/connection-counters.ts";
-import type { FrontDesk } from "./front-desk.ts";
+import type { Need, ResourceType } from "../../security/authorizer.ts";
+import { refusedType } from "../../security/authorizer.ts";
+import type { Fields } from "./access.ts";
+import { closeConnection, isUnanswered, withCommonFields } from "./responses.ts";
+
+import type { FrontDoorServices } from "./services.ts";
 import type { Handler } from "./handlers/handler.ts";
-import type { KafkaChannel, PendingRequest } from "./kafka-channel.ts";
+import type { EncodedResponse, KafkaChannel, PendingRequest } from "./connection/kafka-channel.ts";
 import type { RequestContext } from "./request-context.ts";
-import type { Answer } from "./response-queue.ts";
-import { noteError } from "./tracing/tracer.ts";
-import { closeConnection, isUnanswered } from "./unanswered.ts";
+import { noteError } from "./tracing.ts";
 
 /** Told when a request, or its answer, ends the connection. */
 export type Refuse = (connection: KafkaChannel, reason: string) => void;
 
-export type Understood = {
+export type ParsedRequest = {
   readonly handler: Handler;
   readonly header: RequestHeader;
   readonly request: unknown;
@@ -41,31 +38,31 @@ const refusals: Readonly<Record<ResourceType, ErrorCode>> = {
 };
 
 export class RequestPipeline {
-  readonly #desk: FrontDesk;
+  readonly #services: FrontDoorServices;
   readonly #refuse: Refuse;
 
-  constructor(desk: FrontDesk, refuse: Refuse) {
-    this.#desk = desk;
+  constructor(services: FrontDoorServices, refuse: Refuse) {
+    this.#services = services;
     this.#refuse = refuse;
   }
 
-  *serve(context: RequestContext, understood: Understood, pending: PendingRequest): Routine<void> {
-    const { handler, header, request } = understood;
+  *serve(context: RequestContext, parsed: ParsedRequest, pending: PendingRequest): Routine<void> {
+    const { handler, header, request } = parsed;
     const { connection } = context;
     if (pending.hasWaited) context.queueMs = context.nowMs - pending.arrivedMs;
-    const { tracer } = this.#desk;
+    const { tracer } = this.#services;
     if (tracer !== undefined) context.traced = tracer.begin(handler, request);
-    let answer: Answer;
+    let answer: EncodedResponse;
     try {
       const serving = this.#isServedWhole
         ? handler.handle(context, request)
         : serveAllowed(context, handler, request);
-      const { quotas } = this.#desk;
+      const { quotas } = this.#services;
       const response = yield* quotas.timesRequests ? quotas.timed(context, serving) : serving;
       if (quotas.isInForce) {
         quotas.charge(context, handler.apiKey, pending.frameBytes, !isUnanswered(response));
       }
-      answer = this.#answerOf(context, understood, response as object);
+      answer = this.#answerOf(context, parsed, response as object);
     } catch (error) {
       if (!(error instanceof FaultRaised)) throw error;
       const reason = `${handler.name} v${header.apiVersion} failed: ${error.message}`;
@@ -77,20 +74,20 @@ export class RequestPipeline {
     if (context.traced !== undefined) {
       tracer?.end(context.traced, context, handler, pending, request);
     }
-    this.#countersOf(connection).served(handler.apiKey, context, pending, nowMs);
+    connection.countersIn(this.#services.counters).served(handler.apiKey, context, pending, nowMs);
   }
 
   /** Nothing has to be asked of each request. */
   get #isServedWhole(): boolean {
-    const { authorizer, audit, config } = this.#desk;
+    const { authorizer, audit, config } = this.#services;
     return authorizer.allowsEverything && (audit === undefined || !config.auditReads);
   }
 
   #answerOf(
     context: RequestContext,
-    { handler, header, request }: Understood,
+    { handler, header, request }: ParsedRequest,
     response: object,
-  ): Answer {
+  ): EncodedResponse {
     const { apiKey, apiVersion, correlationId } = header;
     const { connection } = context;
     if (isUnanswered(response)) {
@@ -98,7 +95,7 @@ export class RequestPipeline {
         ? this.#closing(connection, response.reason)
         : "nothing";
     }
-    this.#desk.audit?.answered(context, handler, request as Fields, response as Fields);
+    this.#services.audit?.answered(context, handler, request as Fields, response as Fields);
     if (context.traced !== undefined) noteError(context.traced, handler, response as Fields);
     const writer = beginFrame();
     writeResponseHeader(writer, apiKey, apiVersion, correlationId);
@@ -111,24 +108,19 @@ export class RequestPipeline {
       const reason = `the response of ${handler.name} v${apiVersion} cannot be written: ${error.message}`;
       return this.#closing(connection, reason);
     }
-    this.#countersOf(connection).answered(apiKey, handler.countErrors, response);
+    connection.countersIn(this.#services.counters).answered(apiKey, handler.countErrors, response);
     return endFrame(writer);
   }
 
   /** For what cannot be served at all. */
   close(connection: KafkaChannel, pending: PendingRequest, reason: string): void {
     const answer = this.#closing(connection, reason);
-    connection.answer(pending, answer, this.#desk.environment.monotonicMs());
+    connection.answer(pending, answer, this.#services.environment.monotonicMs());
   }
 
-  #closing(connection: KafkaChannel, reason: string): Answer {
+  #closing(connection: KafkaChannel, reason: string): EncodedResponse {
     this.#refuse(connection, reason);
     return "close";
-  }
-
-  #countersOf(connection: KafkaChannel): ConnectionCounters {
-    const { listener } = connection.facts;
-    return (connection.counters ??= this.#desk.counters.ofConnection(listener));
   }
 }
 
@@ -138,7 +130,7 @@ function* serveAllowed(
   handler: Handler,
   request: unknown,
 ): Routine<unknown> {
-  const { authorizer, audit } = context.desk;
+  const { authorizer, audit } = context.services;
   const refusalOf = (need: Need, isAsked = true): ErrorCode | undefined => {
     const type = refusedType(authorizer, context, need);
     if (isAsked) audit?.decided(context, handler, need, type === undefined);

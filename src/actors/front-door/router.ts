@@ -7,26 +7,25 @@
 
 import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
-import { nothingNeeded } from "./access.ts";
-import { ruleOf } from "./access-rules.ts";
-import type { KafkaChannel, PendingRequest } from "./kafka-channel.ts";
-import type { Frame } from "./frame-splitter.ts";
-import type { FrontDesk } from "./front-desk.ts";
+import { nothingNeeded, ruleOf } from "./access.ts";
+import type { KafkaChannel, PendingRequest } from "./connection/kafka-channel.ts";
+import type { Frame } from "./connection/frame-splitter.ts";
+import type { FrontDoorServices } from "./services.ts";
 import type { Handler } from "./handlers/handler.ts";
 import { handlerByKey } from "./handlers/index.ts";
 import type { Login } from "./login/login.ts";
-import { serveBareToken } from "./login/take-token.ts";
+import { serveBareToken } from "./login/login.ts";
 import { RequestContext } from "./request-context.ts";
-import type { Refuse, Understood } from "./request-pipeline.ts";
+import type { Refuse, ParsedRequest } from "./request-pipeline.ts";
 import { RequestPipeline } from "./request-pipeline.ts";
 
 export class Router {
-  readonly #desk: FrontDesk;
+  readonly #services: FrontDoorServices;
   readonly #pipeline: RequestPipeline;
 
-  constructor(desk: FrontDesk, refuse: Refuse) {
-    this.#desk = desk;
-    this.#pipeline = new RequestPipeline(desk, refuse);
+  constructor(services: FrontDoorServices, refuse: Refuse) {
+    this.#services = services;
+    this.#pipeline = new RequestPipeline(services, refuse);
   }
 
   isBulky({ bytes }: Frame): boolean {
@@ -37,25 +36,25 @@ export class Router {
     const { frame } = pending;
     const { login } = connection;
     if (login?.awaitsBareToken === true) {
-      return this.#desk.out.run(serveBareToken(connection, login, pending, this.#desk));
+      return this.#services.out.run(serveBareToken(connection, login, pending, this.#services));
     }
-    let understood: Understood | string;
+    let parsed: ParsedRequest | string;
     try {
-      understood = this.#understand(frame, connection.counters?.clientId ?? null, login);
+      parsed = this.#parse(frame, connection.counters?.clientId ?? null, login);
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      understood = error.message;
+      parsed = error.message;
     }
-    if (typeof understood === "string") {
-      return this.#pipeline.close(connection, pending, understood);
+    if (typeof parsed === "string") {
+      return this.#pipeline.close(connection, pending, parsed);
     }
-    const { apiVersion, clientId } = understood.header;
-    const context = new RequestContext(this.#desk, connection, apiVersion, clientId, frame);
-    this.#desk.out.run(this.#pipeline.serve(context, understood, pending));
+    const { apiVersion, clientId } = parsed.header;
+    const context = new RequestContext(this.#services, connection, apiVersion, clientId, frame);
+    this.#services.out.run(this.#pipeline.serve(context, parsed, pending));
   }
 
   /** The request, or why it cannot be served. */
-  #understand({ bytes }: Frame, likelyId: string | null, login?: Login): Understood | string {
+  #parse({ bytes }: Frame, likelyId: string | null, login?: Login): ParsedRequest | string {
     const reader = new Reader(bytes);
     const apiKey = reader.int16();
     const apiVersion = reader.int16();

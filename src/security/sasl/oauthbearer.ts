@@ -9,10 +9,10 @@ import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
 const HEADER = /^n,(?:a=([^,]*))?,$/;
 const BEARER = /^auth=Bearer +([\w.~+/=-]+)$/i;
 
-type Shown = { readonly authorizationId: string; readonly token: string };
+type ClientMessage = { readonly authorizationId: string; readonly token: string };
 
 /** A header and pairs of names and values, with a separator behind each and one more at the end. */
-function readFirst(message: Uint8Array): Shown | undefined {
+function readFirst(message: Uint8Array): ClientMessage | undefined {
   const [header = "", ...rest] = textOf(message)?.split("\u0001") ?? [];
   const [, authorizationId = ""] = HEADER.exec(header) ?? [];
   const token = rest.flatMap((pair) => BEARER.exec(pair)?.[1] ?? [])[0];

@@ -33,7 +33,7 @@ const FINAL =
 const BY_TOKEN = /,tokenauth=true(,|$)/i;
 const NONCE_BYTES = 24;
 
-type Begun = {
+type FirstRound = {
   readonly user: string;
   readonly header: string;
   /** Both halves; librdkafka before 2.6.1 repeats its own before them. */
@@ -49,7 +49,7 @@ export class ScramExchange implements SaslExchange {
   readonly #hash: ScramHash;
   readonly #users: ScramUsers;
   readonly #freshBytes: (length: number) => Uint8Array;
-  #begun: Begun | undefined;
+  #firstRound: FirstRound | undefined;
   #isOver = false;
 
   constructor(hash: ScramHash, users: ScramUsers, freshBytes: (length: number) => Uint8Array) {
@@ -59,7 +59,7 @@ export class ScramExchange implements SaslExchange {
   }
 
   tokenIn(message: Uint8Array): string | undefined {
-    if (this.#begun !== undefined) return undefined;
+    if (this.#firstRound !== undefined) return undefined;
     const found = FIRST.exec(textOf(message) ?? "")?.groups;
     return BY_TOKEN.test(found?.["extensions"] ?? "") ? nameOf(found!["user"]!) : undefined;
   }
@@ -67,7 +67,7 @@ export class ScramExchange implements SaslExchange {
   take(message: Uint8Array): SaslStep {
     const text = textOf(message);
     if (text === undefined || this.#isOver) return this.#refuse("a message that is none of SCRAM");
-    return this.#begun === undefined ? this.#first(text) : this.#final(text, this.#begun);
+    return this.#firstRound === undefined ? this.#first(text) : this.#final(text, this.#firstRound);
   }
 
   #first(text: string): SaslStep {
@@ -82,19 +82,19 @@ export class ScramExchange implements SaslExchange {
     const isByToken = BY_TOKEN.test(extensions);
     const token = isByToken ? this.#users.tokenOf(user) : undefined;
     const known = isByToken ? token?.credential : this.#users.credentialOf(user);
-    const credential = known ?? this.#nobody(user);
+    const credential = known ?? this.#decoyCredential(user);
     const nonce = theirs + base64Of(this.#freshBytes(NONCE_BYTES));
     const { salt, iterations } = credential;
     const answer = `r=${nonce},s=${base64Of(salt)},i=${iterations}`;
     const messages = `${bare},${answer}`;
     const nonces = [nonce, theirs + nonce];
     const isKnown = known !== undefined;
-    this.#begun = { user, header, nonces, credential, isKnown, token, messages };
+    this.#firstRound = { user, header, nonces, credential, isKnown, token, messages };
     return { is: "challenge", bytes: bytesOf(answer) };
   }
 
-  #final(text: string, begun: Begun): SaslStep {
-    const { user, header, nonces, credential, isKnown, token, messages } = begun;
+  #final(text: string, firstRound: FirstRound): SaslStep {
+    const { user, header, nonces, credential, isKnown, token, messages } = firstRound;
     const found = FINAL.exec(text)?.groups;
     if (found === undefined) return this.#refuse(`${user}: its last message is none of SCRAM`);
     if (!nonces.includes(found["nonce"] ?? ""))
@@ -119,7 +119,7 @@ export class ScramExchange implements SaslExchange {
     return { ...end, user: token.owner, endsAtMs: token.endsAtMs, isByToken: true };
   }
 
-  #nobody(user: string): ScramCredential {
+  #decoyCredential(user: string): ScramCredential {
     const key = hmac(this.#hash, this.#users.secret, user);
     const number = key.subarray(0, 17).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
     // Kafka's tools make salts of 130 bits, written like this.

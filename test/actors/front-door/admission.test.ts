@@ -1,7 +1,10 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { AdmissionPool, AdmissionPools } from "../../../src/actors/front-door/admission.ts";
+import {
+  AdmissionPool,
+  AdmissionPools,
+} from "../../../src/actors/front-door/connection/admission.ts";
 
 describe("admission pools", () => {
   const KIB = 1024;

@@ -22,7 +22,7 @@ class Workers {
           this.later(2, () => this.doors[Number(to.key)]!.usedElsewhere(names, usedMs)),
       };
       const allowances = new Allowances(out as never, count, () => this.nowMs);
-      allowances.burstMs = 10_000;
+      allowances.configure(10_000);
       return allowances;
     });
   }

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { createTopics } from "../../../src/actors/front-door/handlers/19-create-topics.ts";
+import { createTopics } from "../../../src/actors/front-door/handlers/topics.ts";
 import { lostOverRequest } from "../../../src/actors/controller/operation.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {

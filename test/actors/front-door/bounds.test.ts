@@ -1,7 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ConnectionLimits } from "../../../src/actors/front-door/connection-limits.ts";
-import { IdleRules } from "../../../src/actors/front-door/idle-rules.ts";
+import { ConnectionLimits, IdleRules } from "../../../src/actors/front-door/connection/limits.ts";
 import { LogLimiter } from "../../../src/actors/front-door/log-limiter.ts";
 
 describe("connection limits", () => {

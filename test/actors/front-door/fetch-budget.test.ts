@@ -1,9 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import {
-  FETCH_BUDGET_LEAST,
-  FetchBudget,
-} from "../../../src/actors/front-door/fetch/fetch-budget.ts";
+import { FETCH_BUDGET_LEAST, FetchBudget } from "../../../src/actors/front-door/fetch/reader.ts";
 import type { Signal } from "../../../src/runtime/routine.ts";
 
 const MIB = 1024 * 1024;

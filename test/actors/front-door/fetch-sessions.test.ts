@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { EVICTION_AFTER_MS } from "../../../src/actors/front-door/fetch/fetch-session-cache.ts";
+import { EVICTION_AFTER_MS } from "../../../src/actors/front-door/fetch/sessions.ts";
 import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { Wanted } from "./fetch-steps.ts";
 import { asked, door, fetchRequest, readable, told, watches } from "./fetch-steps.ts";

@@ -1,9 +1,11 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { FetchPartition } from "../../../src/actors/front-door/fetch/fetch-partition.ts";
-import { FetchSet } from "../../../src/actors/front-door/fetch/fetch-set.ts";
-import { FetchWatches } from "../../../src/actors/front-door/fetch/fetch-watches.ts";
-import { ParkedFetch } from "../../../src/actors/front-door/fetch/purgatory.ts";
+import {
+  FetchPartition,
+  FetchSet,
+  FetchWatches,
+  ParkedFetch,
+} from "../../../src/actors/front-door/fetch/watches.ts";
 import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
 import { partitionRef, placePartition } from "../../../src/actors/partition/messages.ts";
 import { fetched, batch, topicId } from "./test-door.ts";
@@ -31,7 +33,7 @@ class Stage {
   park(fetchableEnd: number, { index = 0, readCommitted = false, nowMs = 0 } = {}): FetchPartition {
     const partition = reader(fetchableEnd, index, readCommitted);
     const set = new FetchSet(new Map([["a", partition]]));
-    set.parked = new ParkedFetch(1, 1);
+    set.park(new ParkedFetch(1, 1));
     this.watches.join(partition, set, nowMs);
     this.sets.set(partition, set);
     return partition;
@@ -56,8 +58,8 @@ function reader(fetchableEnd: number, index = 0, readCommitted = false): FetchPa
     maxBytes: 100,
   };
   const partition = new FetchPartition({ name: "a", topicId: ID }, index, position);
-  partition.source = { ref: partitionRef(ID, index), readCommitted };
-  partition.fetchableEnd = fetchableEnd;
+  partition.locate(partitionRef(ID, index), readCommitted);
+  partition.noteFetchableEnd(fetchableEnd);
   return partition;
 }
 
@@ -72,7 +74,10 @@ describe("fetch watches", () => {
       waiting.map((each) => it.isAwake(each)),
       [true, true, true],
     );
-    for (const each of waiting) it.sets.get(each)!.parked = undefined;
+    for (const each of waiting) {
+      const set = it.sets.get(each)!;
+      set.unpark(set.parked!);
+    }
     assert.equal(watches.size, 1);
     it.readable(7);
     assert.deepEqual(told.slice(1), ["unwatch 0"]);
@@ -112,7 +117,7 @@ describe("fetch watches", () => {
     // A session's partition at its end, between two fetches; and word of what was read before.
     const partition = it.park(5);
     const set = it.sets.get(partition)!;
-    set.parked = undefined;
+    set.unpark(set.parked!);
     set.due.delete(partition);
     it.readable(5);
     assert.equal(it.watches.size, 0);
@@ -123,10 +128,10 @@ describe("fetch watches", () => {
     const it = new Stage();
     const partition = it.park(5);
     const set = it.sets.get(partition)!;
-    set.parked = undefined;
+    set.unpark(set.parked!);
     it.readable(6);
     assert.deepEqual(it.told, ["watch 0 after 5", "unwatch 0"]);
-    set.parked = new ParkedFetch(1, 1);
+    set.park(new ParkedFetch(1, 1));
     it.watches.join(partition, set, 0);
     assert.deepEqual(it.told.slice(2), ["watch 0 after 5"]);
   });

@@ -12,10 +12,9 @@ import { apiOf } from "../../../protocol/src/kafka/api-keys.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Acl } from "../../../src/security/acl.ts";
 import { ResourceTypeCode } from "../../../src/security/acl.ts";
-import type { ResourceType } from "../../../src/security/authorizer.ts";
+import type { Need, ResourceType } from "../../../src/security/authorizer.ts";
 import { Operation, operationsOn, theCluster } from "../../../src/security/authorizer.ts";
-import type { Need } from "../../../src/security/need.ts";
-import { tellNeeds } from "../../../tools/access-table.ts";
+import { collectNeeds } from "../../../tools/access-table.ts";
 import type { Values } from "../../support/sample-requests.ts";
 import { SampleRequests } from "../../support/sample-requests.ts";
 
@@ -135,7 +134,7 @@ export class Matrix {
       for (const each of parts(need)) if (each.name !== "") found.set(JSON.stringify(each), each);
     };
     const asked = { apiVersion, values, names: this.sample, topic: NAME, autoCreateTopics: false };
-    tellNeeds(handler, asked, note);
+    collectNeeds(handler, asked, note);
     return [...found.values()];
   }
 }

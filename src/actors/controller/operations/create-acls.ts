@@ -4,8 +4,7 @@
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Acl } from "../../../security/acl.ts";
-import { PatternType, Permission, ResourceTypeCode, textOf } from "../../../security/acl.ts";
-import { ANY } from "../../../security/acl-filter.ts";
+import { ANY, PatternType, Permission, ResourceTypeCode, textOf } from "../../../security/acl.ts";
 import { theCluster } from "../../../security/authorizer.ts";
 import { requireLevel } from "../feature-levels.ts";
 import { planned } from "../operation.ts";

@@ -2,10 +2,8 @@
 // has all that it means.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { Acl } from "../../../security/acl.ts";
-import { PatternType, Permission } from "../../../security/acl.ts";
-import type { AclFilter } from "../../../security/acl-filter.ts";
-import { ANY, matches } from "../../../security/acl-filter.ts";
+import type { Acl, AclFilter } from "../../../security/acl.ts";
+import { ANY, matches, PatternType, Permission } from "../../../security/acl.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";
 import { accepted, listed, refusal } from "../plan.ts";

@@ -5,7 +5,7 @@ import { lengthOf } from "../../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { tryDisk } from "../../../runtime/routine.ts";
-import type { FrontDoorOutbox } from "../front-desk.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 
 /** A new file is begun above the first, and so many are kept beside it. */
 export type AuditBounds = { readonly fileBytesMax: number; readonly filesKept: number };

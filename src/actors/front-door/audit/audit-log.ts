@@ -4,22 +4,23 @@
 
 import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { Need } from "../../../security/need.ts";
-import { rulesFor } from "../../../security/need.ts";
+import type { Routine } from "../../../runtime/routine.ts";
+import { sleep } from "../../../runtime/routine.ts";
+import type { Need } from "../../../security/authorizer.ts";
+import { rulesFor } from "../../../security/authorizer.ts";
 import { textOf } from "../../../security/principal.ts";
-import type { FrontDoorOutbox } from "../front-desk.ts";
+import type { KafkaChannel } from "../connection/kafka-channel.ts";
+import type { Fields } from "../access.ts";
 import type { Handler } from "../handlers/handler.ts";
-import type { KafkaChannel } from "../kafka-channel.ts";
+import { LogLimiter } from "../log-limiter.ts";
 import type { RequestContext } from "../request-context.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 import type { AuditBounds } from "./audit-file.ts";
 import { AuditFile } from "./audit-file.ts";
-import { changes } from "./changes.ts";
-import type { Fields } from "./counted-lines.ts";
-import { CountedLines } from "./counted-lines.ts";
 
 type Clock = { wallMs(): number; monotonicMs(): number };
 
-export const auditBounds: AuditBounds = { fileBytesMax: 64 * 1024 * 1024, filesKept: 10 };
+const auditBounds: AuditBounds = { fileBytesMax: 64 * 1024 * 1024, filesKept: 10 };
 const refusalBounds = { linesMax: 10, withinMs: 10_000 };
 const readBounds = { linesMax: 1, withinMs: 600_000 };
 const denials: readonly number[] = [
@@ -50,20 +51,23 @@ export class AuditLog {
   }
 
   loggedIn(channel: KafkaChannel): void {
-    this.#write({ event: "login", ...whoIs(channel) });
+    this.#write({ event: "login", ...connectionFields(channel) });
   }
 
   loginFailed(channel: KafkaChannel, reason: string): void {
-    this.#refusals.add({ event: "login refused" }, () => ({ ...whoIs(channel), reason }));
+    this.#refusals.add({ event: "login refused" }, () => ({
+      ...connectionFields(channel),
+      reason,
+    }));
   }
 
   /** Of something that a request names. */
   decided(context: RequestContext, handler: Handler, need: Need, isAllowed: boolean): void {
     const { connection, config } = context;
     if (!isAllowed) {
-      const alike = { event: "denied", user: textOf(connection.principal) };
-      return this.#refusals.add(alike, () => ({
-        ...whatIs(context, handler),
+      const shared = { event: "denied", user: textOf(connection.principal) };
+      return this.#refusals.add(shared, () => ({
+        ...requestFields(context, handler),
         need: textOfNeed(need),
         by: rulesOf(context, need),
       }));
@@ -76,9 +80,9 @@ export class AuditLog {
       const text = textOfNeed(need);
       if (text === "") return;
       const user = textOf(connection.principal);
-      const alike = { event: "allowed", user, api: handler.name, need: text };
-      this.#reads.add(alike, () => ({
-        ...whatIs(context, handler),
+      const shared = { event: "allowed", user, api: handler.name, need: text };
+      this.#reads.add(shared, () => ({
+        ...requestFields(context, handler),
         by: rulesOf(context, need),
       }));
     }
@@ -94,7 +98,7 @@ export class AuditLog {
       .filter(([at, count]) => at !== 1 && count > 0)
       .map(([at]) => at - 1);
     const what = (): Fields => ({
-      ...whatIs(context, handler),
+      ...requestFields(context, handler),
       of: named(request),
       errors,
       by: [...(context.allowedBy ?? ["no authorizer"])],
@@ -111,7 +115,7 @@ export class AuditLog {
 
   /** The node stops: what has been counted is written now. */
   drain(): void {
-    for (const counted of [this.#refusals, this.#reads]) counted.tell(Infinity);
+    for (const counted of [this.#refusals, this.#reads]) counted.flush(Infinity);
   }
 
   #write(fields: Fields): void {
@@ -120,17 +124,17 @@ export class AuditLog {
   }
 }
 
-function whoIs({ facts, principal }: KafkaChannel): Fields {
+function connectionFields({ facts, principal }: KafkaChannel): Fields {
   const { listener, remote } = facts;
   return { user: textOf(principal), from: bootstrapAddress(remote), listener };
 }
 
-function whatIs({ connection, clientId }: RequestContext, { name }: Handler): Fields {
-  return { ...whoIs(connection), clientId, api: name };
+function requestFields({ connection, clientId }: RequestContext, { name }: Handler): Fields {
+  return { ...connectionFields(connection), clientId, api: name };
 }
 
 const rulesOf = (context: RequestContext, need: Need): readonly string[] =>
-  rulesFor(context.desk.authorizer, context, need);
+  rulesFor(context.services.authorizer, context, need);
 
 /** Empty: everybody may. */
 function textOfNeed(need: Need): string {
@@ -138,4 +142,111 @@ function textOfNeed(need: Need): string {
   if ("anyOf" in need) return need.anyOf.map(textOfNeed).join(" or ");
   if ("anyOfType" in need) return `${need.operation} on any ${need.anyOfType}`;
   return `${need.operation} on ${need.resource.type} ${need.resource.name}`;
+}
+
+// Which requests change something for others, and what they name. Values are left out: configs and credentials may be
+// secrets.
+
+type ResourceNames = (request: Fields) => readonly unknown[];
+
+const listIn = (fields: Fields, name: string): readonly Fields[] =>
+  (fields[name] ?? []) as readonly Fields[];
+
+const each =
+  (list: string, field = "name"): ResourceNames =>
+  (request) =>
+    listIn(request, list).map((one) => one[field]);
+
+const configs: ResourceNames = (request) =>
+  listIn(request, "resources").map((resource) => ({
+    type: resource["resourceType"],
+    name: resource["resourceName"],
+    keys: listIn(resource, "configs").map((config) => config["name"]),
+  }));
+
+const aclFields = ["principal", "resourceName", "host", "operation", "permissionType"];
+const filterFields = ["principalFilter", "resourceNameFilter", "hostFilter", "operation"];
+
+const picked =
+  (list: string, fields: readonly string[]): ResourceNames =>
+  (request) =>
+    listIn(request, list).map((one) =>
+      Object.fromEntries(fields.map((field) => [field, one[field]])),
+    );
+
+/** By the key of the API. */
+export const changes: ReadonlyMap<number, ResourceNames> = new Map([
+  [19, each("topics")],
+  [20, (request) => [...listIn(request, "topicNames"), ...each("topics")(request)]],
+  [21, each("topics")],
+  [30, picked("creations", aclFields)],
+  [31, picked("filters", filterFields)],
+  [33, configs],
+  [37, each("topics")],
+  [38, (request) => [request["ownerPrincipalName"] ?? ""]],
+  [39, () => []],
+  [40, () => []],
+  [42, (request) => listIn(request, "groupsNames")],
+  [43, each("topicPartitions", "topic")],
+  [44, configs],
+  [45, each("topics")],
+  [47, (request) => [request["groupId"]]],
+  [49, (request) => listIn(request, "entries").map(({ entity }) => entity)],
+  [51, (request) => [...each("deletions")(request), ...each("upsertions")(request)]],
+  [57, each("featureUpdates", "feature")],
+  [64, (request) => [request["brokerId"]]],
+  [80, (request) => [request["voterId"]]],
+  [81, (request) => [request["voterId"]]],
+]);
+
+// Lines that would be alike: a few are written, the rest is counted, and the count is a line when their time is over.
+
+type LineBounds = { readonly linesMax: number; readonly withinMs: number };
+
+class CountedLines {
+  readonly #limiter: LogLimiter;
+  readonly #withinMs: number;
+  readonly #out: Pick<FrontDoorOutbox, "run">;
+  readonly #clock: { monotonicMs(): number };
+  readonly #write: (fields: Fields) => void;
+  #isCounting = false;
+
+  constructor(
+    { linesMax, withinMs }: LineBounds,
+    out: Pick<FrontDoorOutbox, "run">,
+    clock: { monotonicMs(): number },
+    write: (fields: Fields) => void,
+  ) {
+    this.#limiter = new LogLimiter(linesMax, withinMs);
+    this.#withinMs = withinMs;
+    this.#out = out;
+    this.#clock = clock;
+    this.#write = write;
+  }
+
+  /** `alike`: what the lines have in common. The rest is worked out if it is written. */
+  add(shared: Fields, rest: () => Fields): void {
+    const notWritten = this.#limiter.allow(JSON.stringify(shared), this.#clock.monotonicMs());
+    if (!this.#isCounting) {
+      this.#isCounting = true;
+      this.#out.run(this.#count());
+    }
+    if (notWritten === undefined) return;
+    this.#write({ ...shared, ...rest(), ...(notWritten > 0 && { notWritten }) });
+  }
+
+  *#count(): Routine<void> {
+    while (!this.#limiter.isAtRest) {
+      yield* sleep(this.#withinMs);
+      this.flush(this.#clock.monotonicMs());
+    }
+    this.#isCounting = false;
+  }
+
+  /** Of those whose time is over by then. */
+  flush(untilMs: number): void {
+    for (const [shared, notWritten] of this.#limiter.takeEnded(untilMs)) {
+      this.#write({ ...(JSON.parse(shared) as Fields), notWritten });
+    }
+  }
 }

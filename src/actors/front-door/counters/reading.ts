@@ -1,9 +1,8 @@
 // Reads what the workers of a node have counted, and adds it up.
 
-import { apiCell, apiHistogram, listenerCell, topicCell, userCell } from "./cells.ts";
-import type { TableReading } from "./count-table.ts";
-import { OTHERS } from "./count-table.ts";
 import { Histogram, HISTOGRAM_CELLS, ZEROS_AT } from "../../../base/histogram.ts";
+import type { TableReading } from "./count-table.ts";
+import { apiCell, apiHistogram, listenerCell, OTHERS, topicCell, userCell } from "./count-table.ts";
 
 /** What one worker has counted, fit to cross to another thread. */
 export type CountersReading = {
@@ -143,4 +142,37 @@ function labelled<Cell extends Readonly<Record<string, number>>>(
   const counts: Record<string, number> = {};
   for (const name in places) counts[name] = cells[places[name]!]!;
   return counts as Counts<Cell>;
+}
+
+// Which clients are connected: libraries and their versions, by listener. They call themselves what they like, so
+// that only so many are told apart.
+
+const KINDS_MAX = 50;
+
+export type ClientSoftware = {
+  readonly listener: string;
+  /** `unknown` for clients that do not say. */
+  readonly name: string;
+  readonly version: string;
+  readonly connections: number;
+};
+
+type Connection = {
+  readonly facts: { readonly listener: string };
+  /** Name and version, with a space between them. */
+  readonly clientSoftware: string | undefined;
+};
+
+export function clientSoftwareOf(connections: Iterable<Connection>): readonly ClientSoftware[] {
+  const counts = new Map<string, ClientSoftware>();
+  for (const { facts, clientSoftware = "unknown unknown" } of connections) {
+    const { listener } = facts;
+    const isKept = counts.size < KINDS_MAX || counts.has(`${listener} ${clientSoftware}`);
+    const software = isKept ? clientSoftware : `${OTHERS} ${OTHERS}`;
+    const key = `${listener} ${software}`;
+    const [name = "", version = ""] = software.split(" ");
+    const known = counts.get(key)?.connections ?? 0;
+    counts.set(key, { listener, name, version, connections: known + 1 });
+  }
+  return [...counts.values()];
 }

@@ -7,13 +7,11 @@ import type { ErrorCounter } from "../../../../protocol/src/kafka/schema/error-c
 import { errorCounter } from "../../../../protocol/src/kafka/schema/error-counter.ts";
 import type { Reader, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { Routine } from "../../../runtime/routine.ts";
-import type { Access } from "../access.ts";
-import type { AnyAccess, AnyRule } from "../access-rules.ts";
-import { ruleOf } from "../access-rules.ts";
-import type { AnswerShape } from "../common-fields.ts";
-import { withOptionalFields } from "../common-fields.ts";
+import type { Access, AnyAccess, AnyRule } from "../access.ts";
+import { ruleOf } from "../access.ts";
+import type { ResponseShape, Unanswered } from "../responses.ts";
+import { withOptionalFields } from "../responses.ts";
 import type { RequestContext } from "../request-context.ts";
-import type { Unanswered } from "../unanswered.ts";
 
 type Versions = readonly [min: number, max: number];
 
@@ -27,14 +25,14 @@ export type Declaration<Q extends Shape, A extends Shape> = {
   /** The response may be so large that a connection gets one of its kind at a time. */
   readonly isBulky?: boolean;
   /** What a client needs to be allowed, and what is answered for what it is refused. */
-  readonly access: Access<InferShape<Q>, AnswerShape<A>>;
+  readonly access: Access<InferShape<Q>, ResponseShape<A>>;
   /** Serves what is left of the request when that has been taken out. */
   readonly handle: (
     context: RequestContext,
     request: InferShape<Q>,
-  ) => Routine<AnswerShape<A> | Unanswered>;
+  ) => Routine<ResponseShape<A> | Unanswered>;
   /** What an unsupported version is answered, in version 0. Without it the connection ends. */
-  readonly answerUnsupported?: (context: RequestContext) => AnswerShape<A>;
+  readonly answerUnsupported?: (context: RequestContext) => ResponseShape<A>;
 };
 
 /** A declaration whose types of request and response only it knows. */

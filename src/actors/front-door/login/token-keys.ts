@@ -11,18 +11,18 @@ const noKeys: readonly TokenKey[] = [];
 /** A login has ten seconds. */
 const WAIT_MS = 5_000;
 
-type Wanted = { readonly listener: string };
+type KeyRequest = { readonly listener: string };
 
 export class TokenKeys {
-  readonly #answer: (replyTo: ReplyTo<Wanted>, wanted: Wanted) => void;
+  readonly #answer: (replyTo: ReplyTo<KeyRequest>, wanted: KeyRequest) => void;
   readonly #keys = new Map<string, readonly TokenKey[]>();
   /** Fired when there are new ones, or is nothing new. */
   readonly #awaited = new Map<string, SharedSignal>();
   /** Listeners that the main thread has not heard of yet. */
   readonly #wanted = new Set<string>();
-  #mainThread: ReplyTo<Wanted> | undefined;
+  #mainThread: ReplyTo<KeyRequest> | undefined;
 
-  constructor(answer: (replyTo: ReplyTo<Wanted>, wanted: Wanted) => void) {
+  constructor(answer: (replyTo: ReplyTo<KeyRequest>, wanted: KeyRequest) => void) {
     this.#answer = answer;
   }
 
@@ -41,25 +41,25 @@ export class TokenKeys {
   }
 
   /** Resumed when they have been read anew, or that takes too long. */
-  *lookAnew(listener: string): Routine<void> {
+  *refresh(listener: string): Routine<void> {
     let awaited = this.#awaited.get(listener);
     if (awaited === undefined) {
       awaited = new SharedSignal();
       this.#awaited.set(listener, awaited);
       this.#wanted.add(listener);
-      this.#tell();
+      this.#requestKeys();
     }
     yield* awaited.wait(WAIT_MS);
     if (this.#awaited.get(listener) === awaited) this.#awaited.delete(listener);
   }
 
   /** The main thread asks where keys are missing, and is answered when they are. */
-  hear(replyTo: ReplyTo<Wanted>): void {
+  onWanted(replyTo: ReplyTo<KeyRequest>): void {
     this.#mainThread = replyTo;
-    this.#tell();
+    this.#requestKeys();
   }
 
-  #tell(): void {
+  #requestKeys(): void {
     const [listener] = this.#wanted;
     if (this.#mainThread === undefined || listener === undefined) return;
     this.#wanted.delete(listener);

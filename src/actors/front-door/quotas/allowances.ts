@@ -9,33 +9,37 @@
 
 import type { Routine } from "../../../runtime/routine.ts";
 import { sleep } from "../../../runtime/routine.ts";
-import type { FrontDoorOutbox } from "../front-desk.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 import { frontDoorRef } from "../messages.ts";
-import { Allowance, msPerUnit } from "../../../security/allowance.ts";
+import { Allowance } from "../../../security/allowance.ts";
 
 export const ALLOWANCES_MAX = 50_000;
-const FIRST_LOOK = 1_000;
+const FIRST_PRUNE_SIZE = 1_000;
 /** What the others need not hear of yet, in the time that the limit takes to make it good. */
-const UNTOLD_MAX_MS = 20;
-const TELL_EVERY_MS = 50;
+const UNREPORTED_MAX_MS = 20;
+const REPORT_INTERVAL_MS = 50;
 /** In one message. */
-const TOLD_MAX = 5_000;
+const REPORT_NAMES_MAX = 5_000;
 
 export class Allowances {
-  burstMs = 0;
+  #burstMs = 0;
   readonly #out: FrontDoorOutbox;
   readonly #doorCount: number;
   readonly #monotonicMs: () => number;
   readonly #byName = new Map<string, Allowance>();
   /** How many there may be before it is looked who need not be remembered. */
-  #lookAt = FIRST_LOOK;
-  #untold: Allowance[] = [];
-  #isTelling = false;
+  #pruneAt = FIRST_PRUNE_SIZE;
+  #unreported: Allowance[] = [];
+  #isReporting = false;
 
   constructor(out: FrontDoorOutbox, doorCount: number, monotonicMs: () => number) {
     this.#out = out;
     this.#doorCount = doorCount;
     this.#monotonicMs = monotonicMs;
+  }
+
+  configure(burstMs: number): void {
+    this.#burstMs = burstMs;
   }
 
   get size(): number {
@@ -45,65 +49,70 @@ export class Allowances {
   of(name: string, perSecond: number): Allowance {
     const known = this.#byName.get(name);
     if (known === undefined) return this.#add(new Allowance(name, perSecond));
-    known.msPerUnit = msPerUnit(perSecond);
+    known.setRate(perSecond);
     return known;
   }
 
   /** For how long whoever used that is to pause; less than 0 units are given back. */
   use(allowance: Allowance, units: number, nowMs: number): number {
     const costMs = units * allowance.msPerUnit;
-    allowance.use(costMs, nowMs, this.burstMs);
+    allowance.use(costMs, nowMs, this.#burstMs);
     if (this.#doorCount === 1) return Math.max(0, allowance.paidUntilMs - nowMs);
     this.#note(allowance, costMs);
-    return Math.max(this.#untilTold(allowance, nowMs), allowance.paidUntilMs - nowMs);
+    return Math.max(this.#untilReported(allowance, nowMs), allowance.paidUntilMs - nowMs);
   }
 
   /** The same, unless it is too much for now: then nothing is used. What is more than any share is let through by a whole one. */
   tryUse(allowance: Allowance, units: number, nowMs: number): number {
     const neededMs = Math.min(units * allowance.msPerUnit, this.shareMs);
-    const missingMs = neededMs - allowance.creditMs(nowMs, this.burstMs);
-    const pauseMs = Math.max(missingMs, this.#untilTold(allowance, nowMs));
+    const missingMs = neededMs - allowance.creditMs(nowMs, this.#burstMs);
+    const pauseMs = Math.max(missingMs, this.#untilReported(allowance, nowMs));
     if (pauseMs > 0) return pauseMs;
     this.use(allowance, units, nowMs);
     return 0;
   }
 
+  /** Limits the debt to one burst. */
+  capDebt(allowance: Allowance, nowMs: number): void {
+    allowance.capDebt(nowMs + this.#burstMs);
+  }
+
   /** What each worker may let through at once, of what has been saved up. */
   get shareMs(): number {
-    return this.burstMs / this.#doorCount;
+    return this.#burstMs / this.#doorCount;
   }
 
   // ------------------------------------------------------------ the other workers
 
   /** Others may be using the same savings right now: whoever has used this worker's share waits until all know. */
-  #untilTold({ untoldMs, paidUntilMs }: Allowance, nowMs: number): number {
-    if (untoldMs <= UNTOLD_MAX_MS) return 0;
-    return untoldMs * (this.#doorCount - 1) > nowMs - paidUntilMs ? TELL_EVERY_MS : 0;
+  #untilReported({ unreportedMs, paidUntilMs }: Allowance, nowMs: number): number {
+    if (unreportedMs <= UNREPORTED_MAX_MS) return 0;
+    return unreportedMs * (this.#doorCount - 1) > nowMs - paidUntilMs ? REPORT_INTERVAL_MS : 0;
   }
 
   #note(allowance: Allowance, costMs: number): void {
-    const wasTold = Math.abs(allowance.untoldMs) <= UNTOLD_MAX_MS;
-    allowance.untoldMs += costMs;
-    if (!wasTold || Math.abs(allowance.untoldMs) <= UNTOLD_MAX_MS) return;
-    this.#untold.push(allowance);
-    if (this.#isTelling) return;
-    this.#isTelling = true;
-    this.#out.run(this.#tell());
+    const wasReported = Math.abs(allowance.unreportedMs) <= UNREPORTED_MAX_MS;
+    allowance.noteUnreported(costMs);
+    if (!wasReported || Math.abs(allowance.unreportedMs) <= UNREPORTED_MAX_MS) return;
+    this.#unreported.push(allowance);
+    if (this.#isReporting) return;
+    this.#isReporting = true;
+    this.#out.run(this.#report());
   }
 
-  *#tell(): Routine<void> {
-    while (this.#untold.length > 0) {
-      yield* sleep(TELL_EVERY_MS);
-      const told = this.#untold.splice(0, TOLD_MAX);
-      const names = told.map(({ name }) => name);
-      const usedMs = told.map(({ untoldMs }) => untoldMs);
-      for (const allowance of told) allowance.untoldMs = 0;
+  *#report(): Routine<void> {
+    while (this.#unreported.length > 0) {
+      yield* sleep(REPORT_INTERVAL_MS);
+      const batch = this.#unreported.splice(0, REPORT_NAMES_MAX);
+      const names = batch.map(({ name }) => name);
+      const usedMs = batch.map(({ unreportedMs }) => unreportedMs);
+      for (const allowance of batch) allowance.markReported();
       for (let door = 0; door < this.#doorCount; door++) {
         if (door === this.#out.workerIndex) continue;
         this.#out.tell(frontDoorRef(door), "quotasUsed", { names, usedMs });
       }
     }
-    this.#isTelling = false;
+    this.#isReporting = false;
   }
 
   /** By clients of another worker. */
@@ -112,33 +121,33 @@ export class Allowances {
     for (const [at, name] of names.entries()) {
       // Its limit is known when a client of this worker comes by.
       const allowance = this.#byName.get(name) ?? this.#add(new Allowance(name, 1));
-      allowance.use(usedMs[at]!, nowMs, this.burstMs);
+      allowance.use(usedMs[at]!, nowMs, this.#burstMs);
     }
   }
 
   // ------------------------------------------------------------ the bound
 
   #add(allowance: Allowance): Allowance {
-    if (this.#byName.size >= this.#lookAt) this.#forget();
+    if (this.#byName.size >= this.#pruneAt) this.#forget();
     this.#byName.set(allowance.name, allowance);
     return allowance;
   }
 
   #forget(): void {
     const nowMs = this.#monotonicMs();
-    this.#forgetUpTo(nowMs - this.burstMs);
+    this.#forgetUpTo(nowMs - this.#burstMs);
     if (this.#byName.size > ALLOWANCES_MAX / 2) {
       let owedMs = 0;
       for (const { paidUntilMs } of this.#byName.values()) owedMs += paidUntilMs - nowMs;
       this.#forgetUpTo(nowMs + owedMs / this.#byName.size);
     }
-    this.#lookAt = Math.min(ALLOWANCES_MAX, Math.max(FIRST_LOOK, 2 * this.#byName.size));
+    this.#pruneAt = Math.min(ALLOWANCES_MAX, Math.max(FIRST_PRUNE_SIZE, 2 * this.#byName.size));
   }
 
   #forgetUpTo(paidUntilMs: number): void {
     for (const [name, allowance] of this.#byName) {
       if (allowance.paidUntilMs > paidUntilMs) continue;
-      allowance.isForgotten = true;
+      allowance.forget();
       this.#byName.delete(name);
     }
   }

@@ -6,14 +6,16 @@
 //
 // Hot.
 
-import type { MetadataImage } from "../../../metadata/image.ts";
-import { addressQuota, QuotaBook } from "../../../metadata/quota-book.ts";
 import type { BrokerSettings } from "../../../config/broker-config.ts";
+import type { MetadataImage } from "../../../metadata/image.ts";
+import type { UserQuota } from "../../../metadata/quota-book.ts";
+import { addressQuota, QuotaBook } from "../../../metadata/quota-book.ts";
 import type { Routine } from "../../../runtime/routine.ts";
+import type { Allowance } from "../../../security/allowance.ts";
 import { bitsOfAddress } from "../../../security/host-bits.ts";
-import type { FrontDoorOutbox } from "../front-desk.ts";
+import type { Principal } from "../../../security/principal.ts";
 import type { RequestContext } from "../request-context.ts";
-import { Account } from "./account.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 import { Allowances } from "./allowances.ts";
 
 const PRODUCE = 0;
@@ -42,7 +44,7 @@ export class Quotas {
   }
 
   configure({ quotas, maxConnectionCreationRate }: BrokerSettings): void {
-    this.allowances.burstMs = quotas.burstMs;
+    this.allowances.configure(quotas.burstMs);
     this.#windowMs = quotas.windowMs;
     this.#nodeRate = maxConnectionCreationRate === NO_RATE ? Infinity : maxConnectionCreationRate;
   }
@@ -68,8 +70,7 @@ export class Quotas {
   // ------------------------------------------------------------ requests
 
   #accountOf(context: RequestContext): Account {
-    const { connection } = context;
-    const account = (connection.account ??= new Account());
+    const { account } = context.connection;
     if (!account.isOf(context, this.#generation)) {
       account.open(context, this.#generation, this.#limits, this.allowances);
     }
@@ -79,7 +80,7 @@ export class Quotas {
   /** A request has been served. */
   charge(context: RequestContext, apiKey: number, frameBytes: number, isAnswered: boolean): void {
     // Until a client has logged in nobody knows whose it is.
-    if (context.connection.login?.isUnderWay === true) return;
+    if (context.connection.login?.isInProgress === true) return;
     const { produce, work } = this.#accountOf(context);
     const nowMs = this.#monotonicMs();
     if (apiKey === PRODUCE && produce !== undefined) {
@@ -88,7 +89,7 @@ export class Quotas {
     if (work === undefined || context.workMs === 0) return;
     const owedMs = this.allowances.use(work, context.workMs, nowMs);
     // Pauses are short, and so what is owed must not grow for ever.
-    work.paidUntilMs = Math.min(work.paidUntilMs, nowMs + this.allowances.burstMs);
+    this.allowances.capDebt(work, nowMs);
     if (isAnswered) throttle(context, Math.min(owedMs, this.#windowMs));
   }
 
@@ -152,8 +153,65 @@ export class Quotas {
 
 const NO_RATE = 2 ** 31 - 1;
 
+/** The client to charge for topic changes. Undefined if no controller mutation quota is set. */
+export function payerOf({ image, principal, clientId }: RequestContext, isStrict: boolean) {
+  if (!image.quotas.has("controller_mutation_rate")) return undefined;
+  return { user: principal.name, clientId: clientId ?? "", isStrict };
+}
+
 /** Of several pauses the longest counts. */
 export function throttle(context: RequestContext, forMs: number): void {
   const wholeMs = Math.min(THROTTLE_MAX_MS, Math.ceil(forMs));
   if (wholeMs > context.throttleTimeMs) context.throttleTimeMs = wholeMs;
+}
+
+// What the client of one connection has to keep to. It is looked up again when the client has another name than with its
+// last request, or quotas have changed.
+//
+// Hot.
+
+/** Clients may call themselves by 32 KiB: such share an allowance where the quota is a default. */
+const NAME_LENGTH_MAX = 300;
+
+export type Payer = { readonly principal: Principal; readonly clientId: string | null };
+
+export class Account {
+  /** Undefined: there is no limit. */
+  produce: Allowance | undefined;
+  fetch: Allowance | undefined;
+  /** In milliseconds. */
+  work: Allowance | undefined;
+  #principal: Principal | undefined;
+  #clientId: string | null | undefined;
+  #generation = -1;
+
+  isOf({ principal, clientId }: Payer, generation: number): boolean {
+    return (
+      this.#generation === generation &&
+      this.#clientId === clientId &&
+      this.#principal === principal &&
+      this.produce?.isForgotten !== true &&
+      this.fetch?.isForgotten !== true &&
+      this.work?.isForgotten !== true
+    );
+  }
+
+  open(payer: Payer, generation: number, limits: QuotaBook, allowances: Allowances): void {
+    const { principal, clientId } = payer;
+    const find = (name: UserQuota, unitsPerSecond = 1): Allowance | undefined => {
+      if (!limits.has(name)) return undefined;
+      const limit = limits.limitOf(name, principal.name, clientId ?? "");
+      if (limit === undefined) return undefined;
+      const { perSecond, sharedBy } = limit;
+      const shared = sharedBy.length > NAME_LENGTH_MAX ? "(long names)" : sharedBy;
+      return allowances.of(`${name} ${shared}`, unitsPerSecond * perSecond);
+    };
+    this.#principal = principal;
+    this.#clientId = clientId;
+    this.#generation = generation;
+    this.produce = find("producer_byte_rate");
+    this.fetch = find("consumer_byte_rate");
+    // 100 % are one worker: a second of work each second.
+    this.work = find("request_percentage", 10);
+  }
 }

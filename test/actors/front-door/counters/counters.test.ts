@@ -5,9 +5,9 @@ import { describe, it } from "node:test";
 import type {
   ServedFrame,
   ServedRequest,
-} from "../../../../src/actors/front-door/counters/connection-counters.ts";
-import { OTHERS } from "../../../../src/actors/front-door/counters/count-table.ts";
+} from "../../../../src/actors/front-door/counters/counters.ts";
 import { Counters } from "../../../../src/actors/front-door/counters/counters.ts";
+import { OTHERS } from "../../../../src/actors/front-door/counters/count-table.ts";
 import { addUp } from "../../../../src/actors/front-door/counters/reading.ts";
 import { handlers } from "../../../../src/actors/front-door/handlers/index.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";

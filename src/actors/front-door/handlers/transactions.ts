@@ -1,0 +1,420 @@
+// InitProducerId: v0-5. A producer without a transactional id gets a fresh producer id at epoch 0 from any
+// broker; one with such an id gets from its coordinator what nobody before it can go on with.
+//
+// Version notes:
+// - v2: flexible
+// - v3: the id and epoch that the producer has (KIP-360)
+// - v4: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// - v5: TRANSACTION_ABORTABLE (KIP-890)
+// - v6 (two-phase commit) is unstable in Kafka and not served
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import {
+  InitProducerIdRequest,
+  InitProducerIdResponse,
+} from "../../../../protocol/src/kafka/messages/22-init-producer-id.ts";
+import {
+  AddPartitionsToTxnRequest,
+  AddPartitionsToTxnResponse,
+} from "../../../../protocol/src/kafka/messages/24-add-partitions-to-txn.ts";
+import {
+  AddOffsetsToTxnRequest,
+  AddOffsetsToTxnResponse,
+} from "../../../../protocol/src/kafka/messages/25-add-offsets-to-txn.ts";
+import {
+  EndTxnRequest,
+  EndTxnResponse,
+} from "../../../../protocol/src/kafka/messages/26-end-txn.ts";
+import {
+  WriteTxnMarkersRequest,
+  WriteTxnMarkersResponse,
+} from "../../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
+import { isInternalTopic, OFFSETS_TOPIC } from "../../../metadata/topic-names.ts";
+import type { Routine } from "../../../runtime/routine.ts";
+import { askAll, askEffect } from "../../../runtime/routine.ts";
+import {
+  allOf,
+  anyOf,
+  noNeed,
+  onAnyTopic,
+  onCluster,
+  onGroup,
+  onTopic,
+  onTransactionalId,
+} from "../../../security/authorizer.ts";
+import { partitionOfId } from "../../coordinator/partition-of-id.ts";
+import { transactionLinkRef } from "../../transaction-link/messages.ts";
+import type { PartitionOfTransaction } from "../../transaction/messages.ts";
+import { errorOfFault, findPartition, findReplica } from "../ask-partition.ts";
+import {
+  askCoordinator,
+  askForProducer,
+  fencedAs,
+  noProducer,
+  takeProducerId,
+} from "../ask-transaction.ts";
+import { offsetsTopic } from "../auto-creation.ts";
+import type { RequestContext } from "../request-context.ts";
+import { handler } from "./handler.ts";
+
+const INIT_FENCED_FROM_VERSION = 4;
+
+export const initProducerId = handler({
+  request: InitProducerIdRequest,
+  response: InitProducerIdResponse,
+  versions: [0, 5],
+  access: ({ whole }) => [
+    whole({
+      needs: ({ transactionalId: id }) =>
+        id === null
+          ? anyOf(onCluster("IDEMPOTENT_WRITE"), onAnyTopic("WRITE"))
+          : onTransactionalId("WRITE", id),
+      refused: noProducer,
+    }),
+  ],
+
+  *handle(context, request) {
+    const errorCode = validateInit(context, request);
+    if (errorCode !== undefined) return noProducer(errorCode);
+    const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request;
+    if (transactionalId === null) {
+      const fresh = yield* takeProducerId(context);
+      // Kafka's answer while its next block of ids is on the way: ask again.
+      if (fresh === undefined) return noProducer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      return { errorCode: ErrorCode.NONE, producerId: fresh, producerEpoch: 0 };
+    }
+    const args = { transactionalId, timeoutMs: transactionTimeoutMs, producerId, producerEpoch };
+    const reply = yield* askForProducer(context, "initProducerId", args);
+    const isOldClient = context.apiVersion < INIT_FENCED_FROM_VERSION;
+    return { ...reply, errorCode: fencedAs(reply.errorCode, isOldClient) };
+  },
+});
+
+function validateInit(
+  { config }: RequestContext,
+  { transactionalId, transactionTimeoutMs, producerId, producerEpoch }: InitProducerIdRequest,
+): ErrorCode | undefined {
+  if (transactionalId === "") return ErrorCode.INVALID_REQUEST;
+  if ((producerId === -1) !== (producerEpoch === -1)) return ErrorCode.INVALID_REQUEST;
+  if (transactionalId === null) return undefined;
+  const isPossible =
+    transactionTimeoutMs > 0 && transactionTimeoutMs <= config.transaction.timeoutMaxMs;
+  return isPossible ? undefined : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
+}
+
+// AddPartitionsToTxn: v0-5. Partitions that a transaction is going to write: all of them, or none.
+//
+// Version notes:
+// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// - v3: flexible
+// - v4: for brokers: several transactions at once, and partitions that are only to be verified (KIP-890)
+// - v5: TRANSACTION_ABORTABLE
+
+const FENCED_FROM_VERSION = 2;
+const BATCHED_FROM_VERSION = 4;
+/** KIP-890: what brokers add on behalf of producers is of the second protocol. */
+const BROKERS_TRANSACTION_VERSION = 2;
+
+type Transaction = AddPartitionsToTxnRequest["transactions"][number];
+type TopicResult = {
+  readonly name: string;
+  readonly resultsByPartition: readonly {
+    readonly partitionIndex: number;
+    readonly partitionErrorCode: ErrorCode;
+  }[];
+};
+
+export const addPartitionsToTxn = handler({
+  request: AddPartitionsToTxnRequest,
+  response: AddPartitionsToTxnResponse,
+  versions: [0, 5],
+  access: ({ whole, sessionTopics }) => [
+    whole({
+      needs: ({ v3AndBelowTransactionalId: id }, { apiVersion }) =>
+        apiVersion < BATCHED_FROM_VERSION
+          ? onTransactionalId("WRITE", id)
+          : onCluster("CLUSTER_ACTION"),
+      refused: (errorCode, { v3AndBelowTopics }, { apiVersion }) =>
+        apiVersion < BATCHED_FROM_VERSION
+          ? {
+              resultsByTopicV3AndBelow: v3AndBelowTopics.map((topic) =>
+                failedTopic(topic, errorCode),
+              ),
+            }
+          : { errorCode, resultsByTransaction: [] },
+    }),
+    sessionTopics({
+      needs: (name, { transactions }) =>
+        transactions.length > 0 ? noNeed : onTopic("WRITE", name),
+      errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+    }),
+  ],
+
+  *handle(context, request) {
+    if (context.apiVersion < BATCHED_FROM_VERSION) {
+      const topicResults = yield* addToTransaction(context, {
+        transactionalId: request.v3AndBelowTransactionalId,
+        producerId: request.v3AndBelowProducerId,
+        producerEpoch: request.v3AndBelowProducerEpoch,
+        verifyOnly: false,
+        topics: request.v3AndBelowTopics,
+      });
+      return { resultsByTopicV3AndBelow: topicResults };
+    }
+    const resultsByTransaction: { transactionalId: string; topicResults: TopicResult[] }[] = [];
+    for (const transaction of request.transactions) {
+      const { transactionalId } = transaction;
+      const topicResults = yield* addToTransaction(context, transaction);
+      resultsByTransaction.push({ transactionalId, topicResults });
+    }
+    return { errorCode: ErrorCode.NONE, resultsByTransaction };
+  },
+});
+
+function failedTopic(
+  { name, partitions }: Transaction["topics"][number],
+  errorCode: ErrorCode,
+): TopicResult {
+  const resultsByPartition = partitions.map((partitionIndex) => ({
+    partitionIndex,
+    partitionErrorCode: errorCode,
+  }));
+  return { name, resultsByPartition };
+}
+
+function* addToTransaction(
+  context: RequestContext,
+  transaction: Transaction,
+): Routine<TopicResult[]> {
+  const { transactionalId, producerId, producerEpoch, verifyOnly, topics } = transaction;
+  const partitions = topics.flatMap(({ name, partitions: indexes }) =>
+    indexes.map((index) => ({ topicName: name, index })),
+  );
+  const refusals = partitions.map((partition) => validatePartition(context, partition));
+  if (refusals.some((errorCode) => errorCode !== undefined)) {
+    return topicResultsOf(
+      topics,
+      refusals.map((errorCode) => errorCode ?? ErrorCode.OPERATION_NOT_ATTEMPTED),
+    );
+  }
+  if (transactionalId === "")
+    return topics.map((topic) => failedTopic(topic, ErrorCode.INVALID_REQUEST));
+  const isOfBroker = context.apiVersion >= BATCHED_FROM_VERSION;
+  const reply = yield* askCoordinator(context, "addPartitions", {
+    transactionalId,
+    producerId,
+    producerEpoch,
+    partitions,
+    verifyOnly,
+    transactionVersion: isOfBroker ? BROKERS_TRANSACTION_VERSION : 0,
+    waitMs: context.config.transaction.addPatienceMs,
+  });
+  const codes = typeof reply === "number" ? partitions.map(() => reply) : reply.errorCodes;
+  return topicResultsOf(
+    topics,
+    codes.map((errorCode) => fencedAs(errorCode, context.apiVersion < FENCED_FROM_VERSION)),
+  );
+}
+
+function validatePartition(
+  { image, apiVersion, refusalOfTopic }: RequestContext,
+  { topicName, index }: { readonly topicName: string; readonly index: number },
+): ErrorCode | undefined {
+  // Offsets have an API of their own.
+  const isForbidden = apiVersion < BATCHED_FROM_VERSION && isInternalTopic(topicName);
+  if (isForbidden) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  const isThere = image.topicByName(topicName)?.partitions[index] !== undefined;
+  const refusal = refusalOfTopic?.(topicName);
+  return refusal ?? (isThere ? undefined : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+}
+
+/** `codes`: of all partitions, in the order of the request. */
+function topicResultsOf(topics: Transaction["topics"], codes: readonly ErrorCode[]): TopicResult[] {
+  let at = 0;
+  return topics.map(({ name, partitions }) => ({
+    name,
+    resultsByPartition: partitions.map((partitionIndex) => ({
+      partitionIndex,
+      partitionErrorCode: codes[at++]!,
+    })),
+  }));
+}
+
+// AddOffsetsToTxn: v0-4. A transaction is going to commit offsets of a group: the group's partition of
+// `__consumer_offsets` becomes part of it.
+//
+// Version notes:
+// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// - v3: flexible
+// - v4: TRANSACTION_ABORTABLE (KIP-890)
+
+export const addOffsetsToTxn = handler({
+  request: AddOffsetsToTxnRequest,
+  response: AddOffsetsToTxnResponse,
+  versions: [0, 4],
+  access: ({ whole }) => [
+    whole({
+      needs: ({ transactionalId, groupId }) =>
+        allOf(onTransactionalId("WRITE", transactionalId), onGroup("READ", groupId)),
+      refused: (errorCode) => ({ errorCode }),
+    }),
+  ],
+
+  *handle(context, { transactionalId, producerId, producerEpoch, groupId }) {
+    if (transactionalId === "") return { errorCode: ErrorCode.INVALID_REQUEST };
+    // The client looks for the group's coordinator next, and the marker needs somewhere to go.
+    const topic = yield* offsetsTopic(context);
+    if (topic === undefined) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE };
+    const index = partitionOfId(groupId, topic.partitions.length);
+    const reply = yield* askCoordinator(context, "addPartitions", {
+      transactionalId,
+      producerId,
+      producerEpoch,
+      partitions: [{ topicName: OFFSETS_TOPIC, index }],
+      verifyOnly: false,
+      transactionVersion: 0,
+      waitMs: context.config.transaction.addPatienceMs,
+    });
+    const errorCode = typeof reply === "number" ? reply : reply.errorCodes[0]!;
+    return { errorCode: fencedAs(errorCode, context.apiVersion < FENCED_FROM_VERSION) };
+  },
+});
+
+// EndTxn: v0-5. Commits or aborts a transaction. The answer comes when that is decided for good; its partitions
+// hear of it after that.
+//
+// Version notes:
+// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// - v3: flexible
+// - v4: TRANSACTION_ABORTABLE
+// - v5: the producer goes on with another epoch, or another id, which it is told (KIP-890)
+
+const BUMPS_EPOCH_FROM_VERSION = 5;
+
+export const endTxn = handler({
+  request: EndTxnRequest,
+  response: EndTxnResponse,
+  versions: [0, 5],
+  access: ({ whole }) => [
+    whole({
+      needs: ({ transactionalId }) => onTransactionalId("WRITE", transactionalId),
+      refused: noProducer,
+    }),
+  ],
+
+  *handle(context, { transactionalId, producerId, producerEpoch, committed }) {
+    if (transactionalId === "") return noProducer(ErrorCode.INVALID_REQUEST);
+    const { apiVersion } = context;
+    const reply = yield* askForProducer(context, "endTransaction", {
+      transactionalId,
+      producerId,
+      producerEpoch,
+      isCommit: committed,
+      transactionVersion: apiVersion >= BUMPS_EPOCH_FROM_VERSION ? 2 : 0,
+    });
+    const errorCode = fencedAs(reply.errorCode, apiVersion < FENCED_FROM_VERSION);
+    return { ...reply, errorCode };
+  },
+});
+
+// WriteTxnMarkers: v1-2. Ends transactions in partitions that this node leads. Coordinators here have a way of their
+// own (actors/transaction-link); this is for administrators, who abort what hangs (`kafka-transactions abort`).
+//
+// Version notes:
+// - v2: under which level of `transaction.version` the transaction ran (KIP-1228)
+
+type Marker = WriteTxnMarkersRequest["markers"][number];
+type MarkerResponse = Draft<typeof WriteTxnMarkersResponse>["markers"][number];
+type MarkerResults = { readonly errorCodes: readonly ErrorCode[] };
+
+export const writeTxnMarkers = handler({
+  request: WriteTxnMarkersRequest,
+  response: WriteTxnMarkersResponse,
+  versions: [1, 2],
+  access: ({ whole }) => [
+    whole({
+      needs: () => anyOf(onCluster("ALTER"), onCluster("CLUSTER_ACTION")),
+      refused: (errorCode, { markers }) => ({
+        markers: markers.map((marker) => markerResponse(marker, () => errorCode)),
+      }),
+    }),
+  ],
+
+  *handle(context, request) {
+    // Of one for no partition there is nothing to be said.
+    const markers = request.markers.filter(({ topics }) =>
+      topics.some(({ partitionIndexes }) => partitionIndexes.length > 0),
+    );
+    const link = transactionLinkRef(context.services.out.workerIndex);
+    const timeoutMs = context.config.requestTimeoutMs;
+    const targets = markers.map((marker) => targetsOf(context, marker));
+    const outcomes = yield* askAll<MarkerResults>(
+      markers.map((marker, at) => {
+        const partitions = targets[at]!.filter(({ refusal }) => refusal === ErrorCode.NONE);
+        const args = { marker: markerOf(marker), partitions: partitions.map(partitionAt) };
+        return askEffect(link, "writeMarkers", args, timeoutMs);
+      }),
+    );
+    return {
+      markers: markers.map((marker, at) => {
+        const outcome = outcomes[at]!;
+        const written = outcome.ok ? [...outcome.value.errorCodes] : [];
+        const codes = targets[at]!.map(({ refusal }) => {
+          if (refusal !== ErrorCode.NONE) return refusal;
+          return outcome.ok ? written.shift()! : errorOfFault(outcome);
+        });
+        return markerResponse(marker, () => codes.shift()!);
+      }),
+    };
+  },
+});
+
+function markerOf({ producerId, producerEpoch, ...marker }: Marker) {
+  const { transactionResult: isCommit, coordinatorEpoch, transactionVersion } = marker;
+  return { producerId, producerEpoch, coordinatorEpoch, isCommit, transactionVersion };
+}
+
+type MarkerTarget = PartitionOfTransaction & { readonly refusal: ErrorCode };
+
+/** In the order in which the marker names them. */
+function targetsOf(context: RequestContext, { topics }: Marker): MarkerTarget[] {
+  return topics.flatMap(({ name: topicName, partitionIndexes }) =>
+    partitionIndexes.map((index) => ({
+      topicName,
+      index,
+      refusal: markerError(context, topicName, index),
+    })),
+  );
+}
+
+function partitionAt({ topicName, index }: MarkerTarget): PartitionOfTransaction {
+  return { topicName, index };
+}
+
+/** Kafka knows of no partition that it has no replica of (`ReplicaManager.onlinePartition`). */
+function markerError(context: RequestContext, topicName: string, index: number): ErrorCode {
+  const topic = context.image.topicByName(topicName);
+  if (typeof findReplica(context, topic, index) === "number") {
+    return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  }
+  const found = findPartition(context, topic, index);
+  return typeof found === "number" ? found : ErrorCode.NONE;
+}
+
+function markerResponse(
+  { producerId, topics }: Marker,
+  /** Asked for each partition in its order. */
+  nextCode: () => ErrorCode,
+): MarkerResponse {
+  return {
+    producerId,
+    topics: topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({
+        partitionIndex,
+        errorCode: nextCode(),
+      })),
+    })),
+  };
+}

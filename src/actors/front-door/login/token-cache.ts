@@ -1,0 +1,102 @@
+// Delegation tokens as clients show them: found by their codes, and with the keys that a SCRAM login is held against. Keys
+// take thousands of rounds, which a job thread goes through once for each token.
+
+import { base64Of } from "../../../../protocol/src/base/base64.ts";
+import type { ScramMechanism } from "../../../config/login-config.ts";
+import type { MetadataImage } from "../../../metadata/image.ts";
+import type { Token } from "../../../metadata/token-book.ts";
+import { endOf } from "../../../metadata/token-book.ts";
+import type { Routine } from "../../../runtime/routine.ts";
+import { runJob } from "../../../runtime/routine.ts";
+import { tokenCodeOf } from "../../../security/delegation-token.ts";
+import { principalIn } from "../../../security/principal.ts";
+import { bytesOf } from "../../../../protocol/src/sasl/exchange.ts";
+import type { ScramCredential } from "../../../../protocol/src/sasl/scram-keys.ts";
+import {
+  credentialOf,
+  digest,
+  hmac,
+  ITERATIONS_MIN,
+} from "../../../../protocol/src/sasl/scram-keys.ts";
+import type { TokenLogin } from "../../../security/sasl/scram-server.ts";
+
+/** What is worked out is kept for so many tokens. */
+const KEPT_MAX = 100_000;
+const SALT_BYTES = 16;
+
+const keyOf = (code: Uint8Array): string => base64Of(digest("sha256", code));
+
+type TokenSource = {
+  readonly image: MetadataImage;
+  readonly environment: { wallMs(): number };
+};
+
+export class DelegationTokenCache {
+  readonly #source: TokenSource;
+  readonly #secretKey: string | null;
+  readonly #codes = new Map<string, Uint8Array<ArrayBuffer>>();
+  /** By what is made of their codes: how long a look-up takes tells nothing of a code. */
+  readonly #ids = new Map<string, string>();
+  /** By mechanism and token. */
+  readonly #credentials = new Map<string, ScramCredential>();
+
+  constructor(source: TokenSource, secretKey: string | null) {
+    this.#source = source;
+    this.#secretKey = secretKey;
+  }
+
+  /** This node has a secret to make codes with. */
+  get isOpen(): boolean {
+    return this.#secretKey !== null;
+  }
+
+  codeOf(tokenId: string): Uint8Array<ArrayBuffer> {
+    const known = this.#codes.get(tokenId);
+    if (known !== undefined) return known;
+    const code = tokenCodeOf(this.#secretKey ?? "", tokenId);
+    if (this.#codes.size >= KEPT_MAX) {
+      this.#codes.clear();
+      this.#ids.clear();
+    }
+    this.#codes.set(tokenId, code);
+    this.#ids.set(keyOf(code), tokenId);
+    return code;
+  }
+
+  find(code: Uint8Array): Token | undefined {
+    if (!this.isOpen) return undefined;
+    const { tokens } = this.#source.image;
+    const key = keyOf(code);
+    if (!this.#ids.has(key)) for (const { tokenId } of tokens.values()) this.codeOf(tokenId);
+    return tokens.get(this.#ids.get(key) ?? "");
+  }
+
+  #valid(tokenId: string): Token | undefined {
+    const token = this.isOpen ? this.#source.image.tokens.get(tokenId) : undefined;
+    const isExpired = token === undefined || endOf(token) < this.#source.environment.wallMs();
+    return isExpired ? undefined : token;
+  }
+
+  /** Before a login by that token, if there is one. */
+  *makeKeys(tokenId: string, mechanism: ScramMechanism): Routine<void> {
+    const key = `${mechanism} ${tokenId}`;
+    if (this.#credentials.has(key) || this.#valid(tokenId) === undefined) return;
+    const code = this.codeOf(tokenId);
+    const hash = mechanism === "SCRAM-SHA-256" ? "sha256" : "sha512";
+    const salt = hmac("sha256", code, mechanism).subarray(0, SALT_BYTES);
+    const options = { hash, salt: base64Of(salt), iterations: ITERATIONS_MIN };
+    const input = bytesOf(base64Of(code));
+    const salted = yield* runJob({ name: "saltPassword", input, options });
+    if (!salted.ok) return;
+    if (this.#credentials.size >= KEPT_MAX) this.#credentials.clear();
+    this.#credentials.set(key, credentialOf(hash, salted.value, salt, ITERATIONS_MIN));
+  }
+
+  /** Undefined: nobody can log in with it. */
+  loginBy(tokenId: string, mechanism: ScramMechanism): TokenLogin | undefined {
+    const token = this.#valid(tokenId);
+    const credential = this.#credentials.get(`${mechanism} ${tokenId}`);
+    if (token === undefined || credential === undefined) return undefined;
+    return { owner: principalIn(token.owner).name, endsAtMs: endOf(token), credential };
+  }
+}
