@@ -6,7 +6,7 @@
 import { parseArgs } from "node:util";
 import { cacheRoom } from "../../clients/streams/src/cache-room.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
-import { MemoryStateDirectory } from "../../clients/streams/src/state/memory-back-end.ts";
+import { MemoryStateDirectory } from "../../clients/streams/src/state/backend.ts";
 import { TaskState } from "../../clients/streams/src/state/task-state.ts";
 import type {
   OutgoingStreamRecord,

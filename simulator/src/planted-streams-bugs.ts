@@ -2,11 +2,10 @@
 
 import { Fetcher } from "../../clients/node/src/fetcher.ts";
 import { GroupConsumer } from "../../clients/node/src/group/group-consumer.ts";
-import { Lease } from "../../clients/streams/src/app/lease.ts";
-import { LiveTask } from "../../clients/streams/src/app/live-task.ts";
-import type { Commit, Done } from "../../clients/streams/src/app/outlet.ts";
+import type { Commit, Done } from "../../clients/streams/src/app/streams-producer.ts";
+import { Lease, TransactionalOutlet } from "../../clients/streams/src/app/streams-producer.ts";
+import { LiveTask } from "../../clients/streams/src/app/active-task.ts";
 import { StoreReading } from "../../clients/streams/src/app/store-reading.ts";
-import { TransactionalOutlet } from "../../clients/streams/src/app/transactional-outlet.ts";
 import { TaskState } from "../../clients/streams/src/state/task-state.ts";
 import { Task } from "../../clients/streams/src/task/task.ts";
 import type { ClusterOdds } from "./cluster-plan.ts";

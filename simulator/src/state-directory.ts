@@ -5,14 +5,8 @@
 import type { Prng } from "../../src/base/prng.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
-import type {
-  StateBackEnd,
-  StateBatch,
-  StateDirectory,
-  StoreChanges,
-  StoredRows,
-} from "../../clients/streams/src/state/back-end.ts";
-import { MemoryBackEnd } from "../../clients/streams/src/state/memory-back-end.ts";
+import type { StateBackEnd, StateBatch, StateDirectory, StoreChanges, StoredRows } from "../../clients/streams/src/state/backend.ts";
+import { MemoryBackEnd } from "../../clients/streams/src/state/backend.ts";
 
 /** Commits that a power cut may take. */
 const OWED_MAX = 8;

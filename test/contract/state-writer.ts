@@ -2,7 +2,7 @@
 
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
-import type { Written } from "../../clients/streams/src/state/back-end.ts";
+import type { Written } from "../../clients/streams/src/state/backend.ts";
 
 const [path, isRestoring] = process.argv.slice(2);
 const backEnd = openStateDirectory(path!, "app", { kernelAt: bootIdAt }).open("0_0");

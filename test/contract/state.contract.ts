@@ -7,8 +7,8 @@ import type {
   StateBackEnd,
   StateDirectory,
   Written,
-} from "../../clients/streams/src/state/back-end.ts";
-import { EVERYTHING } from "../../clients/streams/src/state/overlay.ts";
+} from "../../clients/streams/src/state/backend.ts";
+import { EVERYTHING } from "../../clients/streams/src/state/write-buffer.ts";
 import type { TextRange } from "../../clients/streams/src/state/sorted-map.ts";
 
 export type DirectoryUnderTest = {

@@ -9,11 +9,11 @@ import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import { SimStateDirectory } from "../../simulator/src/state-directory.ts";
-import type { StateBatch, Written } from "../../clients/streams/src/state/back-end.ts";
+import type { StateBatch, Written } from "../../clients/streams/src/state/backend.ts";
+import { MemoryStateDirectory } from "../../clients/streams/src/state/backend.ts";
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
-import { SqliteBackEnd } from "../../clients/streams/src/state/disk/sqlite-back-end.ts";
+import { SqliteBackEnd } from "../../clients/streams/src/state/disk/sqlite-backend.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
-import { MemoryStateDirectory } from "../../clients/streams/src/state/memory-back-end.ts";
 import type { DirectoryUnderTest } from "./state.contract.ts";
 import { stateContract } from "./state.contract.ts";
 

@@ -9,7 +9,7 @@ import * as comlink from "comlink";
 import { controlEndpoint } from "../../../protocol/src/adapters/control-endpoint.ts";
 import { Streams } from "./index.ts";
 import type { StreamsOptions, Topology } from "./index.ts";
-import type { StreamThread, ThreadTask } from "./threads/thread-messages.ts";
+import type { StreamThread, ThreadTask } from "./threads/threaded-streams.ts";
 
 type Question = (app: Streams, ...parameters: readonly unknown[]) => unknown;
 

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../../src/base/prng.ts";
 import { Room } from "../src/cache-room.ts";
-import type { HeldValue } from "../src/state/held-values.ts";
-import { HeldValues } from "../src/state/held-values.ts";
+import type { HeldValue } from "../src/state/key-value-store.ts";
+import { HeldValues } from "../src/state/key-value-store.ts";
 import { CachedUpdates } from "../src/task/cached-updates.ts";
 
 describe("caches in a room", () => {

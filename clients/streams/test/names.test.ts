@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as library from "../src/index.ts";
-import { chooseNames } from "../src/app/choose-names.ts";
+import { chooseNames } from "../src/app/prepare-topics.ts";
 import type { Chain } from "./names/chains.ts";
 import { chainsOf, namesOf, topicsOf, topologyOf } from "./names/chains.ts";
 import { readRecordedNames } from "./names/recorded.ts";

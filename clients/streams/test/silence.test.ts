@@ -13,11 +13,10 @@ import {
   timeWindowed,
   tumbling,
 } from "../src/index.ts";
-import { partitionCountsOf } from "../src/app/partition-counts.ts";
+import { partitionCountsOf, TaskPlans } from "../src/app/task-plan.ts";
 import type { StreamsSettings } from "../src/app/settings.ts";
 import { resolveSettings } from "../src/app/settings.ts";
 import { silentAfterMs } from "../src/app/silent-tasks.ts";
-import { TaskPlans } from "../src/app/task-plan.ts";
 import { Bench } from "./app/bench.ts";
 
 const texts = { key: text, value: text };

@@ -2,7 +2,7 @@
 // there.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
-import { MemoryBackEnd } from "../state/memory-back-end.ts";
+import { MemoryBackEnd } from "../state/backend.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { TaskState } from "../state/task-state.ts";
 import type { TaskSurroundings } from "../task/surroundings.ts";

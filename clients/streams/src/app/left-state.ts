@@ -2,7 +2,7 @@
 // is in memory would stay there as long as the process.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
-import type { StateDirectory } from "../state/back-end.ts";
+import type { StateDirectory } from "../state/backend.ts";
 
 type Clock = Cluster["ports"]["clock"];
 

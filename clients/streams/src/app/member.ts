@@ -5,28 +5,28 @@
 //   live-task.ts     one of them
 //   outlet.ts        where results leave, and what makes them count
 
+import { Admin } from "../../../node/src/admin.ts";
 import type { ClientError } from "../../../node/src/client-error.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import type { HandedBatches } from "../../../node/src/group/assigned-reader.ts";
 import type { GroupConsumer } from "../../../node/src/group/group-consumer.ts";
+import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { StreamsError } from "../streams-error.ts";
-import { isHopeless } from "./hopeless.ts";
-import type { LiveTask } from "./live-task.ts";
-import type { Outlet } from "./outlet.ts";
-import { RepartitionPurge } from "./repartition-purge.ts";
-import type { ResolvedSettings } from "./settings.ts";
+import type { LiveTask } from "./active-task.ts";
+import type { MemberParts } from "./task-manager.ts";
+import { isHopeless, TaskKeeper } from "./task-manager.ts";
 import { MemberCounts } from "./metrics.ts";
+import type { ResolvedSettings } from "./settings.ts";
 import { SilentTasks } from "./silent-tasks.ts";
 import type { Standbys } from "./standbys.ts";
-import type { MemberParts } from "./task-keeper.ts";
-import { TaskKeeper } from "./task-keeper.ts";
+import type { Outlet } from "./streams-producer.ts";
 import type { TaskPlans } from "./task-plan.ts";
 import { repartitionTopicsOf } from "./task-plan.ts";
 import type { TaskWorld } from "./task-world.ts";
 
-export type MemberEvents = {
+type MemberEvents = {
   /** Every task that it was given runs. */
   running(isRunning: boolean): void;
   /** It is over; `close` has yet to be called. */
@@ -363,5 +363,40 @@ export class Member {
     this.#events.failed(reason);
     // Whoever has closed it waits for the end of a commit that does not come.
     this.#maybeLeave();
+  }
+}
+
+// Records that an application has written for itself and processed since are deleted now and then: nobody else reads them,
+// and their topics keep records for ever.
+
+
+const EVERY_MS = 30_000;
+
+export class RepartitionPurge {
+  readonly #cluster: Cluster;
+  readonly #own: ReadonlySet<string>;
+  readonly #done = new Map<string, number>();
+  #dueMs: number;
+
+  /** `own`: the topics that the application has made for that. Others' may have names like theirs. */
+  constructor(cluster: Cluster, own: ReadonlySet<string>) {
+    this.#cluster = cluster;
+    this.#own = own;
+    this.#dueMs = cluster.ports.clock.monotonicMs() + EVERY_MS;
+  }
+
+  /** `committed`: how far all partitions are. What cannot be deleted now is with the next. */
+  maybeRun(committed: () => readonly OffsetToCommit[]): void {
+    const nowMs = this.#cluster.ports.clock.monotonicMs();
+    if (nowMs < this.#dueMs) return;
+    this.#dueMs = nowMs + EVERY_MS;
+    const admin = new Admin(this.#cluster);
+    for (const { topic, partition, offset } of committed()) {
+      const key = keyOf({ topic, partition });
+      if (!this.#own.has(topic) || offset <= (this.#done.get(key) ?? 0)) continue;
+      admin.deleteRecords(topic, partition, offset, (outcome) => {
+        if (outcome.ok && outcome.value.errorCode === 0) this.#done.set(key, offset);
+      });
+    }
   }
 }

@@ -1,25 +1,22 @@
 // Before an application runs: are the topics there that it reads, and do they fit together? Its own ones are made where
 // they are missing.
 
-import { ErrorCode, describeError } from "../../../../protocol/src/kafka/error-codes.ts";
-import {
-  MetadataRequest,
-  MetadataResponse,
-} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
+import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { MetadataRequest, MetadataResponse } from "../../../../protocol/src/kafka/messages/03-metadata.ts";
 import type { CreateTopicsResponse } from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
 import type { TopicPlan } from "../../../node/src/admin.ts";
 import { Admin } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
+import { Subscription } from "../../../node/src/group/subscription.ts";
 import { StreamsError } from "../streams-error.ts";
-import { withMatchingTopics } from "../topology/patterns.ts";
+import { withLegacyNames } from "../topology/legacy-names.ts";
+import { patternsOf, sourcesMatching, withMatchingTopics } from "../topology/patterns.ts";
 import type { Topology } from "../topology/topology.ts";
-import { chooseNames } from "./choose-names.ts";
 import type { InternalTopic } from "./internal-topics.ts";
 import { internalTopicNamesOf, internalTopicsOf } from "./internal-topics.ts";
-import type { PartitionCounts } from "./partition-counts.ts";
-import { partitionCountsOf, sourceTopicsOf } from "./partition-counts.ts";
-import { fullNameOf } from "./task-plan.ts";
 import type { ResolvedSettings } from "./settings.ts";
+import type { PartitionCounts } from "./task-plan.ts";
+import { fullNameOf, partitionCountsOf, sourceTopicsOf } from "./task-plan.ts";
 
 export type Prepared = {
   /** The topology to run: with the names that its state has, and the topics that its patterns match. */
@@ -190,4 +187,78 @@ function refusalIn({ topics }: CreateTopicsResponse): string | undefined {
     return `the application's topic ${name} cannot be made: ${why}`;
   }
   return undefined;
+}
+
+// Chooses between the generated names of Kafka Streams and those of Gofka 0.1.0, by the topics that the cluster has. Every
+// instance sees the same topics, so all choose alike, and instances of both versions can share a group.
+
+
+type ChosenNames = {
+  readonly topology: Topology;
+  /** Set if there is state under both kinds of names. */
+  readonly doubt?: string;
+};
+
+export function chooseNames(
+  topology: Topology,
+  { applicationId, generatedNames }: Pick<ResolvedSettings, "applicationId" | "generatedNames">,
+  exists: (topic: string) => boolean,
+): ChosenNames {
+  if (generatedNames === "kafka") return { topology };
+  const legacy = withLegacyNames(topology);
+  if (legacy === undefined) return { topology };
+  if (generatedNames === "legacy") return { topology: legacy };
+  const [kafkaTopics, legacyTopics] = [
+    internalTopicNamesOf(topology, applicationId),
+    internalTopicNamesOf(legacy, applicationId),
+  ];
+  const kafkaOnly = kafkaTopics.filter((topic) => !legacyTopics.includes(topic));
+  const legacyOnly = legacyTopics.filter((topic) => !kafkaTopics.includes(topic));
+  // The topics are the same. A store without a changelog may still be on disk under its legacy name.
+  if (legacyOnly.length === 0) return { topology: legacy };
+  // A single legacy name proves nothing: it may be the Kafka name of an operator that was removed.
+  const [ofKafka, ofLegacy] = [kafkaOnly.filter(exists), legacyOnly.filter(exists)];
+  if (ofLegacy.length === 0 || ofLegacy.length < ofKafka.length) return { topology };
+  if (ofKafka.length === 0) return { topology: legacy };
+  return {
+    topology: legacy,
+    doubt: `the application has state under the names of Gofka 0.1.0 (${ofLegacy.join(", ")}) and under those of Kafka Streams (${ofKafka.join(", ")}), and continues with the first. Set generatedNames to "legacy" or "kafka" to choose`,
+  };
+}
+
+// Notices when a topic that matches a source's pattern is created or deleted.
+
+
+export class PatternWatch {
+  readonly #subscription: Subscription;
+  readonly #matches: (topic: string) => boolean;
+  #isOver: boolean;
+
+  /** `topology` lists the topics that matched at the start. Calls `changed` at most once. */
+  constructor(
+    cluster: Cluster,
+    topology: Topology,
+    settings: ResolvedSettings,
+    changed: () => void,
+  ) {
+    this.#isOver = patternsOf(topology).length === 0;
+    this.#matches = (topic) => sourcesMatching(topology, topic, settings).length > 0;
+    const read = sourceTopicsOf(topology, [...topology.nodes.keys()]).filter(this.#matches);
+    const compare = (): void => {
+      if (this.#subscription.topics.join() === read.toSorted().join()) return;
+      this.stop();
+      changed();
+    };
+    this.#subscription = new Subscription(cluster, settings.metadataMaxAgeMs, () => [], compare);
+  }
+
+  /** Looks now, and then every `metadataMaxAgeMs`. */
+  look(): void {
+    if (!this.#isOver) this.#subscription.choose({ matches: this.#matches });
+  }
+
+  stop(): void {
+    this.#isOver = true;
+    this.#subscription.stop();
+  }
 }

@@ -1,20 +1,15 @@
 // What an application of streams can be told, mostly with the defaults of Kafka Streams.
 
-import type { Rule } from "../../../node/src/api/given-options.ts";
-import {
-  anInt32From,
-  aNumberFrom,
-  anObject,
-  aText,
-  checkGiven,
-  oneOf,
-} from "../../../node/src/api/given-options.ts";
 import { aReset } from "../../../node/src/api/consumer-options.ts";
-import type { OffsetReset } from "../../../node/src/group/start-positions.ts";
+import type { Rule } from "../../../node/src/api/given-options.ts";
+import { anInt32From, anObject, aNumberFrom, aText, checkGiven, oneOf } from "../../../node/src/api/given-options.ts";
+import type { OffsetReset, OffsetResetOf } from "../../../node/src/group/start-positions.ts";
 import type { ProducerOptions } from "../../../node/src/producer.ts";
 import { aWholeNumber } from "../check-options.ts";
 import type { ErrorOptions } from "../task/error-policy.ts";
 import { aVerdict } from "../task/error-policy.ts";
+import type { Topology } from "../topology/topology.ts";
+import { fullNameOf } from "./task-plan.ts";
 
 export type ErrorPolicy = "stop" | "restart" | ((error: Error) => "stop" | "restart");
 
@@ -141,4 +136,57 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
 /** Whoever writes `{ x: maybe }` means the default where there is none. */
 function withoutUndefined<T extends object>(given: T): T {
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T;
+}
+
+// Where an application begins in topics that it has never read.
+
+
+/** What the application has written for itself is read from the start, whatever is said of others' topics. */
+export function offsetResets(
+  topology: Topology,
+  applicationId: string,
+  offsetReset: OffsetReset,
+): OffsetResetOf {
+  const resets = new Map<string, OffsetReset>();
+  for (const node of topology.nodes.values()) {
+    if (node.kind !== "source") continue;
+    for (const topic of node.topics) {
+      const isOwn = topology.repartitionTopics.has(topic);
+      const reset = isOwn ? "earliest" : (node.offsetReset ?? offsetReset);
+      resets.set(fullNameOf(topology, applicationId, topic), reset);
+    }
+  }
+  return (topic) => resets.get(topic) ?? offsetReset;
+}
+
+// For how long a transaction of an application may be open. The cluster aborts one that takes longer, and what was read is
+// worked on again.
+
+
+type Times = Pick<ResolvedSettings, "commitIntervalMs" | "transactionTimeoutMs">;
+
+/** Beside what it waits for. */
+const WORK_MS = 10_000;
+
+/** It lasts from one commit to the next, and functions that take their time hold a commit up. */
+export function transactionTimeoutOf(
+  topology: Topology,
+  { commitIntervalMs, transactionTimeoutMs }: Times,
+): number {
+  const callsMs = [...topology.nodes.values()].map((node) =>
+    node.kind === "processor" ? (node.callTimeoutMs ?? 0) : 0,
+  );
+  return transactionTimeoutMs ?? WORK_MS + commitIntervalMs + 2 * Math.max(0, ...callsMs);
+}
+
+/** Where every transaction would be aborted before its commit, nothing ever came out. */
+export function checkTransactionTime({
+  guarantee,
+  commitIntervalMs,
+  transactionTimeoutMs = Infinity,
+}: Times & Pick<ResolvedSettings, "guarantee">): void {
+  if (guarantee !== "exactly-once" || transactionTimeoutMs > commitIntervalMs) return;
+  throw new RangeError(
+    `a transaction lasts from one commit to the next, so transactionTimeoutMs has to be more than commitIntervalMs, which is ${commitIntervalMs}, and not ${transactionTimeoutMs}`,
+  );
 }

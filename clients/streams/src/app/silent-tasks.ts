@@ -5,7 +5,7 @@ import { Admin } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { LiveTask } from "./live-task.ts";
+import type { LiveTask } from "./active-task.ts";
 import type { ResolvedSettings } from "./settings.ts";
 import type { Topology } from "../topology/topology.ts";
 import type { TaskPlan } from "./task-plan.ts";

@@ -4,7 +4,7 @@
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import type { TaskState } from "../state/task-state.ts";
 import type { LogReader } from "./log-reader.ts";
-import type { Committed } from "./live-task.ts";
+import type { Committed } from "./active-task.ts";
 import type { KeptStore, TaskInput, TaskPlan } from "./task-plan.ts";
 import { changelogOf } from "./task-plan.ts";
 import type { TaskWorld } from "./task-world.ts";

@@ -1,7 +1,6 @@
 // Stores as those see them who ask from outside of the topology: they may look and not touch.
 
-import type { Rows } from "../state/rows.ts";
-import type { StoreDefinition } from "../state/store-definition.ts";
+import type { Rows, StoreDefinition } from "../state/store-definition.ts";
 import { StreamsError } from "../streams-error.ts";
 
 export function openToRead<S>(definition: StoreDefinition<S>, rows: Rows, streamTimeMs: number): S {

@@ -12,7 +12,7 @@ import type { ClientLogger, KafkaOptions } from "../../../node/src/api/kafka-opt
 import { Session } from "../../../node/src/api/session.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { StateDirectory } from "../state/back-end.ts";
+import type { StateDirectory } from "../state/backend.ts";
 import { StreamsError } from "../streams-error.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkTopology } from "../topology/topology.ts";
@@ -21,8 +21,7 @@ import { LastingApplication } from "./lasting-application.ts";
 import type { Metric } from "./metrics.ts";
 import { metricsOf } from "./metrics.ts";
 import type { ResolvedSettings, StreamsSettings } from "./settings.ts";
-import { resolveSettings } from "./settings.ts";
-import { checkTransactionTime } from "./transaction-time.ts";
+import { checkTransactionTime, resolveSettings } from "./settings.ts";
 
 export type StreamsOptions = KafkaOptions & StreamsSettings;
 

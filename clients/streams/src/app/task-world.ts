@@ -3,13 +3,13 @@
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
-import type { ChangelogRecord } from "../state/changelog-format.ts";
+import type { ChangelogRecord } from "../state/store-definition.ts";
 import type { TaskState } from "../state/task-state.ts";
 import type { TaskSurroundings } from "../task/surroundings.ts";
 import type { Topology } from "../topology/topology.ts";
-import type { LiveTask } from "./live-task.ts";
+import type { LiveTask } from "./active-task.ts";
 import type { LogReader } from "./log-reader.ts";
-import type { RecordSender } from "./record-sender.ts";
+import type { RecordSender } from "./record-collector.ts";
 import type { TaskPlan, TaskPlans } from "./task-plan.ts";
 
 export type TaskWorld = {

@@ -14,11 +14,10 @@ import {
   aText,
   checkGiven,
 } from "../../../node/src/api/given-options.ts";
-import type { RecordHeader, StreamRecord } from "../record.ts";
+import type { RecordHeader, StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
-import type { ChangelogRecord } from "../state/changelog-format.ts";
-import { MemoryBackEnd } from "../state/memory-back-end.ts";
-import type { StoreDefinition } from "../state/store-definition.ts";
+import type { ChangelogRecord, StoreDefinition } from "../state/store-definition.ts";
+import { MemoryBackEnd } from "../state/backend.ts";
 import { TaskState } from "../state/task-state.ts";
 import type { PartitionQueue } from "../task/partition-queue.ts";
 import type { OutgoingStreamRecord, TaskSurroundings } from "../task/surroundings.ts";

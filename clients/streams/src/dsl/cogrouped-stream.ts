@@ -2,33 +2,28 @@
 //
 //   orders.groupByKey().cogroup(addOrder).cogroup(refunds.groupByKey(), addRefund).aggregate(() => noMoney, { value })
 
-import type { LateOption } from "../operators/late-records.ts";
+import type { LateOption } from "../operators/window-results.ts";
 import type { KeptByKey } from "../operators/table-view.ts";
-import type { Merge } from "../operators/session-aggregation.ts";
-import { SessionAggregation } from "../operators/session-aggregation.ts";
+import type { Merge } from "../operators/window-aggregation.ts";
+import { SessionAggregation } from "../operators/window-aggregation.ts";
 import { passing } from "../operators/stateless.ts";
-import { StreamAggregation } from "../operators/stream-aggregation.ts";
+import { StreamAggregation } from "../operators/aggregation.ts";
 import type { Processor } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { Windowed } from "../windowed.ts";
-import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
+import type { SessionWindows, SlidingWindows, TimeWindows, Windowed } from "../windows.ts";
 import { checkWindows } from "../windows.ts";
 import { checkOptions } from "../check-options.ts";
 import type { Adder, GroupedStream } from "./grouped-stream.ts";
-import type { PlanStep } from "./plan.ts";
+import type { Flow, Named, PlanStep } from "./plan.ts";
+import { checkFunctions, knownSerde } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
 import type { ValueOption } from "./stream.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
 import { Table } from "./table.ts";
-import { storedRows } from "./table-rows.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { tableStore } from "./table-store.ts";
-import { checkFunctions } from "./untyped.ts";
-import { aggregating, windowProcessor } from "./windowed-stream.ts";
-import type { WindowedOptions } from "./windowed-table.ts";
-import { keptWindows } from "./windowed-table.ts";
+import type { HistoryOption, StoreOption } from "./table-rows.ts";
+import { storedRows, tableStore } from "./table-rows.ts";
+import type { WindowedOptions } from "./windowed-stream.ts";
+import { aggregating, keptWindows, windowProcessor } from "./windowed-stream.ts";
 
 type CogroupedOptions<A> = Omit<WindowedOptions, "emit"> & ValueOption<A>;
 

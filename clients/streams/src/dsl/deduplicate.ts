@@ -3,15 +3,15 @@
 import type { Duration } from "../duration.ts";
 import { millisecondsOf } from "../duration.ts";
 import { Deduplication } from "../operators/deduplication.ts";
-import type { StreamRecord } from "../record.ts";
+import type { StreamRecord } from "../processor.ts";
 import { bytes } from "../serdes.ts";
-import { CountedWriter } from "../state/counted-bytes.ts";
+import { CountedWriter } from "../state/encoding.ts";
 import { windowStore } from "../state/window-store.ts";
 import { checkOptions } from "../check-options.ts";
 import { repartitioned } from "./repartition.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
-import type { StoreOption } from "./table-store.ts";
+import type { Flow, Named } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
+import type { StoreOption } from "./table-rows.ts";
 
 export type DeduplicateOptions<K, V> = Named &
   StoreOption & {

@@ -2,29 +2,20 @@
 // write to each other by two topics.
 
 import { keepingNumberTexts } from "../json-numbers.ts";
-import { Resolver, Subscriber } from "../operators/foreign-key/left-side.ts";
-import type { Answer } from "../operators/foreign-key/messages.ts";
-import { answerSerde, subscriptionSerde } from "../operators/foreign-key/messages.ts";
-import {
-  FirstAnswer,
-  LaterAnswers,
-  SubscriptionKeeper,
-} from "../operators/foreign-key/right-side.ts";
-import { subscriptionStore } from "../operators/foreign-key/subscription-store.ts";
+import type { Answer } from "../operators/foreign-key-join.ts";
+import { answerSerde, FirstAnswer, LaterAnswers, Resolver, Subscriber, SubscriptionKeeper, subscriptionSerde, subscriptionStore } from "../operators/foreign-key-join.ts";
 import type { TableView } from "../operators/table-view.ts";
 import type { Serde } from "../serdes.ts";
 import { bytes, serdeOf } from "../serdes.ts";
 import type { PartitionOf } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkOptions } from "../check-options.ts";
-import type { Names } from "./names.ts";
-import type { Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import type { Named, Names } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
 import type { TableRow, Table, TableOptions } from "./table.ts";
 import type { Joined } from "./table-join.ts";
-import { RowsOnDemand } from "./table-rows.ts";
-import type { StoreOption } from "./table-store.ts";
-import { tableStore } from "./table-store.ts";
+import type { StoreOption } from "./table-rows.ts";
+import { RowsOnDemand, tableStore } from "./table-rows.ts";
 
 export type ForeignKeyJoining<K, V, KF, VF, VOut> = {
   readonly left: Table<K, V>;

@@ -1,14 +1,13 @@
 // A table that every instance has whole, so that streams can look up any row of it without being written to a topic by
 // another key before.
 
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
+import type { OperatorContext, Processor } from "../processor.ts";
 import type { KeyValueStore } from "../state/key-value-store.ts";
 import { keyValueStore } from "../state/key-value-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Plan } from "./plan.ts";
 import type { SourceOptions } from "./streams-builder.ts";
-import type { StoreOption } from "./table-store.ts";
+import type { StoreOption } from "./table-rows.ts";
 
 export class GlobalTable<K, V> {
   readonly store: StoreDefinition<KeyValueStore<K, V>>;

@@ -1,8 +1,8 @@
 // A stream whose records are taken together by their keys.
 
-import type { LateOption } from "../operators/late-records.ts";
-import { StreamAggregation } from "../operators/stream-aggregation.ts";
-import type { StreamRecord } from "../record.ts";
+import type { LateOption } from "../operators/window-results.ts";
+import { StreamAggregation } from "../operators/aggregation.ts";
+import type { StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import { int64 } from "../serdes.ts";
 import type { SessionWindows, SlidingWindows, TimeWindows } from "../windows.ts";
@@ -10,13 +10,11 @@ import { checkWindows } from "../windows.ts";
 import { checkOptions } from "../check-options.ts";
 import { CogroupedStream } from "./cogrouped-stream.ts";
 import { repartitioned } from "./repartition.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import type { Flow, Named } from "./plan.ts";
+import { checkFunctions, knownSerde } from "./plan.ts";
 import { Table } from "./table.ts";
-import { storedRows } from "./table-rows.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
-import { checkFunctions } from "./untyped.ts";
+import type { HistoryOption, StoreOption } from "./table-rows.ts";
+import { isUnnamedMaterialized, storedRows, tableStore } from "./table-rows.ts";
 import { SessionStream, WindowedStream } from "./windowed-stream.ts";
 
 /** `aggregate` is `null` for the first record of a key. To return `null` deletes the row. */

@@ -1,22 +1,21 @@
 // A table whose rows are taken together by another key. When a row changes, its group loses what the row was and gains
 // what it is.
 
-import { changeSerde } from "../change-serde.ts";
-import { TableAggregation } from "../operators/table-aggregation.ts";
+import { sizeOfVarint, VarintReader, writeVarint } from "../../../../protocol/src/base/varint.ts";
+import { checkOptions } from "../check-options.ts";
+import { TableAggregation } from "../operators/aggregation.ts";
+import type { Change } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import { int64 } from "../serdes.ts";
-import { checkOptions } from "../check-options.ts";
 import type { AggregateOptions } from "./grouped-stream.ts";
-import type { Flow } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
-import type { TableRow, Table } from "./table.ts";
+import type { Flow } from "./plan.ts";
+import { checkFunctions, knownSerde } from "./plan.ts";
 import type { TableRows } from "./table-rows.ts";
-import { storedRows } from "./table-rows.ts";
-import { tableStore } from "./table-store.ts";
-import { checkFunctions } from "./untyped.ts";
+import { storedRows, tableStore } from "./table-rows.ts";
+import type { Table, TableRow } from "./table.ts";
 
 /** `null` deletes the group. */
-export type GroupUpdate<K, V, A> = (aggregate: A, row: TableRow<K, V>) => A | null;
+type GroupUpdate<K, V, A> = (aggregate: A, row: TableRow<K, V>) => A | null;
 
 type Aggregating<K, V, A> = {
   readonly prefix: string;
@@ -26,7 +25,7 @@ type Aggregating<K, V, A> = {
   readonly remove: GroupUpdate<K, V, A>;
 };
 
-export type GroupedTableOptions<K, V> = {
+type GroupedTableOptions<K, V> = {
   /** Of rows by their group. */
   readonly flow: Flow<K, V>;
   /** Of the topic by way of which the rows of a group meet. */
@@ -138,4 +137,56 @@ export class GroupedTable<K, V> {
       return { ...flow, step, sources: [source] };
     });
   }
+}
+
+// How changes of rows are written to the topic between a grouped table and its aggregation: as Kafka Streams does.
+
+
+/** The last byte says what is before it. */
+const OLD = 0;
+const NEW = 1;
+/** The length of the new value, the new one, the old one. */
+const BOTH = 2;
+
+function changeSerde<V>(values: Serde<V>): Serde<Change<V>> {
+  return {
+    serialize({ newValue, oldValue }) {
+      const after = newValue === null ? undefined : values.serialize(newValue);
+      const before = oldValue === null ? undefined : values.serialize(oldValue);
+      if (after !== undefined && before !== undefined) return written(after, before);
+      const only = after ?? before;
+      if (only === undefined) throw new TypeError("a change has to have a value");
+      const bytes = Buffer.allocUnsafe(only.byteLength + 1);
+      bytes.set(only);
+      bytes[only.byteLength] = after === undefined ? OLD : NEW;
+      return bytes;
+    },
+    deserialize(bytes) {
+      const end = bytes.byteLength - 1;
+      const kind = bytes[end];
+      const before = bytes.subarray(0, Math.max(end, 0));
+      if (kind === OLD) return { newValue: null, oldValue: values.deserialize(before) };
+      if (kind === NEW) return { newValue: values.deserialize(before), oldValue: null };
+      const reader = new VarintReader(before);
+      const length = reader.varint();
+      const at = reader.at;
+      if (kind !== BOTH || reader.bad || length < 0 || at + length > end) {
+        throw new RangeError("these bytes are no change of a row");
+      }
+      return {
+        newValue: values.deserialize(before.subarray(at, at + length)),
+        oldValue: values.deserialize(before.subarray(at + length)),
+      };
+    },
+  };
+}
+
+function written(after: Uint8Array, before: Uint8Array): Uint8Array {
+  const size = sizeOfVarint(after.byteLength);
+  const bytes = Buffer.allocUnsafe(size + after.byteLength + before.byteLength + 1);
+  const at = writeVarint(bytes, 0, after.byteLength);
+  bytes.set(after, at);
+  bytes.set(before, at + after.byteLength);
+  bytes[bytes.byteLength - 1] = BOTH;
+  return bytes;
 }

@@ -2,9 +2,8 @@
 
 import { filtering, passing } from "../operators/stateless.ts";
 import type { PartitionOf } from "../topology/nodes.ts";
-import type { PlanStep } from "./plan.ts";
-import type { Flow } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import type { Flow, PlanStep } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
 
 export type Repartitioning = {
   /** Of the topic, without what is put around it. */

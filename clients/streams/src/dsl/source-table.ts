@@ -1,15 +1,13 @@
 // Tables that are made of a topic, or of a stream.
 
 import { checkOptions } from "../check-options.ts";
-import type { Plan, PlanStep } from "./plan.ts";
+import type { Flow, Named, Plan, PlanStep } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
 import type { SourceOptions } from "./streams-builder.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
 import { Table } from "./table.ts";
-import { RowsOnDemand } from "./table-rows.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { tableStore } from "./table-store.ts";
+import type { HistoryOption, StoreOption } from "./table-rows.ts";
+import { RowsOnDemand, tableStore } from "./table-rows.ts";
 
 export function sourceTable<K, V>(
   plan: Plan,

@@ -17,12 +17,12 @@ import type { Topology } from "../topology/topology.ts";
 import { checkSource } from "../check-options.ts";
 import type { GlobalTable } from "./global-table.ts";
 import { globalTable } from "./global-table.ts";
+import type { Flow, Named } from "./plan.ts";
 import { Plan } from "./plan.ts";
 import { sourceTable } from "./source-table.ts";
 import { Stream } from "./stream.ts";
-import type { Flow, Named } from "./surroundings.ts";
 import type { Table } from "./table.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
+import type { HistoryOption, StoreOption } from "./table-rows.ts";
 
 export type SourceOptions<K, V> = Named &
   Partial<Pick<SourceNode, "timestampOf" | "offsetReset">> & {

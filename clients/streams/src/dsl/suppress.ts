@@ -7,13 +7,12 @@ import { Suppression } from "../operators/suppression.ts";
 import type { TableView } from "../operators/table-view.ts";
 import type { Processor } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { SuppressionStore } from "../state/suppression-store.ts";
-import { suppressionStore } from "../state/suppression-store.ts";
-import type { Windowed } from "../windowed.ts";
+import type { SuppressionStore } from "../state/buffer-stores.ts";
+import { suppressionStore } from "../state/buffer-stores.ts";
+import type { Windowed } from "../windows.ts";
 import { checkOptions } from "../check-options.ts";
-import type { PlanStep } from "./plan.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import type { Flow, Named, PlanStep } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
 import type { TableRows } from "./table-rows.ts";
 
 export type SuppressOptions = Named & {

@@ -1,16 +1,19 @@
 // Joins of tables by their keys.
 
-import { passing } from "../operators/stateless.ts";
-import { TableJoin } from "../operators/table-join.ts";
-import { TableMapping } from "../operators/table-mapping.ts";
-import { serdeOf } from "../serdes.ts";
 import { checkOptions } from "../check-options.ts";
-import { JoinedRows } from "./joined-rows.ts";
-import type { Flow } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
-import type { Table, TableOptions } from "./table.ts";
+import { passing } from "../operators/stateless.ts";
+import { TableJoin, TableMapping } from "../operators/table.ts";
+import type { TableView } from "../operators/table-view.ts";
+import { joinedView, viewOfStore } from "../operators/table-view.ts";
+import { serdeOf } from "../serdes.ts";
+import type { KeyValueStore } from "../state/key-value-store.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { historyOf } from "../state/versioned-store.ts";
+import type { Flow } from "./plan.ts";
+import { knownSerde } from "./plan.ts";
 import type { TableRows } from "./table-rows.ts";
-import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
+import { isUnnamedMaterialized, tableStore } from "./table-rows.ts";
+import type { Table, TableOptions } from "./table.ts";
 
 export type TableJoining<K, V1, V2, V> = {
   readonly left: Table<K, V1>;
@@ -90,4 +93,44 @@ export function joinedTables<K, V1, V2, V>({
   const sources = [...new Set([...left.flow.sources, ...right.flow.sources])];
   const flow = { plan, step, key, value: serdeOf(value), isMarked: false, sources };
   return { flow, rows };
+}
+
+// What a join of two tables can do for the operators behind it.
+
+
+type JoinedRowsOptions<K, V1, V2, V> = {
+  readonly left: TableRows<K, V1>;
+  readonly right: TableRows<K, V2>;
+  readonly join: (left: V1 | null, right: V2 | null, key: K) => V | null;
+  readonly store: StoreDefinition<KeyValueStore<K, V>> | undefined;
+};
+
+class JoinedRows<K, V1, V2, V> implements TableRows<K, V> {
+  readonly #options: JoinedRowsOptions<K, V1, V2, V>;
+  tellsOldValues = false;
+
+  constructor(options: JoinedRowsOptions<K, V1, V2, V>) {
+    this.#options = options;
+  }
+
+  get store(): StoreDefinition<KeyValueStore<K, V>> | undefined {
+    return this.#options.store;
+  }
+
+  /** Updates that are out of order do not get through a join. */
+  get historyMs(): number | undefined {
+    return historyOf(this.store);
+  }
+
+  tellOldValues(mayAddStore: boolean): boolean {
+    const { left, right, store } = this.#options;
+    if (store !== undefined) return true;
+    this.tellsOldValues ||= left.tellOldValues(mayAddStore) && right.tellOldValues(mayAddStore);
+    return this.tellsOldValues;
+  }
+
+  view(): TableView<K, V> {
+    const { left, right, join, store } = this.#options;
+    return store === undefined ? joinedView(left.view(), right.view(), join) : viewOfStore(store);
+  }
 }

@@ -1,16 +1,57 @@
+// The store that a table is kept in, as its options say.
+
+import type { Duration } from "../duration.ts";
+import type { OperatorContext } from "../processor.ts";
+import type { RowMapper } from "../operators/table.ts";
+import { SourceTable } from "../operators/table.ts";
+import type { KeptByKey, TableView } from "../operators/table-view.ts";
+import { mappedView, viewOfStore } from "../operators/table-view.ts";
+import type { Serde } from "../serdes.ts";
+import type { KeyValueStore } from "../state/key-value-store.ts";
+import { keyValueStore } from "../state/key-value-store.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import { historyOf, versionedStore } from "../state/versioned-store.ts";
+import type { Topology } from "../topology/topology.ts";
+
+export type StoreOption = {
+  /** The name of the store, by which it can be asked, and of its changelog topic. */
+  readonly store?: string;
+  /** Set it where a Java program passes a `Materialized` without a name, to get the same generated names. */
+  readonly isMaterialized?: boolean;
+};
+
+export type HistoryOption = {
+  /** For how long the table keeps what its rows were before, so that joins find what was valid at a record's time. */
+  readonly history?: Duration;
+};
+
+/** Whether Java's overload with a `Materialized` without a name is meant. Some take one more number. */
+export function isUnnamedMaterialized({ store, isMaterialized }: StoreOption): boolean {
+  return store === undefined && isMaterialized === true;
+}
+
+export function tableStore<K, V>(
+  name: string,
+  {
+    key,
+    value,
+    history,
+    hasChangelog,
+  }: { readonly key: Serde<K>; readonly value: Serde<V> } & {
+    readonly history: Duration | undefined;
+    readonly hasChangelog?: boolean;
+  },
+): StoreDefinition<KeyValueStore<K, V>> {
+  const store =
+    history === undefined
+      ? keyValueStore(name, { key, value })
+      : versionedStore(name, { key, value, history });
+  return hasChangelog === false ? { ...store, changelog: undefined } : store;
+}
+
 // What a table can do for the operators behind it: tell what a row was before, and have its rows looked up. Both may need
 // a store, which tables that nobody asks do without.
 
-import { SourceTable } from "../operators/table-source.ts";
-import type { KeptByKey, TableView } from "../operators/table-view.ts";
-import { mappedView, viewOfStore } from "../operators/table-view.ts";
-import type { RowMapper } from "../operators/table-mapping.ts";
-import type { OperatorContext } from "../operator-context.ts";
-import type { KeyValueStore } from "../state/key-value-store.ts";
-import type { StoreDefinition } from "../state/store-definition.ts";
-import { historyOf } from "../state/versioned-store.ts";
-import type { Topology } from "../topology/topology.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
 
 export interface TableRows<K, V> {
   /** Its own, if it has one. */

@@ -1,14 +1,12 @@
 // A table: the latest value of each key. Its updates go from operator to operator.
 
 import { keepingNumberTexts, withNumberTexts } from "../json-numbers.ts";
-import type { OperatorContext } from "../operator-context.ts";
+import type { Change, OperatorContext, ProcessorContext } from "../processor.ts";
 import { stateless } from "../operators/stateless.ts";
-import type { RowMapper } from "../operators/table-mapping.ts";
-import { TableMapping } from "../operators/table-mapping.ts";
-import { TableSelection } from "../operators/table-selection.ts";
+import type { RowMapper } from "../operators/table.ts";
+import { TableMapping } from "../operators/table.ts";
+import { TableSelection } from "../operators/aggregation.ts";
 import type { KeptByKey } from "../operators/table-view.ts";
-import type { ProcessorContext } from "../processor.ts";
-import type { Change } from "../record.ts";
 import type { SerdeOf } from "../serdes.ts";
 import { serdeOf } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -18,15 +16,12 @@ import { GroupedTable } from "./grouped-table.ts";
 import type { KeyOption, Stream, ValueOption } from "./stream.ts";
 import type { SuppressOptions } from "./suppress.ts";
 import { suppressed } from "./suppress.ts";
-import type { Flow, Named } from "./surroundings.ts";
-import { knownSerde } from "./surroundings.ts";
+import type { Flow, Named } from "./plan.ts";
+import { checkFunctions, knownSerde } from "./plan.ts";
 import type { TableJoining } from "./table-join.ts";
 import { joinedTables } from "./table-join.ts";
-import type { TableRows } from "./table-rows.ts";
-import { MappedRows } from "./table-rows.ts";
-import type { HistoryOption, StoreOption } from "./table-store.ts";
-import { isUnnamedMaterialized, tableStore } from "./table-store.ts";
-import { checkFunctions } from "./untyped.ts";
+import type { HistoryOption, StoreOption, TableRows } from "./table-rows.ts";
+import { isUnnamedMaterialized, MappedRows, tableStore } from "./table-rows.ts";
 
 export type TableRow<K, V> = { readonly key: K; readonly value: V };
 

@@ -2,9 +2,7 @@
 // the timestamp and the headers of its record.
 
 import { withNumberTexts } from "../json-numbers.ts";
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
-import type { StreamRecord } from "../record.ts";
+import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { ProcessorNode } from "../topology/nodes.ts";
 
 export type AsyncOptions = {

@@ -1,8 +1,6 @@
 // Lets the first record with an id through, and none that repeats it soon.
 
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
-import type { StreamRecord } from "../record.ts";
+import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { WindowStore } from "../state/window-store.ts";
 

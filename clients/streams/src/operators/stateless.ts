@@ -1,8 +1,7 @@
 // Operators that look at one record at a time. Null keys and null values reach their functions.
 
 import { withNumberTexts } from "../json-numbers.ts";
-import type { Processor, ProcessorContext } from "../processor.ts";
-import type { StreamRecord } from "../record.ts";
+import type { Processor, ProcessorContext, StreamRecord } from "../processor.ts";
 
 type Forward = (record: StreamRecord, context: ProcessorContext) => void;
 

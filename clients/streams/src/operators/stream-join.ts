@@ -2,12 +2,9 @@
 // is joined when its second record comes. In left and outer joins those without a partner wait until none can come. A
 // record that has gone on alone is removed from its store, so that a late partner can't give it a second result.
 
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
-import type { StreamRecord } from "../record.ts";
-import type { JoinStore } from "../state/join-store.ts";
+import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
+import type { JoinStore, Side, UnmatchedStore } from "../state/join-stores.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { Side, UnmatchedStore } from "../state/unmatched-store.ts";
 
 /** A right record belongs to a left one from so long before it until so long after it. */
 export type JoinWindow = {
@@ -151,5 +148,64 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
   #join(side: Side, value: unknown, partner: unknown, key: K): V {
     const { joiner } = this.#given;
     return side === "left" ? joiner(value, partner, key) : joiner(partner, value, key);
+  }
+}
+
+// A stream joined with itself, with one store instead of two. What comes out, and in which order, is the same.
+
+
+export class SelfJoin<K, V, R> implements Processor<K, V, K, R> {
+  readonly #definition: StoreDefinition<JoinStore<K, V>>;
+  readonly #window: JoinWindow;
+  readonly #joiner: Joiner<K, V, V, R>;
+  #context!: OperatorContext<K, R>;
+  #store!: JoinStore<K, V>;
+
+  constructor(
+    definition: StoreDefinition<JoinStore<K, V>>,
+    window: JoinWindow,
+    joiner: Joiner<K, V, V, R>,
+  ) {
+    this.#definition = definition;
+    this.#window = window;
+    this.#joiner = joiner;
+  }
+
+  init(context: OperatorContext<K, R>): void {
+    this.#context = context;
+    this.#store = context.store(this.#definition);
+  }
+
+  /** The record gets into the store after this. */
+  process(record: StreamRecord<K, V>): void {
+    const { key, value, timestamp, headers } = record;
+    if (key === null || value === null) return this.#context.drop("it has no key or no value");
+    const { beforeMs, afterMs, graceMs } = this.#window;
+    const send = (left: V, right: V, otherMs: number): void => {
+      const later = Math.max(timestamp, otherMs);
+      this.#context.forward({
+        key,
+        value: this.#joiner(left, right, key),
+        timestamp: later,
+        headers,
+      });
+    };
+    const fromMs = Math.max(0, timestamp - beforeMs);
+    for (const other of this.#store.partnersOf(key, { fromMs, toMs: timestamp + afterMs })) {
+      send(value, other.value, other.timestamp);
+    }
+    // As if the record were in the store by now: it is the last of its time, if it is not too old to be kept.
+    const streamTimeMs = Math.max(timestamp, this.#store.recordTimeMs);
+    const keptMs = Math.max(0, streamTimeMs - (beforeMs + afterMs + graceMs) + 1);
+    let hasMetItself = timestamp < keptMs;
+    const range = { fromMs: Math.max(keptMs, timestamp - afterMs), toMs: timestamp + beforeMs };
+    for (const other of this.#store.partnersOf(key, range)) {
+      if (!hasMetItself && other.timestamp > timestamp) {
+        hasMetItself = true;
+        send(value, value, timestamp);
+      }
+      send(other.value, value, other.timestamp);
+    }
+    if (!hasMetItself) send(value, value, timestamp);
   }
 }

@@ -1,9 +1,7 @@
 // Gives each record of a stream the row that a table has for it.
 
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
-import type { StreamRecord } from "../record.ts";
-import type { RecordBuffer } from "../state/record-buffer.ts";
+import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
+import type { RecordBuffer } from "../state/buffer-stores.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { TableReader, TableView } from "./table-view.ts";
 

@@ -1,10 +1,8 @@
 // Holds a table's updates back: until their window closes, or for so long that several of a key become one.
 
-import type { OperatorContext } from "../operator-context.ts";
-import type { Processor } from "../processor.ts";
-import type { Change, StreamRecord } from "../record.ts";
+import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { SuppressionStore } from "../state/suppression-store.ts";
+import type { SuppressionStore } from "../state/buffer-stores.ts";
 import { StreamsError } from "../streams-error.ts";
 
 export type SuppressionRules<K> = {

@@ -1,6 +1,6 @@
 // How operators look up rows of a table that an operator before them keeps.
 
-import type { OperatorContext } from "../operator-context.ts";
+import type { OperatorContext } from "../processor.ts";
 import type { KeyValueStore, TimedValue } from "../state/key-value-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { VersionedStore } from "../state/versioned-store.ts";

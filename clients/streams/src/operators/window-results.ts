@@ -1,17 +1,13 @@
 // What the aggregations of all kinds of windows have in common: their own stream time, when a window is closed, and where
 // results go, at once or when their window closes.
 
-import type { OperatorContext, Updates } from "../operator-context.ts";
-import type { Change, StreamRecord } from "../record.ts";
+import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
+import type { Change, OperatorContext, RecordPlace, StreamRecord, Updates } from "../processor.ts";
+import { textOf } from "../state/encoding.ts";
 import type { TimedValue } from "../state/key-value-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { WindowStore } from "../state/window-store.ts";
-import type { Windowed } from "../windowed.ts";
-import { keepClosedTime } from "./closed-time.ts";
-import type { ClosesAt } from "./final-results.ts";
-import { FinalResults } from "./final-results.ts";
-import type { LateRecord } from "./late-records.ts";
-import { tellOfLate } from "./late-records.ts";
+import type { Windowed } from "../windows.ts";
 
 /** The aggregate after this record; `before` is undefined for the first of a window. `null` deletes it. */
 export type Next<K, V, A> = (before: A | undefined, record: StreamRecord<K, V>) => A | null;
@@ -110,4 +106,151 @@ export class WindowResults<K, A> {
     const timestamp = this.#table.isSession ? key.end : latestMs;
     this.#updates.forward({ key, value, timestamp, headers });
   }
+}
+
+// Records that come too late for a window, and whoever wants to hear of them.
+
+
+export type LateRecord<K = unknown, V = unknown> = {
+  readonly record: StreamRecord<K, V>;
+  /** The one that it has missed. A record may miss several, and be in time for others. */
+  readonly window: { readonly start: number; readonly end: number };
+  /** How long the window had been closed, by the time of the records. */
+  readonly lateMs: number;
+  /** The same in words. */
+  readonly reason: string;
+  /** Where it was read. */
+  readonly place: RecordPlace | undefined;
+  /** Writes the record to the application's `deadLetterTopic`, as it was read and with the reason. Only until `onLate` returns. */
+  toDeadLetter(): void;
+};
+
+export type LateOption<K, V> = {
+  /** Hears of each record that is dropped because its window is closed. */
+  readonly onLate?: (late: LateRecord<K, V>) => void;
+};
+
+/** Timestamps may be no milliseconds at all, and too large for a date. */
+function dateOf(timeMs: number): string {
+  const date = new Date(timeMs);
+  return Number.isNaN(date.getTime()) ? String(timeMs) : date.toISOString();
+}
+
+function tellOfLate(
+  context: Pick<OperatorContext, "place" | "keepDeadLetter">,
+  { record, window, lateMs }: Pick<LateRecord, "record" | "window" | "lateMs">,
+  onLate: (late: LateRecord) => void,
+): void {
+  const { start, end } = window;
+  const times = `from ${dateOf(start)} to ${dateOf(end)}`;
+  const reason = `it came ${lateMs} ms after its window ${times} was closed`;
+  let isAtHand = true;
+  const toDeadLetter = (): void => {
+    if (!isAtHand) throw new Error("toDeadLetter() was called after onLate had returned");
+    const error = new Error(reason);
+    error.name = "LateRecord";
+    context.keepDeadLetter(error);
+  };
+  onLate({ record, window: { start, end }, lateMs, reason, place: context.place, toDeadLetter });
+  isAtHand = false;
+}
+
+// Which windows have not been closed yet, for those who want one result for each: in the order in which they close, then
+// of their starts, then of their keys' bytes. It is made anew from the store when a task starts.
+
+
+type Open<K> = { readonly key: Windowed<K>; readonly closesMs: number; readonly id: string };
+
+export type ClosesAt = (window: { readonly start: number; readonly end: number }) => number;
+
+class FinalResults<K, A> {
+  readonly #store: WindowStore<K, A>;
+  readonly #table: WindowTable<K, A>;
+  readonly #context: Pick<OperatorContext, "emitIntervalMs" | "wallTimeMs">;
+  readonly #open = new OrderedHeap<Open<K>>(isBefore);
+  /** Windows that close up to this stream time have had their result. */
+  lookedMs: number;
+  /** What the clock showed then. */
+  #lookedAtMs = -Infinity;
+
+  constructor(
+    context: Pick<OperatorContext, "emitIntervalMs" | "wallTimeMs" | "keepTime">,
+    store: WindowStore<K, A>,
+    table: WindowTable<K, A>,
+  ) {
+    this.#context = context;
+    this.#store = store;
+    this.#table = table;
+    this.lookedMs = keepClosedTime(context, table, () => this.lookedMs) ?? store.recordTimeMs;
+    for (const { key } of store.all()) if (table.closesAt(key) > this.lookedMs) this.add(key);
+  }
+
+  /** A window that has just been made. */
+  add(key: Windowed<K>): void {
+    const id = textOf(this.#store.keyBytes(key));
+    this.#open.push({ key, closesMs: this.#table.closesAt(key), id });
+  }
+
+  /** When the next window closes; Infinity: none is open. */
+  get dueMs(): number {
+    return this.#open.peek()?.closesMs ?? Infinity;
+  }
+
+  /** True: `closed` has some. `isNow`: whenever it was last looked. */
+  look(streamTimeMs: number, isNow = this.#context.emitIntervalMs === 0): boolean {
+    const next = this.#open.peek();
+    if (!isNow && !this.#isTimeToLook(next, streamTimeMs)) return false;
+    if (streamTimeMs > this.lookedMs) this.lookedMs = streamTimeMs;
+    return next !== undefined && next.closesMs <= this.lookedMs;
+  }
+
+  /** Not before the interval is over, unless the store is about to forget a window. */
+  #isTimeToLook(next: Open<K> | undefined, streamTimeMs: number): boolean {
+    const { wallTimeMs, emitIntervalMs } = this.#context;
+    const { isSession, retentionMs } = this.#table;
+    const keptMs = next && (isSession ? next.key.end : next.key.start) + retentionMs;
+    const isForgotten = keptMs !== undefined && keptMs <= streamTimeMs;
+    // A clock may be set back.
+    if (Math.abs(wallTimeMs - this.#lookedAtMs) < emitIntervalMs && !isForgotten) return false;
+    this.#lookedAtMs = wallTimeMs;
+    return true;
+  }
+
+  /** Takes out those that were closed at the last look. One that was deleted meanwhile is left out. */
+  *closed() {
+    let last: Open<K> | undefined;
+    for (;;) {
+      const next = this.#open.peek();
+      if (next === undefined || next.closesMs > this.lookedMs) return;
+      this.#open.pop();
+      // One that was deleted and made again has been added twice.
+      const isSame = last !== undefined && !isBefore(last, next);
+      last = next;
+      const row = isSame ? undefined : this.#store.get(next.key);
+      if (row !== undefined) yield { key: next.key, ...row };
+    }
+  }
+}
+
+function isBefore(a: Open<unknown>, b: Open<unknown>): boolean {
+  if (a.closesMs !== b.closesMs) return a.closesMs < b.closesMs;
+  return a.key.start === b.key.start ? a.id < b.id : a.key.start < b.key.start;
+}
+
+// Up to which stream time windows have been closed, kept for the next life of a task: a late record must not open them again,
+// and those behind it are still owed a result. Kafka Streams keeps the same under the same name, as the latest end of such a
+// window.
+
+
+/** `timeOf`: undefined for nothing to keep. Returns what was kept: -1 for a new task, `undefined` where nothing was. */
+function keepClosedTime<K, A>(
+  context: Pick<OperatorContext, "keepTime">,
+  { store, graceMs }: WindowTable<K, A>,
+  timeOf: () => number | undefined,
+): number | undefined {
+  const endMs = context.keepTime(store.name, () => {
+    const streamTimeMs = timeOf();
+    return streamTimeMs === undefined ? undefined : Math.max(-1, streamTimeMs - graceMs);
+  });
+  return endMs === undefined || endMs < 0 ? endMs : endMs + graceMs;
 }

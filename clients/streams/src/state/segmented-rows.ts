@@ -4,9 +4,8 @@
 //   segment int64 | key | time int64 | rest          the row's key
 //                    key | time int64 | rest          the changelog's, as Kafka Streams writes it
 
-import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
-import type { Row, Rows } from "./rows.ts";
-import type { KeyLayout } from "./store-definition.ts";
+import { TIME_BYTES, readTime, writeTime } from "./encoding.ts";
+import type { KeyLayout, Row, Rows } from "./store-definition.ts";
 
 const SEGMENT_BYTES = TIME_BYTES;
 const SEGMENT_MS_MIN = 60_000;

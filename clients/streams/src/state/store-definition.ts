@@ -1,10 +1,10 @@
 // A store as a topology names it. Each task opens one of its own over the rows that it is given.
 
-import type { RecordHeader } from "../record.ts";
-import type { Rows } from "./rows.ts";
+import type { Room } from "../cache-room.ts";
+import type { RecordHeader } from "../processor.ts";
 
 /** The topic that a store can be restored from, named `<application id>-<store>-changelog`. */
-export type Changelog = {
+type Changelog = {
   readonly cleanupPolicy: "compact" | "delete" | "compact,delete";
   /** For how long rows are needed at least; left out: for ever. */
   readonly retentionMs?: number;
@@ -30,7 +30,7 @@ export type KeyLayout = {
   rowTimestamp?(changelogValue: Uint8Array | null): number;
 };
 
-export type StoreSurroundings = {
+type StoreSurroundings = {
   readonly rows: Rows;
   /** Of the task. */
   readonly streamTimeMs: () => number;
@@ -43,4 +43,79 @@ export interface StoreDefinition<S = unknown> {
   /** Left out: rows and changelog have the same keys. */
   readonly layout?: KeyLayout;
   open(surroundings: StoreSurroundings): S;
+}
+
+// What all stores are made of: rows in the order of their keys' bytes, each with the timestamp of its value. A store's
+// changelog topic has the same keys, values and timestamps.
+
+
+export type Row = {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+  readonly timestamp: number;
+};
+
+export type RowRange = {
+  /** The first key of the range. */
+  readonly from?: Uint8Array;
+  /** The first key behind it. */
+  readonly to?: Uint8Array;
+  readonly isDescending?: boolean;
+};
+
+/** How often a store was asked for rows, and told of one. */
+export type RowCounts = { gets: number; puts: number };
+
+/** Rows may be written while a range is being read: it shows what was there when it began. */
+export interface Rows {
+  get(key: Uint8Array): Row | undefined;
+  range(range: RowRange): Iterable<Row>;
+  /** `null` deletes. */
+  put(key: Uint8Array, value: Uint8Array | null, timestamp: number): void;
+  /** Deletes what is too old to matter: the changelog is not told, since its topic forgets by itself. */
+  forget(range: RowRange): void;
+  /** The latest timestamp that was ever put, also by deletes, before a restart too; -1 at first. */
+  readonly latestMs: number;
+  /** Whoever answers without the rows counts that here. */
+  readonly counts?: RowCounts;
+  /** For those who look from outside: stores write what they hold back. */
+  settle?(): void;
+  /** For values that the store keeps as they are; undefined: writes must not wait in it. */
+  readonly valueRoom?: Room | undefined;
+  /** Whom to tell when writes must not wait in the store any longer, and when what it remembers is void. */
+  holdBack?(events: { flush(): void; clear(): void }): void;
+}
+
+// A store's rows as records of its changelog, and back.
+
+
+export type ChangelogRecord = {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | null;
+  readonly timestamp: number;
+};
+
+export function changelogRecordOf(
+  { layout }: StoreDefinition,
+  key: Uint8Array,
+  value: Uint8Array | null,
+  timestamp: number,
+): ChangelogRecord {
+  if (layout === undefined) return { key, value, timestamp };
+  return {
+    key: layout.changelogKey(key),
+    value: layout.changelogValue === undefined ? value : layout.changelogValue(value),
+    timestamp,
+  };
+}
+
+/** The inverse. */
+export function rowOf({ layout }: StoreDefinition, record: ChangelogRecord): ChangelogRecord {
+  if (layout === undefined) return record;
+  const { key, value, timestamp } = record;
+  return {
+    key: layout.rowKey(key, timestamp),
+    value: layout.rowValue === undefined ? value : layout.rowValue(value, timestamp),
+    timestamp: layout.rowTimestamp === undefined ? timestamp : layout.rowTimestamp(value),
+  };
 }

@@ -3,16 +3,12 @@
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { Room } from "../cache-room.ts";
-import type { StateBackEnd, StoreChanges, StoredRows, Written } from "./back-end.ts";
-import { changelogRecordOf, rowOf } from "./changelog-format.ts";
-import type { ChangelogRecord } from "./changelog-format.ts";
-import { bytesOf, textOf } from "./key-text.ts";
-import type { Entry } from "./merged-range.ts";
-import { overlaid, storedIn } from "./merged-range.ts";
-import { EVERYTHING, Overlay } from "./overlay.ts";
-import type { Tally } from "./overlay.ts";
-import type { Row, RowCounts, RowRange, Rows } from "./rows.ts";
-import type { StoreDefinition } from "./store-definition.ts";
+import type { StateBackEnd, StoreChanges, StoredRows, Written } from "./backend.ts";
+import type { ChangelogRecord, Row, RowCounts, RowRange, Rows, StoreDefinition } from "./store-definition.ts";
+import { changelogRecordOf, rowOf } from "./store-definition.ts";
+import { bytesOf, textOf } from "./encoding.ts";
+import type { Entry, Tally } from "./write-buffer.ts";
+import { EVERYTHING, overlaid, Overlay, storedIn } from "./write-buffer.ts";
 
 const MISSING: Written = { value: null, timestamp: -1 };
 /** Bytes that were cut out of a larger buffer than this are copied, or a small row keeps a fetched batch alive. */

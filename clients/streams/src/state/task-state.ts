@@ -9,16 +9,12 @@
 // No record may be processed in between. The back end gets several commits at once when they come fast.
 
 import type { CacheRoom } from "../cache-room.ts";
-import type { StateBackEnd } from "./back-end.ts";
-import { continuation, DELETES_TOLD_MS } from "./changelog-bounds.ts";
-import type { ChangelogBounds } from "./changelog-bounds.ts";
-import type { ChangelogRecord } from "./changelog-format.ts";
-import { EVERYTHING } from "./overlay.ts";
-import type { Tally } from "./overlay.ts";
-import type { RowCounts, Rows } from "./rows.ts";
-import type { StoreMark } from "./state-header.ts";
-import { headerText, readableMark, readHeader } from "./state-header.ts";
-import type { StoreDefinition } from "./store-definition.ts";
+import type { StateBackEnd } from "./backend.ts";
+import type { ChangelogBounds, StoreMark } from "./checkpoint.ts";
+import { continuation, DELETES_TOLD_MS, headerText, readableMark, readHeader } from "./checkpoint.ts";
+import type { ChangelogRecord, RowCounts, Rows, StoreDefinition } from "./store-definition.ts";
+import type { Tally } from "./write-buffer.ts";
+import { EVERYTHING } from "./write-buffer.ts";
 import { StoreRows } from "./store-rows.ts";
 
 const DEFAULT_BYTES_MAX = 16 * 1024 * 1024;

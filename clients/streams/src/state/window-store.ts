@@ -5,13 +5,12 @@ import { millisecondsOf } from "../duration.ts";
 import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { canonicalSerde } from "../serdes.ts";
-import { TIME_BYTES, readTime, writeTime } from "../time-bytes.ts";
-import type { Windowed } from "../windowed.ts";
+import { TIME_BYTES, readTime, writeTime } from "./encoding.ts";
+import type { Windowed } from "../windows.ts";
 import type { StoredRow, TimedValue } from "./key-value-store.ts";
-import type { Row } from "./rows.ts";
+import type { Row, StoreDefinition } from "./store-definition.ts";
 import type { TimeRange } from "./segmented-rows.ts";
 import { KeysInSegments, SegmentedRows } from "./segmented-rows.ts";
-import type { StoreDefinition } from "./store-definition.ts";
 
 type Entry<K, V> = StoredRow<Windowed<K>, V>;
 

@@ -1,7 +1,7 @@
 // Calls of functions that take their time, for one operator of a task: so many at once, those of equal keys one after the
 // other. What comes of them is taken when the task is at work, never in between, so a commit finds nothing half done.
 
-import type { RecordPlace } from "../record.ts";
+import type { RecordPlace } from "../processor.ts";
 import type { SourceRecord } from "./surroundings.ts";
 
 export type CallOptions = {

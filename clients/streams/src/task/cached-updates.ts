@@ -3,9 +3,8 @@
 
 import type { Room } from "../cache-room.ts";
 import { entryBytes } from "../cache-room.ts";
-import type { Updates } from "../operator-context.ts";
-import type { Change, StreamRecord } from "../record.ts";
-import { textOf } from "../state/key-text.ts";
+import type { Change, StreamRecord, Updates } from "../processor.ts";
+import { textOf } from "../state/encoding.ts";
 
 type Update<K, V> = StreamRecord<K, Change<V>>;
 

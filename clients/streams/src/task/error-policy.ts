@@ -2,7 +2,7 @@
 // without them. Either way they can be kept in a topic of dead letters, with the headers that Kafka Streams gives them.
 
 import type { Rule } from "../../../node/src/api/given-options.ts";
-import type { RecordHeader } from "../record.ts";
+import type { RecordHeader } from "../processor.ts";
 import { StreamsError } from "../streams-error.ts";
 import type { Failure, OutgoingStreamRecord, TaskSurroundings } from "./surroundings.ts";
 

@@ -1,7 +1,7 @@
 // What was read of one partition and waits to be processed. The record at its head has been decoded already, since
 // its timestamp decides which queue of a task is next.
 
-import type { RecordPlace, StreamRecord } from "../record.ts";
+import type { RecordPlace, StreamRecord } from "../processor.ts";
 import type { SourceNode } from "../topology/nodes.ts";
 import type { SourceRecord } from "./surroundings.ts";
 

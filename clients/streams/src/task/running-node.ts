@@ -1,10 +1,9 @@
 // An operator at work in a task: it gets records, keeps to its processor, and hands on what comes of them.
 
 import { aNumberFrom, checkEntry, oneOf } from "../../../node/src/api/given-options.ts";
-import type { CallRequest, OperatorContext, Updates, Waiting } from "../operator-context.ts";
-import type { Processor, PunctuationTime, Punctuator, Schedule } from "../processor.ts";
-import type { RecordPlace, StreamRecord } from "../record.ts";
+import type { CallRequest, OperatorContext, Processor, PunctuationTime, Punctuator, RecordPlace, Schedule, StreamRecord, Updates, Waiting } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
+import type { RepartitionTopic, SinkNode } from "../topology/nodes.ts";
 import type { Failure, TaskSurroundings } from "./surroundings.ts";
 
 /** The task that the operator works in. */
@@ -184,5 +183,49 @@ export class RunningNode implements OperatorContext {
 
   get wallTimeMs(): number {
     return this.#host.surroundings.wallTimeMs();
+  }
+}
+
+// The end of a topology: records become bytes again and leave for their topics.
+
+
+export class SinkProcessor implements Processor {
+  readonly #node: SinkNode;
+  readonly #surroundings: TaskSurroundings;
+  /** With the application's id in front if it is one of its own. */
+  readonly #topic: string | undefined;
+
+  constructor(
+    node: SinkNode,
+    ownTopics: ReadonlyMap<string, RepartitionTopic>,
+    surroundings: TaskSurroundings,
+  ) {
+    this.#node = node;
+    this.#surroundings = surroundings;
+    const { topic } = node;
+    if (typeof topic !== "string") return;
+    this.#topic = ownTopics.has(topic) ? `${surroundings.applicationId}-${topic}` : topic;
+  }
+
+  process(record: StreamRecord): void {
+    const { key: keySerde, value: valueSerde, partitionOf, topic: topicOf } = this.#node;
+    const { collector } = this.#surroundings;
+    const topic = this.#topic ?? (typeof topicOf === "string" ? topicOf : topicOf(record));
+    const { key, value, timestamp, headers } = record;
+    const bytes = key === null ? null : keySerde.serialize(key);
+    const partitionBytes = key === null ? undefined : keySerde.partitionBytes?.(key);
+    const outgoing = {
+      topic,
+      key: bytes,
+      value: value === null ? null : valueSerde.serialize(value),
+      timestamp,
+      headers,
+      ...(partitionBytes && { partitionBytes }),
+    };
+    const partitions = partitionOf?.(record, topic, collector.partitionCount(topic));
+    if (partitions === undefined) return collector.send(outgoing);
+    for (const partition of typeof partitions === "number" ? [partitions] : partitions) {
+      collector.send({ ...outgoing, partition });
+    }
   }
 }

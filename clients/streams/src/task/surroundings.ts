@@ -1,9 +1,8 @@
 // What a task is given by whoever runs it: the runtime, the test driver, or a simulated world.
 
 import type { CacheRoom } from "../cache-room.ts";
-import type { RecordHeader, RecordPlace } from "../record.ts";
-import type { Rows } from "../state/rows.ts";
-import type { StoreDefinition } from "../state/store-definition.ts";
+import type { RecordHeader, RecordPlace } from "../processor.ts";
+import type { Rows, StoreDefinition } from "../state/store-definition.ts";
 
 export type OutgoingStreamRecord = {
   /** With the application's id in front if it is one of its internal topics. */

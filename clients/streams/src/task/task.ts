@@ -2,9 +2,8 @@
 // leads each through the operators, and tells how far it has come. It does no I/O, so that the runtime, the test driver
 // and the simulator run the same code.
 
-import type { CallRequest, Updates, Waiting } from "../operator-context.ts";
-import type { PunctuationTime, Punctuator } from "../processor.ts";
-import type { Change, RecordPlace, StreamRecord } from "../record.ts";
+import { MinHeap } from "../../../../protocol/src/base/heap.ts";
+import type { CallRequest, Change, PunctuationTime, Punctuator, RecordPlace, StreamRecord, Updates, Waiting } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { StreamsError } from "../streams-error.ts";
 import type { SourceNode } from "../topology/nodes.ts";
@@ -12,12 +11,9 @@ import type { Topology } from "../topology/topology.ts";
 import { AsyncCalls } from "./async-calls.ts";
 import { CachedUpdates } from "./cached-updates.ts";
 import { PartitionQueue } from "./partition-queue.ts";
-import { Punctuations } from "./punctuations.ts";
 import type { Host } from "./running-node.ts";
-import { RunningNode } from "./running-node.ts";
-import { SinkProcessor } from "./sink-processor.ts";
+import { RunningNode, SinkProcessor } from "./running-node.ts";
 import type { Failure, SourceRecord, TaskSurroundings } from "./surroundings.ts";
-import { WaitingOperators } from "./waiting-operators.ts";
 
 const WAY_OUT =
   '. To skip such records, set onFailure: "continue"; to keep them, set deadLetterTopic too';
@@ -318,4 +314,72 @@ function passOn(): { init(context: RunningNode): void; process(record: StreamRec
     },
     process: (record) => node!.forward(record),
   };
+}
+
+// Calls that are due as time goes on. After a jump there is one call, not one for each interval that was skipped.
+
+
+type Due = { readonly everyMs: number; readonly call: Punctuator; isEnded: boolean };
+
+class Punctuations {
+  readonly #due = new MinHeap<Due>();
+
+  /** Returns what ends it. */
+  add(firstMs: number, everyMs: number, call: Punctuator): () => void {
+    if (!(everyMs >= 1))
+      throw new RangeError(`a schedule needs at least 1 ms between two calls, not ${everyMs}`);
+    const due: Due = { everyMs, call, isEnded: false };
+    this.#due.push(firstMs, due);
+    return () => {
+      due.isEnded = true;
+    };
+  }
+
+  /** Infinity: nothing will be. */
+  get nextMs(): number {
+    return this.#due.peekKey() ?? Infinity;
+  }
+
+  /** True when something was called. */
+  run(nowMs: number): boolean {
+    let hasRun = false;
+    for (;;) {
+      const dueMs = this.#due.peekKey();
+      if (dueMs === undefined || dueMs > nowMs) return hasRun;
+      const due = this.#due.pop()!;
+      if (due.isEnded) continue;
+      const missed = Math.floor((nowMs - dueMs) / due.everyMs);
+      // Before the call, which may end it.
+      this.#due.push(dueMs + (missed + 1) * due.everyMs, due);
+      due.call(nowMs);
+      hasRun = true;
+    }
+  }
+}
+
+// The operators of a task that hold something back until time has gone on, in the order in which records reach them.
+
+
+type WaitingOperator = Waiting & { readonly operator: string };
+
+class WaitingOperators {
+  readonly #waiting: WaitingOperator[] = [];
+
+  add(operator: string, { dueMs, pass }: Waiting): void {
+    this.#waiting.push({ operator, dueMs, pass });
+  }
+
+  /** The stream time at which the first of them has something; Infinity: none has. */
+  get dueMs(): number {
+    return this.#waiting.reduce((least, { dueMs }) => Math.min(least, dueMs()), Infinity);
+  }
+
+  /** `settle`: what earlier ones have sent reaches the next one first. */
+  pass(streamTimeMs: number, settle: () => void, operators: ReadonlySet<string> | undefined): void {
+    for (const { operator, pass } of this.#waiting) {
+      if (operators?.has(operator) === false) continue;
+      settle();
+      pass(streamTimeMs);
+    }
+  }
 }

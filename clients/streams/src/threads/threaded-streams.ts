@@ -9,12 +9,11 @@
 //
 // Runs on: main thread of other programs.
 
-import { MessageChannel, Worker } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
+import { MessageChannel, Worker } from "node:worker_threads";
 import type { Metric } from "../app/metrics.ts";
 import type { StreamsOptions, StreamsState } from "../app/streams.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { StreamThread, ThreadTask } from "./thread-messages.ts";
 
 export type ThreadedOptions = StreamsOptions & {
   readonly threads: number;
@@ -22,7 +21,7 @@ export type ThreadedOptions = StreamsOptions & {
   readonly onUncaughtError?: (error: Error) => "replace-thread" | "stop";
 };
 
-export type ThreadPorts = {
+type ThreadPorts = {
   /** What each thread begins with. */
   readonly entry: URL;
   /** Takes the state directory for this process. Its id is there, or made now. */
@@ -224,4 +223,33 @@ function startThread(ports: ThreadPorts, task: ThreadTask): Running {
     });
   });
   return { worker, control, ended };
+}
+
+// What the thread that started an application and its worker threads say to one another.
+//
+// Runs on: main thread, worker threads.
+
+
+/** What a worker thread is started with. */
+export type ThreadTask = {
+  /** The module with the topology, as a URL. */
+  readonly module: string;
+  /** What can be sent; functions come from the module. */
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly processId: string;
+  /** From 1 on. */
+  readonly thread: number;
+};
+
+/** A worker thread, as the one that started it sees it. */
+export interface StreamThread {
+  /** Resolves when its tasks are being worked on. */
+  start(): Promise<void>;
+  close(): Promise<void>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  state(): Promise<StreamsState>;
+  metrics(): Promise<Metric[]>;
+  /** Calls a function that the module exports under `questions`. */
+  ask(question: string, parameters: readonly unknown[]): Promise<unknown>;
 }

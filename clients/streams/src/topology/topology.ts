@@ -8,18 +8,9 @@
 
 import { checked, checkSerdes } from "../check-options.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import { describeTopology } from "./describe.ts";
-import { mermaidOf } from "./mermaid.ts";
-import type {
-  GlobalStore,
-  ProcessorNode,
-  RepartitionTopic,
-  SinkNode,
-  SourceNode,
-  TopologyNode,
-} from "./nodes.ts";
-import type { Subtopology } from "./subtopologies.ts";
-import { subtopologiesOf } from "./subtopologies.ts";
+import { describeTopology, mermaidOf } from "./describe.ts";
+import type { GlobalStore, ProcessorNode, RepartitionTopic, SinkNode, SourceNode, Subtopology, TopologyNode } from "./nodes.ts";
+import { subtopologiesOf } from "./nodes.ts";
 
 /** Who has forgotten to build one is told. */
 export function checkTopology(given: unknown): void {

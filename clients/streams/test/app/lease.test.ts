@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
-import type { Clock } from "../../src/app/lease.ts";
-import { Lease } from "../../src/app/lease.ts";
+import type { Clock } from "../../src/app/streams-producer.ts";
+import { Lease } from "../../src/app/streams-producer.ts";
 
 describe("the lease of a member's tasks", () => {
   let nowMs = 0;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LeftState } from "../../src/app/left-state.ts";
-import { MemoryStateDirectory } from "../../src/state/memory-back-end.ts";
+import { MemoryStateDirectory } from "../../src/state/backend.ts";
 
 test("the state of a task is removed ten minutes after the task has gone, and no sooner", () => {
   let nowMs = 0;

@@ -10,7 +10,7 @@ import { realRandom } from "../../../../protocol/src/adapters/random.ts";
 import { Streams, StreamsBuilder, text } from "../../src/index.ts";
 import type { ProcessorContext } from "../../src/index.ts";
 import { StreamsOver } from "../../src/app/streams.ts";
-import { MemoryStateDirectory } from "../../src/state/memory-back-end.ts";
+import { MemoryStateDirectory } from "../../src/state/backend.ts";
 import { Bench } from "./bench.ts";
 
 const serdes = { key: text, value: text };

@@ -3,13 +3,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { internalTopicsOf } from "../../src/app/internal-topics.ts";
-import { keptTimesOf, offsetMetadata, partitionTimeOf } from "../../src/app/offset-metadata.ts";
-import { offsetResets } from "../../src/app/offset-resets.ts";
-import { partitionCountsOf } from "../../src/app/partition-counts.ts";
-import { resolveSettings } from "../../src/app/settings.ts";
-import { TaskPlans } from "../../src/app/task-plan.ts";
-import { shareTasks } from "../../src/app/task-sharing.ts";
-import { transactionTimeoutOf } from "../../src/app/transaction-time.ts";
+import { keptTimesOf, offsetMetadata, partitionTimeOf } from "../../src/app/active-task.ts";
+import { offsetResets, resolveSettings, transactionTimeoutOf } from "../../src/app/settings.ts";
+import { partitionCountsOf, TaskPlans } from "../../src/app/task-plan.ts";
+import { shareTasks } from "../../src/app/task-assignor.ts";
 import { Streams, StreamsBuilder, text } from "../../src/index.ts";
 
 const serdes = { key: text, value: text };

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { Admin } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
-import { RepartitionPurge } from "../../src/app/repartition-purge.ts";
+import { RepartitionPurge } from "../../src/app/member.ts";
 import { repartitionTopicsOf } from "../../src/app/task-plan.ts";
 import { StreamsBuilder, text } from "../../src/index.ts";
 

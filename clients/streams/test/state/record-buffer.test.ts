@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "../../src/index.ts";
-import { MemoryBackEnd } from "../../src/state/memory-back-end.ts";
-import { recordBuffer } from "../../src/state/record-buffer.ts";
+import { MemoryBackEnd } from "../../src/state/backend.ts";
+import { recordBuffer } from "../../src/state/buffer-stores.ts";
 import { TaskState } from "../../src/state/task-state.ts";
 
 const definition = recordBuffer("b", { key: text, value: text });

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
 import { int64, text } from "../../src/serdes.ts";
-import type { ChangelogRecord } from "../../src/state/changelog-format.ts";
-import { suppressionStore } from "../../src/state/suppression-store.ts";
+import type { ChangelogRecord } from "../../src/state/store-definition.ts";
+import { suppressionStore } from "../../src/state/buffer-stores.ts";
 import { TaskState } from "../../src/state/task-state.ts";
 
 const held = suppressionStore("held", { key: text, value: int64 });

@@ -6,8 +6,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, mock, test } from "node:test";
-import type { StateBackEnd } from "../../src/state/back-end.ts";
-import type { KernelAt } from "../../src/state/disk/restore-note.ts";
+import type { StateBackEnd } from "../../src/state/backend.ts";
+import type { KernelAt } from "../../src/state/disk/sync-mode.ts";
 import { openStateDirectory } from "../../src/state/disk/state-directory.ts";
 
 let path: string;

@@ -4,12 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { bytes, int64, text } from "../../src/index.ts";
-import type { ChangelogRecord } from "../../src/state/changelog-format.ts";
-import { MemoryBackEnd } from "../../src/state/memory-back-end.ts";
-import type { StoreDefinition } from "../../src/state/store-definition.ts";
+import type { ChangelogRecord, StoreDefinition } from "../../src/state/store-definition.ts";
+import { MemoryBackEnd } from "../../src/state/backend.ts";
 import { TaskState } from "../../src/state/task-state.ts";
-import { keyOfVersion, timeOfVersion, versionKey } from "../../src/state/version-layout.ts";
-import { versionedStore } from "../../src/state/versioned-store.ts";
+import { keyOfVersion, timeOfVersion, versionedStore, versionKey } from "../../src/state/versioned-store.ts";
 
 function opened<S>(
   definition: StoreDefinition<S>,

@@ -6,10 +6,10 @@ import type { DatabaseSync } from "node:sqlite";
 import { loadSqlite, sqliteCodeOf, sqliteCodes } from "../../../../../protocol/src/base/sqlite.ts";
 import { wallMs } from "../../../../../protocol/src/base/timers.ts";
 import { StreamsError } from "../../streams-error.ts";
-import type { StateDirectory } from "../back-end.ts";
-import type { KernelAt } from "./restore-note.ts";
-import { NOTE_SUFFIX, RestoreNote } from "./restore-note.ts";
-import { SqliteBackEnd } from "./sqlite-back-end.ts";
+import type { StateDirectory } from "../backend.ts";
+import type { KernelAt } from "./sync-mode.ts";
+import { NOTE_SUFFIX, RestoreNote } from "./sync-mode.ts";
+import { SqliteBackEnd } from "./sqlite-backend.ts";
 
 const OWNER_FILE = "application.sqlite";
 const SUFFIX = ".sqlite";

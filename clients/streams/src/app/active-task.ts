@@ -1,0 +1,442 @@
+// A task that this process has been given: its stores are restored, then it runs, and it always knows how far it has come.
+// After a failure it begins anew from what was committed.
+
+import { readFetched } from "../../../node/src/fetched-records.ts";
+import type { HandedBatches } from "../../../node/src/group/assigned-reader.ts";
+import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
+import { keyOf } from "../../../node/src/group/topic-partition.ts";
+import type { Heard } from "../../../node/src/producer-batch.ts";
+import type { ChangelogRecord, StoreDefinition } from "../state/store-definition.ts";
+import { CountedReader, CountedWriter } from "../state/encoding.ts";
+import type { TaskState } from "../state/task-state.ts";
+import { StreamsError } from "../streams-error.ts";
+import type { PartitionQueue } from "../task/partition-queue.ts";
+import { Silence } from "../task/silence.ts";
+import { Task } from "../task/task.ts";
+import { hasChangelog } from "./internal-topics.ts";
+import type { Metric } from "./metrics.ts";
+import { metricsOf, storeMetrics, TaskCounts } from "./metrics.ts";
+import { stateSumOf, StoreReading } from "./store-reading.ts";
+import { openToRead } from "./stores-to-read.ts";
+import type { TaskInput, TaskPlan } from "./task-plan.ts";
+import { changelogOf } from "./task-plan.ts";
+import type { TaskWorld } from "./task-world.ts";
+
+const SAVE_AGAIN_MS = 1_000;
+
+type Input = TaskInput & {
+  readonly queue: PartitionQueue;
+  /** Behind everything that is or was in the queue. */
+  position: number | undefined;
+  /** Up to where there is something to read, as far as that is known. */
+  endOffset: number;
+  committed: number | undefined;
+};
+
+export type Committed = ReadonlyMap<string, OffsetToCommit>;
+
+export class LiveTask {
+  readonly plan: TaskPlan;
+  readonly #world: TaskWorld;
+  readonly #state: TaskState;
+  readonly #inputs = new Map<string, Input>();
+  /** Where the log was first read; what the group goes back to where nothing was committed. */
+  readonly #firstOffsets = new Map<string, number>();
+  /** Of the changelogs, behind what was written since the last commit. */
+  readonly #changelogOffsets = new Map<string, number>();
+  readonly #consumed = new Map<string, number>();
+  readonly #heard = new Map<string, Heard>();
+  readonly #reading: StoreReading;
+  readonly counts = new TaskCounts();
+  #task: Task | undefined;
+  #silence: Silence | undefined;
+  /** Since the last commit time has gone on without records, and somebody was told of it. */
+  #hasTimePassed = false;
+  #saveAtMs = 0;
+  /** Since when one of its partitions has had nothing to read. */
+  #idleSinceMs: number | undefined;
+  /** Something was done since the last commit. */
+  isDirty = false;
+
+  constructor(plan: TaskPlan, world: TaskWorld) {
+    this.plan = plan;
+    this.#world = world;
+    this.#state = world.openState(plan, (store, record) => this.#log(store, record));
+    this.#reading = new StoreReading(plan, this.#state, world, world.changelogs);
+  }
+
+  get running(): Task | undefined {
+    return this.#task;
+  }
+
+  // ------------------------------------------------------------ restore
+
+  /** `committed`: how far the group has come, before the ends of the changelogs are asked for. */
+  restore(committed: Committed, done: () => void, failed: (reason: unknown) => void): void {
+    this.#reading.restore(committed, done, failed);
+  }
+
+  /** How far the stores are in their changelogs: a sum of offsets. */
+  get stateSum(): number {
+    return stateSumOf(this.plan, this.#state);
+  }
+
+  /** Its stores have rows, and the group does not know what they were made of. */
+  hasForgotten(committed: Committed): boolean {
+    const { inputs, kept } = this.plan;
+    if (inputs.some((input) => committed.has(keyOf(input)))) return false;
+    return this.#state.hasRows(
+      kept.flatMap(({ name, input }) => (input === undefined ? name : [])),
+    );
+  }
+
+  /** All is restored. */
+  run(committed: Committed): void {
+    const before = this.plan.inputs.map((input) => committed.get(keyOf(input)));
+    const timesMs = before.map((each) => partitionTimeOf(each?.metadata));
+    const isFirstLife = before.every((each) => each === undefined);
+    const keptTimes = isFirstLife ? undefined : keptTimesOf(before.map((each) => each?.metadata));
+    const { topology } = this.#world;
+    const surroundings = this.#world.surroundingsOf(this, this.#state);
+    const streamTimeMs = Math.max(-1, ...timesMs);
+    const task = new Task(topology, this.plan.subtopology.nodes, {
+      ...surroundings,
+      streamTimeMs,
+      keptTimes,
+    });
+    this.plan.inputs.forEach((input, at) => {
+      const queue = task.addPartition(input.ownName, input.partition);
+      queue.resume(timesMs[at]!);
+      const offset = committed.get(keyOf(input))?.offset;
+      const endOffset = Infinity;
+      this.#inputs.set(keyOf(input), {
+        ...input,
+        queue,
+        position: undefined,
+        committed: offset,
+        endOffset,
+      });
+    });
+    this.#task = task;
+    const silentAfterMs = this.#world.silentAfterMs(this.plan);
+    this.#silence = new Silence(task, silentAfterMs, () => this.#world.monotonicMs());
+  }
+
+  // ------------------------------------------------------------ records
+
+  /** There is room for more records of this partition. */
+  takes(key: string): boolean {
+    const input = this.#inputs.get(key);
+    return input !== undefined && input.queue.size < this.#world.bufferedRecordsMax;
+  }
+
+  take({ parts, fetchOffset, nextOffset, endOffset, ...place }: HandedBatches): void {
+    const key = keyOf(place);
+    // Also where the task has gone back since: then it is read again from there.
+    if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, fetchOffset);
+    const input = this.#inputs.get(key);
+    if (input === undefined) return;
+    for (const { batches, aborted } of parts) {
+      const read = readFetched(batches, fetchOffset, aborted, true);
+      if (read.damaged) {
+        throw new StreamsError(
+          `${key} cannot be read at ${read.nextOffset}: its bytes are no records`,
+        );
+      }
+      input.queue.add(read.records);
+      const { topic } = input;
+      this.#consumed.set(topic, (this.#consumed.get(topic) ?? 0) + read.records.length);
+    }
+    input.position = nextOffset;
+    input.endOffset = endOffset;
+  }
+
+  /** There is nothing behind it at the moment. */
+  endsAt(key: string, endOffset: number): void {
+    const input = this.#inputs.get(key);
+    if (input?.endOffset === Infinity) input.endOffset = endOffset;
+  }
+
+  get hasWork(): boolean {
+    const task = this.#task;
+    if (task === undefined || !this.#state.hasRoom) return false;
+    return task.hasRecords && !task.isHeldUp && !this.#waitsForOthers();
+  }
+
+  /** Functions that take their time have records of this task. */
+  get waitsForCalls(): boolean {
+    return (this.#task?.callsUnderWay ?? 0) > 0;
+  }
+
+  finishCalls(): void {
+    if (this.#task?.finishCalls() === true) this.#hasWorked();
+  }
+
+  #hasWorked(): void {
+    this.isDirty = true;
+    this.#silence?.end();
+  }
+
+  /** Up to so many records; returns how many. */
+  process(max: number): number {
+    const task = this.#task;
+    if (task === undefined || !this.#hasRoom()) return 0;
+    let count = 0;
+    const { latenessMs } = task;
+    while (count < max && !task.isHeldUp && !this.#waitsForOthers() && task.processNext()) {
+      task.punctuateStreamTime();
+      count += 1;
+    }
+    this.counts.processed += count;
+    this.counts.latenessMs += task.latenessMs - latenessMs;
+    if (count > 0) this.#hasWorked();
+    return count;
+  }
+
+  punctuate(): void {
+    if (this.#task?.punctuateWallTime() === true) this.isDirty = true;
+  }
+
+  // ------------------------------------------------------------ silence
+
+  /** What time it is, if no record has come for so long that time goes on without, and something is due by then. */
+  get silentTimeMs(): number | undefined {
+    const task = this.#task;
+    if (task === undefined || task.hasRecords || this.waitsForCalls) return undefined;
+    return this.#silence?.dueTimeMs;
+  }
+
+  /** All records before this offset have been here. */
+  hasReached(key: string, offset: number): boolean {
+    const input = this.#inputs.get(key);
+    return input !== undefined && (this.#positionOf(input) ?? -1) >= offset;
+  }
+
+  passTime(streamTimeMs: number): void {
+    this.isDirty = true;
+    this.#hasTimePassed = true;
+    this.#task?.passTime(streamTimeMs);
+  }
+
+  #positionOf(input: Input): number | undefined {
+    return input.position ?? this.#world.positionOf(input);
+  }
+
+  /** The disk may have been full, and have room again. */
+  #hasRoom(): boolean {
+    if (this.#state.hasRoom) return true;
+    const nowMs = this.#world.monotonicMs();
+    if (nowMs < this.#saveAtMs) return false;
+    this.#saveAtMs = nowMs + SAVE_AGAIN_MS;
+    this.#state.save();
+    return this.#state.hasRoom;
+  }
+
+  /** Records are taken by their timestamps, so one that is still to be read may come before those that are there. */
+  #waitsForOthers(): boolean {
+    const { maxTaskIdleMs } = this.#world;
+    if (this.#inputs.size < 2 || maxTaskIdleMs < 0) return false;
+    let isOneEmpty = false;
+    for (const input of this.#inputs.values()) {
+      if (input.queue.size > 0) continue;
+      isOneEmpty = true;
+      const position = this.#positionOf(input) ?? -1;
+      if (position < input.endOffset) return true;
+    }
+    if (!isOneEmpty || maxTaskIdleMs === 0) {
+      this.#idleSinceMs = undefined;
+      return false;
+    }
+    const nowMs = this.#world.monotonicMs();
+    this.#idleSinceMs ??= nowMs;
+    return nowMs < this.#idleSinceMs + maxTaskIdleMs;
+  }
+
+  /** What was read and not committed is read again from there; undefined: nobody has read anything. */
+  beginningOf(key: string, committed: Committed): number | undefined {
+    return committed.get(key)?.offset ?? this.#firstOffsets.get(key);
+  }
+
+  // ------------------------------------------------------------ commits
+
+  /** What waits in caches goes on, and to the changelogs. */
+  flush(): void {
+    this.#task?.flush();
+    this.#state.flush();
+  }
+
+  offsets(): OffsetToCommit[] {
+    const keptTimes = this.#task?.keptTimes;
+    return [...this.#inputs.values()].flatMap((input) => {
+      const { topic, partition, queue, committed } = input;
+      const offset = reached(input) ?? committed;
+      const isNews = offset !== committed || this.#hasTimePassed;
+      if (offset === undefined || !isNews) return [];
+      return [{ topic, partition, offset, metadata: offsetMetadata(queue.takenTimeMs, keptTimes) }];
+    });
+  }
+
+  /** The group knows how far it has come: what was written counts. */
+  committed(): void {
+    const { topology } = this.#world;
+    for (const [store, source] of topology.sourceChangelogs) {
+      const input = [...this.#inputs.values()].find(({ ownName }) => ownName === source);
+      const offset = input && reached(input);
+      if (offset !== undefined) this.#changelogOffsets.set(store, offset);
+    }
+    this.#state.commit(this.#changelogOffsets);
+    this.#changelogOffsets.clear();
+    for (const input of this.#inputs.values()) input.committed = reached(input) ?? input.committed;
+    this.#hasTimePassed = false;
+    this.isDirty = false;
+  }
+
+  /** What the group knows of this task. */
+  get committedOffsets(): OffsetToCommit[] {
+    return [...this.#inputs.values()].flatMap(({ topic, partition, committed: offset }) =>
+      offset === undefined ? [] : [{ topic, partition, offset }],
+    );
+  }
+
+  /** What was done since the last commit never was. */
+  drop(): void {
+    this.#reading.stop();
+    try {
+      this.#task?.close();
+    } catch {
+      // What made it fail is known, or will come again.
+    }
+    this.#task = undefined;
+    this.#inputs.clear();
+    this.#changelogOffsets.clear();
+    this.#state.discard();
+    this.isDirty = false;
+  }
+
+  /** After a commit, or after `drop`. */
+  close(): void {
+    this.#reading.stop();
+    const task = this.#task;
+    this.#task = undefined;
+    this.#inputs.clear();
+    try {
+      task?.close();
+    } finally {
+      this.#state.close();
+    }
+  }
+
+  /** For those who ask from outside; undefined: the task has no such store, or does not run. */
+  store<S>(definition: StoreDefinition<S>): S | undefined {
+    const task = this.#task;
+    if (task === undefined || !this.plan.stores.some(({ name }) => name === definition.name))
+      return undefined;
+    return openToRead(definition, this.#state.rowsOf(definition), task.streamTimeMs);
+  }
+
+  metrics(threadId: string): Metric[] {
+    const own = this.counts.metrics(threadId, this.plan.id, this.#reading.recordsLeft);
+    const topics = [...this.#consumed].flatMap(([topic, count]) => {
+      const tags = { "thread-id": threadId, "task-id": this.plan.id, "topic-name": topic };
+      return metricsOf("stream-topic-metrics", tags, { "records-consumed-total": count });
+    });
+    return [...own, ...storeMetrics(threadId, this.plan.id, this.#state.usage), ...topics];
+  }
+
+  // ------------------------------------------------------------ changelogs
+
+  #log(store: string, { key, value, timestamp: ownMs }: ChangelogRecord): void {
+    const { topology, applicationId, sender } = this.#world;
+    const definition = topology.stores.get(store)!;
+    if (!hasChangelog(topology, definition)) return;
+    const { headers = [], isStampedWhenSent } = definition.changelog ?? {};
+    const timestamp = isStampedWhenSent === true ? otherThan(ownMs, this.#world.wallMs()) : ownMs;
+    const topic = changelogOf(applicationId, store);
+    const { partition } = this.plan;
+    sender.send({ topic, partition, key, value, timestamp, headers }, this.#heardOf(store));
+  }
+
+  #heardOf(store: string): Heard {
+    let heard = this.#heard.get(store);
+    if (heard === undefined) {
+      heard = this.#world.sender.hearing((offset, count) => {
+        const known = this.#changelogOffsets.get(store) ?? 0;
+        this.#changelogOffsets.set(store, Math.max(known, offset + count));
+      });
+      this.#heard.set(store, heard);
+    }
+    return heard;
+  }
+}
+
+function otherThan(ownMs: number, nowMs: number): number {
+  return nowMs === ownMs ? nowMs + 1 : nowMs;
+}
+
+/** Behind the last record that was processed; where nothing is left to do, behind what has no records, too. */
+function reached({ queue, position }: Input): number | undefined {
+  return queue.size === 0 ? (position ?? queue.nextOffset) : queue.nextOffset;
+}
+
+// What is committed beside an offset: the latest timestamp of the partition, so that a task knows what time it is when it
+// goes on elsewhere, and the times that its operators keep. In Java's format: a version, an int64, and if there are any such
+// times their number, then for each its name and an int64; as base64.
+
+
+type KeptTimes = ReadonlyMap<string, number>;
+
+const PLAIN = 1;
+const WITH_TIMES = 2;
+/** The version and the partition's time. */
+const LEAST_BYTES = 9;
+/** More is refused by a broker whose `offset.metadata.max.bytes` nobody has raised. */
+const LENGTH_MAX = 4096;
+
+export function offsetMetadata(partitionTimeMs: number, kept: KeptTimes = new Map()): string {
+  const plain = written(partitionTimeMs, new Map());
+  if (kept.size === 0) return plain;
+  const whole = written(partitionTimeMs, kept);
+  return whole.length > LENGTH_MAX ? plain : whole;
+}
+
+function written(partitionTimeMs: number, kept: KeptTimes): string {
+  const version = Uint8Array.of(kept.size === 0 ? PLAIN : WITH_TIMES);
+  const writer = new CountedWriter().raw(version).int64(partitionTimeMs);
+  if (kept.size > 0) writer.int32(kept.size);
+  for (const [name, timeMs] of kept) writer.counted(Buffer.from(name)).int64(timeMs);
+  return Buffer.from(writer.done()).toString("base64");
+}
+
+/** -1: nothing is known. Others may have written anything. */
+export function partitionTimeOf(metadata: string | undefined): number {
+  const read = Buffer.from(metadata ?? "", "base64");
+  if (read.length < LEAST_BYTES) return -1;
+  const timeMs = Number(read.readBigInt64BE(1));
+  return Number.isSafeInteger(timeMs) ? Math.max(-1, timeMs) : -1;
+}
+
+/** By what the operators call them: of several partitions the latest. */
+export function keptTimesOf(metadata: Iterable<string | undefined>): KeptTimes {
+  const latest = new Map<string, number>();
+  for (const each of metadata) {
+    for (const [name, timeMs] of timesIn(Buffer.from(each ?? "", "base64"))) {
+      latest.set(name, Math.max(timeMs, latest.get(name) ?? -1));
+    }
+  }
+  return latest;
+}
+
+function timesIn(read: Buffer): [name: string, timeMs: number][] {
+  if (read.length < LEAST_BYTES || read[0] !== WITH_TIMES) return [];
+  const times: [string, number][] = [];
+  try {
+    const reader = new CountedReader(read.subarray(LEAST_BYTES));
+    if (reader.isAtEnd) return [];
+    for (let left = reader.int32(); left > 0; left -= 1) {
+      times.push([Buffer.from(reader.bytes() ?? []).toString(), reader.int64()]);
+    }
+  } catch {
+    return [];
+  }
+  return times.filter(([, timeMs]) => Number.isSafeInteger(timeMs));
+}

@@ -1,0 +1,183 @@
+// What tasks write on its way to the producer: chooses the partition as Kafka's clients do, and asks for topics that only
+// functions have named.
+
+import { ClientError } from "../../../node/src/client-error.ts";
+import type { Cluster } from "../../../node/src/cluster.ts";
+import { partitionOfKey, StickyPartitions } from "../../../node/src/partitioner.ts";
+import type { Heard } from "../../../node/src/producer-batch.ts";
+import type { PartitionQueue } from "../../../node/src/producer-queue.ts";
+import { Producer } from "../../../node/src/producer.ts";
+import { nameOf } from "../../../node/src/record-input.ts";
+import { RecordRouter } from "../../../node/src/record-router.ts";
+import { StreamsError } from "../streams-error.ts";
+import type { Collector, OutgoingStreamRecord } from "../task/surroundings.ts";
+import type { Metric } from "./metrics.ts";
+import { metricsOf } from "./metrics.ts";
+import type { Outlet } from "./streams-producer.ts";
+
+/** Hears where records have come to lie: `count` in a row from `offset` on. */
+type Placed = (offset: number, count: number) => void;
+
+/** `queues`: as long as the producer is the same. */
+type Written = { queues: PartitionQueue[]; count: number };
+
+const ATTEMPTS_MAX = 10;
+/** As Java's `max.request.size`: one record alone may not be longer. */
+const RECORD_BYTES_MAX = 1024 * 1024;
+
+export class RecordSender implements Collector {
+  readonly #cluster: Cluster;
+  readonly #outlet: Outlet;
+  readonly #sticky = new StickyPartitions(0);
+  readonly #topics = new Map<string, Written>();
+  #producer: Producer | undefined;
+  readonly #later = new Map<string, OutgoingStreamRecord[]>();
+  readonly #heard: Heard;
+
+  constructor(cluster: Cluster, outlet: Outlet) {
+    this.#cluster = cluster;
+    this.#outlet = outlet;
+    this.#heard = this.hearing(() => {});
+  }
+
+  /** For records whose place somebody wants to know. */
+  hearing(placed: Placed): Heard {
+    return (delivery, count) => {
+      if (delivery.kind === "ok") {
+        placed(delivery.offset, count);
+        return this.#outlet.settle(undefined, count);
+      }
+      const failure = new ClientError(delivery.kind, delivery.code, "a record was not written");
+      this.#outlet.settle(failure, count);
+    };
+  }
+
+  partitionCount(topic: string): number {
+    const count = this.#cluster.topic(topic)?.partitions.size;
+    if (count !== undefined) return count;
+    this.#cluster.refresh([topic], () => {});
+    throw new StreamsError(
+      `nothing is known of the topic ${topic}: it has to be there before a partition of it can be chosen`,
+    );
+  }
+
+  send(record: OutgoingStreamRecord, heard: Heard = this.#heard): void {
+    const { topic, key, value } = record;
+    const length = (key?.byteLength ?? 0) + (value?.byteLength ?? 0);
+    if (length > RECORD_BYTES_MAX) {
+      throw new RangeError(
+        `a record for ${topic} has ${length} bytes, and ${RECORD_BYTES_MAX} is the most`,
+      );
+    }
+    const waiting = this.#later.get(topic);
+    if (waiting !== undefined) return void waiting.push(record);
+    const count = this.#cluster.topic(topic)?.partitions.size;
+    if (count === undefined) return this.#ask(record);
+    if (this.#outlet.expect(1)) this.#write(record, this.#partitionOf(record, count), heard);
+  }
+
+  #partitionOf(
+    { topic, partition, partitionBytes, key }: OutgoingStreamRecord,
+    count: number,
+  ): number {
+    if (partition !== undefined) return partition;
+    const bytes = partitionBytes ?? key;
+    if (bytes !== null) return partitionOfKey(bytes, count);
+    return this.#sticky.pick(
+      topic,
+      count,
+      (index) => this.#outlet.producer.isOpen(this.#queueOf(topic, index)),
+      (index) => this.#cluster.hasLeader(topic, index),
+    );
+  }
+
+  #write(
+    { topic, key, value, headers, timestamp }: OutgoingStreamRecord,
+    index: number,
+    heard: Heard,
+  ): void {
+    const queue = this.#queueOf(topic, index);
+    this.#topics.get(topic)!.count += 1;
+    this.#outlet.producer.write(queue, key, value, headers, timestamp, heard);
+  }
+
+  #queueOf(topic: string, index: number): PartitionQueue {
+    const { producer } = this.#outlet;
+    if (this.#producer !== producer) for (const each of this.#topics.values()) each.queues = [];
+    this.#producer = producer;
+    let written = this.#topics.get(topic);
+    if (written === undefined) this.#topics.set(topic, (written = { queues: [], count: 0 }));
+    return (written.queues[index] ??= producer.queueOf(topic, index));
+  }
+
+  metrics(threadId: string): Metric[] {
+    return [...this.#topics].flatMap(([topic, { count }]) => {
+      const tags = { "thread-id": threadId, "topic-name": topic };
+      return metricsOf("stream-topic-metrics", tags, { "records-produced-total": count });
+    });
+  }
+
+  // ------------------------------------------------------------ topics that nobody has asked for
+
+  #ask(first: OutgoingStreamRecord): void {
+    const { topic } = first;
+    // A commit waits for them.
+    if (!this.#outlet.expect(1)) return;
+    const waiting = [first];
+    this.#later.set(topic, waiting);
+    this.#learn(topic, 1, (count) => {
+      this.#later.delete(topic);
+      if (count === undefined) {
+        const failure = new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", topic);
+        return this.#outlet.settle(failure, 1);
+      }
+      for (const record of waiting) this.send(record);
+      this.#outlet.settle(undefined, 1);
+    });
+  }
+
+  #learn(topic: string, attempt: number, done: (count: number | undefined) => void): void {
+    this.#cluster.refresh([topic], () => {
+      const count = this.#cluster.topic(topic)?.partitions.size;
+      const isOver = attempt >= ATTEMPTS_MAX || this.#cluster.isClosed;
+      if (count !== undefined || isOver) return done(count);
+      this.#cluster.backOff(attempt, () => this.#learn(topic, attempt + 1, done));
+    });
+  }
+}
+
+// The dead letter of a record that has stopped the application: it leaves when everything else that was not committed has
+// been given up, and outside of any transaction.
+
+
+export class LastLetters {
+  readonly #cluster: Cluster;
+  readonly #warn: (sentence: string) => void;
+  readonly #letters: OutgoingStreamRecord[] = [];
+
+  constructor(cluster: Cluster, warn: (sentence: string) => void) {
+    this.#cluster = cluster;
+    this.#warn = warn;
+  }
+
+  keep(letter: OutgoingStreamRecord): void {
+    this.#letters.push(letter);
+  }
+
+  /** `done`: whatever came of it. */
+  send(done: () => void): void {
+    const letters = this.#letters.splice(0);
+    let left = letters.length;
+    if (left === 0) return done();
+    const router = new RecordRouter(this.#cluster, new Producer(this.#cluster));
+    for (const { topic, timestamp: timestampMs, key, value, headers } of letters) {
+      router.send(topic, { key, value, headers, timestampMs }, (delivery) => {
+        if (delivery.kind !== "ok") {
+          this.#warn(`a record that failed is not in ${topic}: ${nameOf(delivery.code)}`);
+        }
+        left -= 1;
+        if (left === 0) done();
+      });
+    }
+  }
+}

@@ -1,0 +1,169 @@
+// Puts rows into the store of a table, and tells those behind it what has changed.
+
+import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
+import type { KeyValueStore } from "../state/key-value-store.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
+import type { VersionedStoreDefinition } from "../state/versioned-store.ts";
+import { isVersioned } from "../state/versioned-store.ts";
+import type { TableReader, TableView } from "./table-view.ts";
+
+interface TableWriter<K, V> {
+  /** `null` deletes. */
+  write(row: StreamRecord<K, V | null>): void;
+}
+
+/** `skipsAbsent`: who deletes a row that is not there tells nobody. */
+function tableWriter<K, V>(
+  context: OperatorContext<K, Change<V>>,
+  definition: StoreDefinition<KeyValueStore<K, V>>,
+  skipsAbsent = false,
+): TableWriter<K, V> {
+  if (isVersioned(definition)) return versionWriter(context, definition);
+  const store = context.store(definition);
+  const updates = context.updates<V>(true, definition);
+  return {
+    write({ key, value: newValue, timestamp, headers }) {
+      const oldValue = store.get(key)?.value ?? null;
+      if (skipsAbsent && newValue === null && oldValue === null) return;
+      store.put(key, newValue, timestamp);
+      updates.forward({ key, value: { newValue, oldValue }, timestamp, headers });
+    },
+  };
+}
+
+function versionWriter<K, V>(
+  context: OperatorContext<K, Change<V>>,
+  definition: VersionedStoreDefinition<K, V>,
+): TableWriter<K, V> {
+  const store = context.store(definition);
+  return {
+    write({ key, value: newValue, timestamp, headers }) {
+      if (store.isTooOld(timestamp)) return context.drop("it is older than the table's history");
+      const newest = store.newest(key);
+      store.put(key, newValue, timestamp);
+      const value: Change<V> =
+        newest !== undefined && newest.timestamp > timestamp
+          ? { newValue, oldValue: null, isOutOfOrder: true }
+          : { newValue, oldValue: newest?.value ?? null };
+      context.forward({ key, value, timestamp, headers });
+    },
+  };
+}
+
+// Where tables begin: each record is an update of the row with its key.
+
+
+export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
+  readonly #store: StoreDefinition<KeyValueStore<K, V>> | undefined;
+  #context!: OperatorContext<K, Change<V>>;
+  #writer: TableWriter<K, V> | undefined;
+
+  /** Without a store for tables whose rows nobody looks up. */
+  constructor(store: StoreDefinition<KeyValueStore<K, V>> | undefined) {
+    this.#store = store;
+  }
+
+  init(context: OperatorContext<K, Change<V>>): void {
+    this.#context = context;
+    this.#writer = this.#store && tableWriter(context, this.#store);
+  }
+
+  process(record: StreamRecord<K, V>): void {
+    if (record.key === null) return this.#context.drop("it has no key");
+    if (this.#writer !== undefined) return this.#writer.write(record);
+    const { key, value, timestamp, headers } = record;
+    this.#context.forward({ key, value: { newValue: value, oldValue: null }, timestamp, headers });
+  }
+}
+
+// A table that is made row by row of another one: filtered, mapped, transformed.
+
+
+/** `null` for no row, on both sides. */
+export type RowMapper<K, V, V2> = (key: K, value: V | null) => V2 | null;
+
+type TableMappingOptions<K, V, V2> = {
+  readonly open: (context: OperatorContext) => RowMapper<K, V, V2>;
+  /** Where its rows are kept, if they are. */
+  readonly store: StoreDefinition<KeyValueStore<K, V2>> | undefined;
+  readonly tellsOldValues: boolean;
+  /** An update that neither had a row before nor has one now goes no further. */
+  readonly skipsAbsent: boolean;
+};
+
+export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change<V2>> {
+  readonly #options: TableMappingOptions<K, V, V2>;
+  #context!: OperatorContext<K, Change<V2>>;
+  #map!: RowMapper<K, V, V2>;
+  #writer: TableWriter<K, V2> | undefined;
+
+  constructor(options: TableMappingOptions<K, V, V2>) {
+    this.#options = options;
+  }
+
+  init(context: OperatorContext<K, Change<V2>>): void {
+    const { open, store, skipsAbsent } = this.#options;
+    this.#context = context;
+    this.#map = open(context);
+    this.#writer = store && tableWriter(context, store, skipsAbsent);
+  }
+
+  process({ key, value: change, timestamp, headers }: StreamRecord<K, Change<V>>): void {
+    const newValue = this.#map(key, change.newValue);
+    if (this.#writer !== undefined) {
+      return this.#writer.write({ key, value: newValue, timestamp, headers });
+    }
+    const { tellsOldValues, skipsAbsent } = this.#options;
+    const oldValue = tellsOldValues ? this.#map(key, change.oldValue) : null;
+    if (skipsAbsent && newValue === null && oldValue === null) return;
+    const value: Change<V2> = change.isOutOfOrder
+      ? { newValue, oldValue, isOutOfOrder: true }
+      : { newValue, oldValue };
+    this.#context.forward({ key, value, timestamp, headers });
+  }
+}
+
+// One side of a join of two tables: each of its updates looks up the other side's row of the same key. The other side has
+// such an operator, too.
+
+
+type TableJoinOptions<K, V, V2, VOut> = {
+  readonly other: TableView<K, V2>;
+  /** `null`: there is no joined row. */
+  readonly join: (own: V | null, other: V2 | null, key: K) => VOut | null;
+  /** Without a row on the other side there is nothing to say. */
+  readonly needsOther: boolean;
+  readonly tellsOldValues: () => boolean;
+};
+
+export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Change<VOut>> {
+  readonly #options: TableJoinOptions<K, V, V2, VOut>;
+  readonly #tellsOldValues: boolean;
+  #context!: OperatorContext<K, Change<VOut>>;
+  #other!: TableReader<K, V2>;
+
+  constructor(options: TableJoinOptions<K, V, V2, VOut>) {
+    this.#options = options;
+    this.#tellsOldValues = options.tellsOldValues();
+  }
+
+  init(context: OperatorContext<K, Change<VOut>>): void {
+    this.#context = context;
+    this.#other = this.#options.other.open(context);
+  }
+
+  process({ key, value: change, timestamp, headers }: StreamRecord<K, Change<V>>): void {
+    if (change.isOutOfOrder) return this.#context.drop("the table has a later value of its key");
+    const { join, needsOther } = this.#options;
+    // Not what the other side has by now: updates that wait in its cache come later, and need to know what they change.
+    const row = this.#other.told(key);
+    const other = row === undefined ? null : row.value;
+    if (other === null && (needsOther || (change.newValue === null && change.oldValue === null))) {
+      return;
+    }
+    const newValue = join(change.newValue, other, key);
+    const oldValue = this.#tellsOldValues ? join(change.oldValue, other, key) : null;
+    const latestMs = row === undefined ? timestamp : Math.max(timestamp, row.timestamp);
+    this.#context.forward({ key, value: { newValue, oldValue }, timestamp: latestMs, headers });
+  }
+}

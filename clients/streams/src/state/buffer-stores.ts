@@ -1,0 +1,315 @@
+// An update of a table, or a record, that is held back, with where it came from: the bytes that Kafka Streams has in the
+// changelogs of its buffers.
+
+import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
+import type { Change, RecordPlace, StreamRecord } from "../processor.ts";
+import type { Serde } from "../serdes.ts";
+import { CountedReader, CountedWriter, readTime, readUint32, textOf, TIME_BYTES, writeTime, writeUint32 } from "./encoding.ts";
+import type { KeyLayout, Row, Rows, StoreDefinition } from "./store-definition.ts";
+
+type HeldUpdate = {
+  readonly timestamp: number;
+  readonly place: RecordPlace | undefined;
+  readonly headers: StreamRecord["headers"];
+  /** What went on last of this key; before that, what its aggregate began with, where Kafka Streams writes that. */
+  readonly sentValue: Uint8Array | null;
+  /** Something has gone on. */
+  readonly wasSent: boolean;
+  readonly oldValue: Uint8Array | null;
+  readonly newValue: Uint8Array | null;
+  /** From when on it is held. */
+  readonly timeMs: number;
+};
+
+/** Instead of the old value's length: it equals the one that went on last. */
+const SAME = -2;
+/** Behind the rest, where Kafka Streams no longer looks: the value has been sent. */
+const SENT = Uint8Array.of(1);
+
+function writtenUpdate(update: HeldUpdate): Uint8Array {
+  const { timestamp, place, headers, sentValue, oldValue, newValue, timeMs } = update;
+  const { topic = "", partition = -1, offset = -1 } = place ?? {};
+  const writer = new CountedWriter().int64(timestamp).int64(offset).counted(Buffer.from(topic));
+  writer.int32(partition).headers(headers).counted(sentValue);
+  const isSame =
+    oldValue !== null && sentValue !== null && Buffer.compare(oldValue, sentValue) === 0;
+  if (isSame) writer.int32(SAME);
+  else writer.counted(oldValue);
+  writer.counted(newValue).int64(timeMs);
+  return (update.wasSent ? writer.raw(SENT) : writer).done();
+}
+
+function readUpdate(row: Uint8Array): HeldUpdate {
+  const reader = new CountedReader(row);
+  const [timestamp, offset] = [reader.int64(), reader.int64()];
+  const place = {
+    topic: Buffer.from(reader.bytes() ?? []).toString(),
+    partition: reader.int32(),
+    offset,
+  };
+  const headers = reader.headers();
+  const sentValue = reader.bytes();
+  const old = reader.counted();
+  const oldValue = old === SAME ? sentValue : typeof old === "number" ? null : old;
+  const newValue = reader.bytes();
+  const timeMs = reader.int64();
+  const wasSent = !reader.isAtEnd;
+  return { timestamp, place, headers, sentValue, wasSent, oldValue, newValue, timeMs };
+}
+
+function timestampOfUpdate(row: Uint8Array): number {
+  return readTime(row, 0);
+}
+
+/**
+ * Rows were once written without the mark, and no value that an aggregate began with. Their records are told by their
+ * timestamps: those of the updates.
+ */
+function withMark(row: Uint8Array, writtenMs: number): Uint8Array {
+  if (timestampOfUpdate(row) !== writtenMs) return row;
+  const { sentValue, wasSent } = readUpdate(row);
+  return sentValue === null || wasSent ? row : Buffer.concat([row, SENT]);
+}
+
+// The latest update of each key that is held back, in the order in which they may go on. The order is in memory, and made
+// anew from the rows when a task starts.
+
+
+type Update<K, V> = StreamRecord<K, Change<V>>;
+
+export interface SuppressionStore<K, V> {
+  /** How many keys are held back, and in how many bytes. */
+  readonly size: number;
+  readonly byteLength: number;
+  /** The time by which the first one is in order; undefined: there is none. */
+  readonly firstMs: number | undefined;
+  /** The latest timestamp of an update; -1 before the first. */
+  readonly recordTimeMs: number;
+  /** A key that is held back already keeps its turn. `initial`: what a row is taken to have been before it was there. */
+  hold(
+    timeMs: number,
+    update: Update<K, V>,
+    place: RecordPlace | undefined,
+    initial?: () => V,
+  ): void;
+  takeFirst(): Update<K, V> | undefined;
+  /** What those who got the last update of this key know; undefined: it is not held back. */
+  sentValueOf(key: K): { readonly value: V | null } | undefined;
+}
+
+type Serdes<K, V> = { readonly key: Serde<K>; readonly value: Serde<V> };
+
+/** Kafka Streams' mark for the third version of such rows. */
+const VERSION = { key: "v", value: Uint8Array.of(3) };
+
+const layout: KeyLayout = {
+  rowOrder: "sent values are marked",
+  rowKey: (key) => key,
+  changelogKey: (key) => key,
+  rowValue: (value, timestamp) => value && withMark(value, timestamp),
+  rowTimestamp: (value) => (value === null ? -1 : timestampOfUpdate(value)),
+};
+
+export function suppressionStore<K, V>(
+  name: string,
+  serdes: Serdes<K, V>,
+): StoreDefinition<SuppressionStore<K, V>> {
+  return {
+    name,
+    changelog: { cleanupPolicy: "compact", isStampedWhenSent: true, headers: [VERSION] },
+    layout,
+    open: ({ rows }) => new SuppressedRows(rows, serdes),
+  };
+}
+
+type Turn = { readonly timeMs: number; readonly id: string; readonly key: Uint8Array };
+
+class SuppressedRows<K, V> implements SuppressionStore<K, V> {
+  readonly #rows: Rows;
+  readonly #serdes: Serdes<K, V>;
+  readonly #turns = new OrderedHeap<Turn>((a, b) =>
+    a.timeMs === b.timeMs ? a.id < b.id : a.timeMs < b.timeMs,
+  );
+  byteLength = 0;
+
+  constructor(rows: Rows, serdes: Serdes<K, V>) {
+    this.#rows = rows;
+    this.#serdes = serdes;
+    for (const row of rows.range({})) this.#add(row.key, readUpdate(row.value).timeMs, row);
+  }
+
+  get size(): number {
+    return this.#turns.size;
+  }
+
+  get firstMs(): number | undefined {
+    return this.#turns.peek()?.timeMs;
+  }
+
+  get recordTimeMs(): number {
+    return this.#rows.latestMs;
+  }
+
+  hold(
+    timeMs: number,
+    update: Update<K, V>,
+    place: RecordPlace | undefined,
+    initial?: () => V,
+  ): void {
+    const { timestamp, headers } = update;
+    const key = this.#serdes.key.serialize(update.key);
+    const before = this.#rows.get(key);
+    const held = before && readUpdate(before.value);
+    const wasThere = held !== undefined || update.value.oldValue !== null;
+    const oldValue = this.#bytesOf(wasThere ? update.value.oldValue : (initial?.() ?? null));
+    const newValue = this.#bytesOf(update.value.newValue);
+    const { sentValue, wasSent } = held ?? { sentValue: oldValue, wasSent: wasThere };
+    const value = writtenUpdate({
+      ...{ timestamp, place, headers, sentValue, wasSent, oldValue, newValue },
+      timeMs: held?.timeMs ?? timeMs,
+    });
+    this.#rows.put(key, value, timestamp);
+    if (before === undefined) this.#add(key, timeMs, { key, value });
+    else this.byteLength += value.byteLength - before.value.byteLength;
+  }
+
+  takeFirst(): Update<K, V> | undefined {
+    const turn = this.#turns.pop();
+    if (turn === undefined) return undefined;
+    const row = this.#rows.get(turn.key)!;
+    this.byteLength -= sizeOf(row);
+    this.#rows.put(turn.key, null, this.#rows.latestMs);
+    const held = readUpdate(row.value);
+    const { timestamp, headers } = held;
+    // Those behind it have never heard of the values in between.
+    const change = { newValue: this.#valueOf(held.newValue), oldValue: this.#sentValueOf(held) };
+    return { key: this.#serdes.key.deserialize(turn.key), value: change, timestamp, headers };
+  }
+
+  sentValueOf(key: K): { readonly value: V | null } | undefined {
+    const row = this.#rows.get(this.#serdes.key.serialize(key));
+    return row && { value: this.#sentValueOf(readUpdate(row.value)) };
+  }
+
+  #sentValueOf({ sentValue, wasSent }: HeldUpdate): V | null {
+    return wasSent ? this.#valueOf(sentValue) : null;
+  }
+
+  #add(key: Uint8Array, timeMs: number, row: Pick<Row, "key" | "value">): void {
+    this.#turns.push({ timeMs, id: textOf(key), key });
+    this.byteLength += sizeOf(row);
+  }
+
+  #bytesOf(value: V | null): Uint8Array | null {
+    return value === null ? null : this.#serdes.value.serialize(value);
+  }
+
+  #valueOf(bytes: Uint8Array | null): V | null {
+    return bytes === null ? null : this.#serdes.value.deserialize(bytes);
+  }
+}
+
+function sizeOf({ key, value }: Pick<Row, "key" | "value">): number {
+  return key.byteLength + value.byteLength;
+}
+
+// Records of a stream that wait, in the order of their timestamps. Rows as Kafka Streams has them in the changelogs of such
+// buffers.
+
+
+export interface RecordBuffer<K, V> {
+  /** The latest timestamp of a record that has been here; -1 before the first. */
+  readonly latestMs: number;
+  /** The timestamp of the first one; Infinity: there is none. */
+  readonly firstMs: number;
+  add(record: StreamRecord<K, V>, place: RecordPlace | undefined): void;
+  /** Those up to this time, which are taken out. `latestMs`: what time it is, if no record has said so. */
+  take(untilMs: number, latestMs?: number): StreamRecord<K, V>[];
+}
+
+export function recordBuffer<K, V>(
+  name: string,
+  serdes: Serdes<K, V>,
+): StoreDefinition<RecordBuffer<K, V>> {
+  return {
+    name,
+    changelog: { cleanupPolicy: "compact" },
+    open: ({ rows }) => new BufferedRecords(rows, serdes),
+  };
+}
+
+/** A zero, the timestamp, the key, and a number that tells equal ones apart. */
+const KEY_AT = 1 + TIME_BYTES;
+const NUMBER_BYTES = 4;
+
+class BufferedRecords<K, V> implements RecordBuffer<K, V> {
+  readonly #rows: Rows;
+  readonly #serdes: Serdes<K, V>;
+  #count = 0;
+  firstMs = Infinity;
+
+  constructor(rows: Rows, serdes: Serdes<K, V>) {
+    this.#rows = rows;
+    this.#serdes = serdes;
+    for (const { key } of rows.range({})) {
+      this.firstMs = Math.min(this.firstMs, readTime(key, 1));
+      this.#count = Math.max(this.#count, readUint32(key, key.byteLength - NUMBER_BYTES));
+    }
+  }
+
+  get latestMs(): number {
+    return this.#rows.latestMs;
+  }
+
+  add(
+    { key, value, timestamp, headers }: StreamRecord<K, V>,
+    place: RecordPlace | undefined,
+  ): void {
+    this.#count = (this.#count + 1) >>> 0;
+    const newValue = this.#serdes.value.serialize(value);
+    const held = {
+      timestamp,
+      place,
+      headers,
+      sentValue: null,
+      wasSent: false,
+      oldValue: null,
+      newValue,
+      timeMs: 0,
+    };
+    const written = this.#serdes.key.serialize(key);
+    const rowKey = Buffer.alloc(KEY_AT + written.byteLength + NUMBER_BYTES);
+    writeTime(rowKey, 1, timestamp);
+    rowKey.set(written, KEY_AT);
+    writeUint32(rowKey, rowKey.byteLength - NUMBER_BYTES, this.#count);
+    this.#rows.put(rowKey, writtenUpdate(held), timestamp);
+    this.firstMs = Math.min(this.firstMs, timestamp);
+  }
+
+  take(untilMs: number, latestMs = this.latestMs): StreamRecord<K, V>[] {
+    if (this.firstMs > untilMs) return [];
+    const taken: Row[] = [];
+    this.firstMs = Infinity;
+    for (const row of this.#rows.range({})) {
+      const timeMs = readTime(row.key, 1);
+      if (timeMs > untilMs) {
+        this.firstMs = timeMs;
+        break;
+      }
+      taken.push(row);
+    }
+    for (const { key } of taken) this.#rows.put(key, null, latestMs);
+    return taken.map((row) => this.#read(row));
+  }
+
+  #read({ key, value }: Row): StreamRecord<K, V> {
+    const { timestamp, headers, newValue } = readUpdate(value);
+    const written = key.subarray(KEY_AT, key.byteLength - NUMBER_BYTES);
+    return {
+      key: this.#serdes.key.deserialize(written),
+      value: this.#serdes.value.deserialize(newValue ?? new Uint8Array()),
+      timestamp,
+      headers,
+    };
+  }
+}

@@ -1,0 +1,263 @@
+// A task's state in a file of its own, written by the SQLite that is part of Node.js. A commit is one transaction. It is not
+// synced: after a power cut the file is as of one of the last commits, and the changelogs have the rest. While much is
+// restored (sync-mode.ts), a power cut costs the file.
+
+import type { DatabaseSync, StatementSync } from "node:sqlite";
+import type { Outcome } from "../../../../../protocol/src/base/outcome.ts";
+import { failure, success } from "../../../../../protocol/src/base/outcome.ts";
+import { sqliteCodeOf, sqliteCodes } from "../../../../../protocol/src/base/sqlite.ts";
+import type { StateBackEnd, StateBatch, StoreChanges, StoredRows, StoredValue } from "../backend.ts";
+import type { KeptValue } from "../encoding.ts";
+import { bytesOf, keptBytes, keptValue, storedValue, textOf } from "../encoding.ts";
+import type { TextRange } from "../sorted-map.ts";
+import { EVERYTHING } from "../write-buffer.ts";
+import type { RestoreNote } from "./sync-mode.ts";
+import { SyncMode } from "./sync-mode.ts";
+
+type SqliteBackEndOptions = {
+  /** Left out: the file is synced while it is restored, too. */
+  readonly note?: RestoreNote;
+  readonly idleMs?: number | undefined;
+  readonly closed?: () => void;
+};
+
+export class SqliteBackEnd implements StateBackEnd {
+  readonly #database: DatabaseSync;
+  readonly #recentBytesMax: number;
+  readonly #closed: (() => void) | undefined;
+  readonly #syncMode: SyncMode;
+  readonly #rows = new Map<string, SqliteRows>();
+  #isRestoring = false;
+  readonly idleMs: number | undefined;
+
+  /** Throws where the file is in use, or damaged. */
+  constructor(
+    database: DatabaseSync,
+    recentBytesMax: number,
+    { note, idleMs, closed }: SqliteBackEndOptions = {},
+  ) {
+    this.idleMs = idleMs;
+    this.#closed = closed;
+    this.#database = database;
+    this.#recentBytesMax = recentBytesMax;
+    database.exec("PRAGMA locking_mode = EXCLUSIVE");
+    this.#syncMode = new SyncMode(database, note);
+    database.exec(`
+      CREATE TABLE IF NOT EXISTS stores (id INTEGER PRIMARY KEY, name TEXT UNIQUE NOT NULL);
+      CREATE TABLE IF NOT EXISTS header (id INTEGER PRIMARY KEY, text TEXT NOT NULL);
+    `);
+  }
+
+  get header(): string | undefined {
+    const row = this.#database.prepare("SELECT text FROM header").get();
+    return row && String(row["text"]);
+  }
+
+  rowsOf(store: string): SqliteRows {
+    let rows = this.#rows.get(store);
+    if (rows === undefined) {
+      const table = `rows${this.#idOf(store)}`;
+      rows = new SqliteRows(this.#database, table, this.#recentBytesMax);
+      this.#rows.set(store, rows);
+    }
+    return rows;
+  }
+
+  #idOf(store: string): number {
+    this.#database.prepare("INSERT OR IGNORE INTO stores (name) VALUES (?)").run(store);
+    const row = this.#database.prepare("SELECT id FROM stores WHERE name = ?").get(store);
+    return Number(row?.["id"]);
+  }
+
+  commit({ stores, header }: StateBatch): Outcome<void> {
+    const database = this.#database;
+    try {
+      // Tables that are missing are made before, or they would go when the rest fails.
+      for (const { store } of stores) this.rowsOf(store);
+      database.exec("BEGIN");
+      for (const changes of stores) this.rowsOf(changes.store).write(changes);
+      database.prepare("INSERT OR REPLACE INTO header (id, text) VALUES (1, ?)").run(header);
+      database.exec("COMMIT");
+    } catch (error) {
+      this.#rollBack();
+      return faultOf(error);
+    }
+    for (const changes of stores) {
+      const rows = this.rowsOf(changes.store);
+      // Nobody reads what is restored, until all is there.
+      if (this.#isRestoring) rows.forgetRecent();
+      else rows.written(changes);
+    }
+    this.#syncMode.committed();
+    return success(undefined);
+  }
+
+  beginRestore(): void {
+    this.#isRestoring = true;
+    this.#syncMode.relax();
+  }
+
+  endRestore(): void {
+    this.#isRestoring = false;
+    this.#syncMode.tighten();
+  }
+
+  #rollBack(): void {
+    try {
+      this.#database.exec("ROLLBACK");
+    } catch {
+      // SQLite has done so itself.
+    }
+  }
+
+  /** Safe to call more than once. */
+  close(): void {
+    if (!this.#database.isOpen) return;
+    this.#syncMode.close();
+    this.#closed?.();
+  }
+}
+
+function faultOf(error: unknown): Outcome<never> {
+  const code = sqliteCodeOf(error);
+  const told = error instanceof Error ? error.message : String(error);
+  if (code === sqliteCodes.full) return failure("ENOSPC", "the disk is full");
+  if (code === sqliteCodes.corrupt) return failure("corrupt", told);
+  if (code !== undefined) return failure("EIO", told);
+  throw error;
+}
+
+// The rows of one store in its table, with those in memory that were in use lately.
+
+
+const NO_KEY = new Uint8Array(0);
+
+class SqliteRows implements StoredRows {
+  readonly #recent: RecentRows;
+  readonly #get: StatementSync;
+  readonly #put: StatementSync;
+  readonly #delete: StatementSync;
+  readonly #deleteBelow: StatementSync;
+  readonly #deleteAll: StatementSync;
+  readonly #ranges: Readonly<Record<"up" | "upTo" | "down" | "downTo", StatementSync>>;
+
+  /** `table`: its name, which needs no quotes. */
+  constructor(database: DatabaseSync, table: string, recentBytesMax: number) {
+    this.#recent = new RecentRows(recentBytesMax);
+    const prepare = (sql: string): StatementSync => database.prepare(sql);
+    // Keys have an index of their own, so that new rows lie one behind the other, however large they are.
+    database.exec(`CREATE TABLE IF NOT EXISTS ${table} (
+      key BLOB PRIMARY KEY NOT NULL, timestamp INTEGER NOT NULL, value BLOB NOT NULL)`);
+    this.#get = prepare(`SELECT timestamp, value FROM ${table} WHERE key = ?`);
+    this.#put = prepare(`INSERT INTO ${table} (key, timestamp, value) VALUES (?, ?, ?)
+      ON CONFLICT DO UPDATE SET timestamp = excluded.timestamp, value = excluded.value`);
+    this.#delete = prepare(`DELETE FROM ${table} WHERE key = ?`);
+    this.#deleteBelow = prepare(`DELETE FROM ${table} WHERE key < ?`);
+    this.#deleteAll = prepare(`DELETE FROM ${table}`);
+    const select = `SELECT key, timestamp, value FROM ${table} WHERE key >= ?`;
+    this.#ranges = {
+      up: prepare(`${select} ORDER BY key LIMIT ?`),
+      upTo: prepare(`${select} AND key < ? ORDER BY key LIMIT ?`),
+      down: prepare(`${select} ORDER BY key DESC LIMIT ?`),
+      downTo: prepare(`${select} AND key < ? ORDER BY key DESC LIMIT ?`),
+    };
+  }
+
+  get(key: string): StoredValue | undefined {
+    const recent = this.#recent.get(key);
+    if (recent !== undefined) return recent;
+    const row = this.#get.get(bytesOf(key));
+    if (row === undefined) return undefined;
+    const value = row["value"] as Uint8Array;
+    const timestamp = Number(row["timestamp"]);
+    this.#recent.set(key, value, timestamp);
+    return { value, timestamp };
+  }
+
+  range({ from, to, isDescending }: TextRange, countMax: number): [string, StoredValue][] {
+    const first = from === undefined ? NO_KEY : bytesOf(from);
+    const { up, upTo, down, downTo } = this.#ranges;
+    const rows =
+      to === undefined
+        ? (isDescending ? down : up).all(first, countMax)
+        : (isDescending ? downTo : upTo).all(first, bytesOf(to), countMax);
+    return rows.map(({ key, value, timestamp }) => [
+      textOf(key as Uint8Array),
+      { value: value as Uint8Array, timestamp: Number(timestamp) },
+    ]);
+  }
+
+  /** Within a transaction. */
+  write({ goneBelow, written }: StoreChanges): void {
+    if (goneBelow === EVERYTHING) this.#deleteAll.run();
+    else if (goneBelow !== "") this.#deleteBelow.run(bytesOf(goneBelow));
+    const rows = new Map(written);
+    // Neighbours lie in one page of the index.
+    for (const key of [...rows.keys()].sort()) {
+      const { value, timestamp } = rows.get(key)!;
+      if (value === null) this.#delete.run(bytesOf(key));
+      else this.#put.run(bytesOf(key), timestamp, value);
+    }
+  }
+
+  forgetRecent(): void {
+    this.#recent.clear();
+  }
+
+  /** The transaction has ended well. */
+  written({ goneBelow, written }: StoreChanges): void {
+    if (goneBelow !== "") this.#recent.clear();
+    for (const [key, { value, timestamp }] of written) {
+      if (value === null) this.#recent.delete(key);
+      else this.#recent.set(key, value, timestamp);
+    }
+  }
+}
+
+// Rows that were read or written lately, so that a slower store is not asked again. Two halves: what is used moves to the
+// younger one, and when that is full the older one is let go as a whole.
+
+
+class RecentRows {
+  readonly #halfBytesMax: number;
+  #young = new Map<string, KeptValue>();
+  #old = new Map<string, KeptValue>();
+  #youngBytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#halfBytesMax = bytesMax / 2;
+  }
+
+  get(key: string): StoredValue | undefined {
+    const young = this.#young.get(key);
+    if (young !== undefined) return storedValue(young);
+    const old = this.#old.get(key);
+    if (old === undefined) return undefined;
+    this.#add(key, old);
+    return storedValue(old);
+  }
+
+  set(key: string, value: Uint8Array, timestamp: number): void {
+    this.#add(key, keptValue(value, timestamp));
+  }
+
+  delete(key: string): void {
+    this.#young.delete(key);
+    this.#old.delete(key);
+  }
+
+  clear(): void {
+    this.#young = new Map();
+    this.#old = new Map();
+    this.#youngBytes = 0;
+  }
+
+  #add(key: string, kept: KeptValue): void {
+    if (!this.#young.has(key)) this.#youngBytes += keptBytes(key, kept);
+    this.#young.set(key, kept);
+    if (this.#youngBytes <= this.#halfBytesMax) return;
+    this.#old = this.#young;
+    this.#young = new Map();
+    this.#youngBytes = 0;
+  }
+}
