@@ -4,14 +4,14 @@
 //   node bench/streams/hot-path.ts [--workload map] [--records 2000000] [--directory DIR] [--no-cache]
 
 import { parseArgs } from "node:util";
-import { cacheRoom } from "../../clients/streams/src/cache-room.ts";
+import { cacheBudgets } from "../../clients/streams/src/state/cache-budget.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
 import { MemoryStateDirectory } from "../../clients/streams/src/state/backend.ts";
 import { TaskState } from "../../clients/streams/src/state/task-state.ts";
 import type {
   OutgoingStreamRecord,
   SourceRecord,
-} from "../../clients/streams/src/task/surroundings.ts";
+} from "../../clients/streams/src/task/environment.ts";
 import { Task } from "../../clients/streams/src/task/task.ts";
 import { inputsOf } from "./inputs.ts";
 import type { Workload } from "./workloads.ts";
@@ -50,10 +50,10 @@ const directory =
   given.directory === undefined
     ? new MemoryStateDirectory()
     : openStateDirectory(given.directory, "bench");
-const cache = cacheRoom(given["no-cache"] ? 0 : 10 * 1024 * 1024);
+const cache = cacheBudgets(given["no-cache"] ? 0 : 10 * 1024 * 1024);
 const state = new TaskState({
   stores: [...topology.stores.values()],
-  backEnd: directory.open("0_0"),
+  backend: directory.open("0_0"),
   changed: (store, { key, value, timestamp }) => {
     take({ topic: `${own}${store}-changelog`, key, value, timestamp, headers: [] });
   },

@@ -3,9 +3,12 @@
 import { Fetcher } from "../../clients/node/src/fetcher.ts";
 import { GroupConsumer } from "../../clients/node/src/group/group-consumer.ts";
 import type { Commit, Done } from "../../clients/streams/src/app/streams-producer.ts";
-import { Lease, TransactionalOutlet } from "../../clients/streams/src/app/streams-producer.ts";
-import { LiveTask } from "../../clients/streams/src/app/active-task.ts";
-import { StoreReading } from "../../clients/streams/src/app/store-reading.ts";
+import {
+  GroupSession,
+  ExactlyOnceProducer,
+} from "../../clients/streams/src/app/streams-producer.ts";
+import { ActiveTask } from "../../clients/streams/src/app/active-task.ts";
+import { StateUpdater } from "../../clients/streams/src/app/state-updater.ts";
 import { TaskState } from "../../clients/streams/src/state/task-state.ts";
 import { Task } from "../../clients/streams/src/task/task.ts";
 import type { ClusterOdds } from "./cluster-plan.ts";
@@ -41,7 +44,7 @@ const world = (draw: Partial<StreamsDraw> = {}, means: ClusterOdds["means"] = {}
 /** They come back to a transaction that is over, and to a group that has not missed them. */
 const sleepy: Partial<StreamsDraw> = { transactionMs: 300, freezeMs: 700, killMs: 0, moveMs: 0 };
 
-type Commits = TransactionalOutlet["commit"];
+type Commits = ExactlyOnceProducer["commit"];
 type Request = { readonly isolationLevel: number };
 
 export const streamsBugs: readonly ClusterBug[] = [
@@ -59,10 +62,10 @@ export const streamsBugs: readonly ClusterBug[] = [
     provoke: world(sleepy),
     plant: () =>
       replaceMethod(
-        TransactionalOutlet.prototype,
+        ExactlyOnceProducer.prototype,
         "commit",
         (kept: Commits) =>
-          function early(this: TransactionalOutlet, commit: Commit, done: Done): void {
+          function early(this: ExactlyOnceProducer, commit: Commit, done: Done): void {
             commit.committed();
             kept.call(this, { ...commit, committed: () => {} }, done);
           },
@@ -75,10 +78,10 @@ export const streamsBugs: readonly ClusterBug[] = [
     provoke: world(),
     plant: () =>
       replaceMethod(
-        StoreReading.prototype,
+        StateUpdater.prototype,
         "restore",
         () =>
-          function asItIs(...[, done]: Parameters<StoreReading["restore"]>): void {
+          function asItIs(...[, done]: Parameters<StateUpdater["restore"]>): void {
             done();
           },
       ),
@@ -104,14 +107,14 @@ export const streamsBugs: readonly ClusterBug[] = [
     seed: 4,
     what: "at least once, a process that stood still writes what it had to write, whoever has its tasks by then",
     provoke: world({ ...sleepy, isExactlyOnce: false, isCached: true }),
-    plant: () => replaceMethod(Lease.prototype, "holds", () => () => true),
+    plant: () => replaceMethod(GroupSession.prototype, "isValid", () => () => true),
   },
   {
     name: "reads-on-after-an-abort",
     seed: 4,
     what: "the records of an aborted transaction are not read again",
     provoke: world(sleepy),
-    plant: () => replaceMethod(LiveTask.prototype, "beginningOf", () => () => undefined),
+    plant: () => replaceMethod(ActiveTask.prototype, "startOffsetOf", () => () => undefined),
   },
   {
     name: "cache-not-emptied",
@@ -127,10 +130,10 @@ export const streamsBugs: readonly ClusterBug[] = [
     provoke: world(),
     plant: () =>
       replaceMethod(
-        LiveTask.prototype,
+        ActiveTask.prototype,
         "offsets",
-        (kept: LiveTask["offsets"]) =>
-          function ahead(this: LiveTask): ReturnType<typeof kept> {
+        (kept: ActiveTask["offsets"]) =>
+          function ahead(this: ActiveTask): ReturnType<typeof kept> {
             return kept.call(this).map((each) => ({ ...each, offset: each.offset + 1 }));
           },
       ),
@@ -142,10 +145,10 @@ export const streamsBugs: readonly ClusterBug[] = [
     provoke: world(sleepy),
     plant: () =>
       replaceMethod(
-        TransactionalOutlet.prototype,
+        ExactlyOnceProducer.prototype,
         "commit",
         (kept: Commits) =>
-          function beside(this: TransactionalOutlet, commit: Commit, done: Done): void {
+          function beside(this: ExactlyOnceProducer, commit: Commit, done: Done): void {
             const { consumer, offsets } = commit;
             consumer.commit(offsets, { persistent: true }, () => {
               kept.call(this, { ...commit, offsets: [] }, done);

@@ -5,16 +5,22 @@
 import type { Prng } from "../../src/base/prng.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
-import type { StateBackEnd, StateBatch, StateDirectory, StoreChanges, StoredRows } from "../../clients/streams/src/state/backend.ts";
-import { MemoryBackEnd } from "../../clients/streams/src/state/backend.ts";
+import type {
+  StateBackend,
+  StateBatch,
+  StateDirectory,
+  StoreChanges,
+  StoredRows,
+} from "../../clients/streams/src/state/backend.ts";
+import { MemoryBackend } from "../../clients/streams/src/state/backend.ts";
 
 /** Commits that a power cut may take. */
 const OWED_MAX = 8;
 
 class SimTask {
   /** What no power cut takes. */
-  synced = new MemoryBackEnd();
-  current = new MemoryBackEnd();
+  synced = new MemoryBackend();
+  current = new MemoryBackend();
   owed: StateBatch[] = [];
   readonly stores = new Set<string>();
   /** Nothing is synced. */
@@ -36,19 +42,19 @@ class SimTask {
   powerCut(kept: number): void {
     for (const batch of this.owed.slice(0, kept)) this.synced.commit(batch);
     this.owed = [];
-    this.current = new MemoryBackEnd();
+    this.current = new MemoryBackend();
     const { header } = this.synced;
     if (header === undefined) return;
     const stores = [...this.stores].map((store) => {
-      return { store, goneBelow: "", written: this.synced.rowsOf(store).range({}, Infinity) };
+      return { store, deletedBelow: "", written: this.synced.rowsOf(store).range({}, Infinity) };
     });
     this.current.commit({ header, stores });
   }
 }
 
 /** Whoever committed it may go on with what it has. */
-function copyOf({ store, goneBelow, written }: StoreChanges): StoreChanges {
-  return { store, goneBelow, written: [...written] };
+function copyOf({ store, deletedBelow, written }: StoreChanges): StoreChanges {
+  return { store, deletedBelow, written: [...written] };
 }
 
 export class SimStateDirectory implements StateDirectory {
@@ -56,7 +62,7 @@ export class SimStateDirectory implements StateDirectory {
   readonly #open = new Map<string, OpenTask>();
   isFull = false;
 
-  open(taskId: string): StateBackEnd {
+  open(taskId: string): StateBackend {
     if (this.#open.has(taskId)) throw new Error(`the state of the task ${taskId} is in use`);
     let task = this.#tasks.get(taskId);
     if (task === undefined) this.#tasks.set(taskId, (task = new SimTask()));
@@ -89,7 +95,7 @@ export class SimStateDirectory implements StateDirectory {
   }
 }
 
-class OpenTask implements StateBackEnd {
+class OpenTask implements StateBackend {
   readonly #directory: SimStateDirectory;
   readonly #closed: () => void;
   #task: SimTask | undefined;

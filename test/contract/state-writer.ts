@@ -2,17 +2,17 @@
 
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
-import type { Written } from "../../clients/streams/src/state/backend.ts";
+import type { RowWrite } from "../../clients/streams/src/state/backend.ts";
 
 const [path, isRestoring] = process.argv.slice(2);
-const backEnd = openStateDirectory(path!, "app", { kernelAt: bootIdAt }).open("0_0");
-if (isRestoring === "restoring") backEnd.beginRestore();
+const backend = openStateDirectory(path!, "app", { kernelAt: bootIdAt }).open("0_0");
+if (isRestoring === "restoring") backend.beginRestore();
 for (let count = 1; ; count++) {
   const value = Buffer.from(String(count));
-  const written = Array.from({ length: 200 }, (_, at): [string, Written] => {
+  const written = Array.from({ length: 200 }, (_, at): [string, RowWrite] => {
     return [`k${at}`, { value, timestamp: count }];
   });
-  const stores = ["one", "two"].map((store) => ({ store, goneBelow: "", written }));
-  if (!backEnd.commit({ header: String(count), stores }).ok) process.exit(1);
+  const stores = ["one", "two"].map((store) => ({ store, deletedBelow: "", written }));
+  if (!backend.commit({ header: String(count), stores }).ok) process.exit(1);
   if (count === 20) process.send!("begun");
 }

@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import type {
-  StateBackEnd,
+  StateBackend,
   StateDirectory,
-  Written,
+  RowWrite,
 } from "../../clients/streams/src/state/backend.ts";
-import { EVERYTHING } from "../../clients/streams/src/state/write-buffer.ts";
+import { EVERYTHING } from "../../clients/streams/src/state/backend.ts";
 import type { TextRange } from "../../clients/streams/src/state/sorted-map.ts";
 
 export type DirectoryUnderTest = {
@@ -21,18 +21,18 @@ export type DirectoryUnderTest = {
 type Given = readonly [key: string, value: string | null, timestamp?: number];
 
 function commit(
-  backEnd: StateBackEnd,
+  backend: StateBackend,
   rows: readonly Given[],
-  { store = "s", goneBelow = "", header = "h" } = {},
+  { store = "s", deletedBelow = "", header = "h" } = {},
 ): void {
-  const written = rows.map(([key, value, timestamp = 1]): [string, Written] => {
+  const written = rows.map(([key, value, timestamp = 1]): [string, RowWrite] => {
     return [key, { value: value === null ? null : Buffer.from(value), timestamp }];
   });
-  assert.ok(backEnd.commit({ header, stores: [{ store, goneBelow, written }] }).ok);
+  assert.ok(backend.commit({ header, stores: [{ store, deletedBelow, written }] }).ok);
 }
 
-function rowsIn(backEnd: StateBackEnd, range: TextRange = {}, store = "s", countMax = 1_000) {
-  const rows = backEnd.rowsOf(store).range(range, countMax);
+function rowsIn(backend: StateBackend, range: TextRange = {}, store = "s", countMax = 1_000) {
+  const rows = backend.rowsOf(store).range(range, countMax);
   return rows.map(
     ([key, { value, timestamp }]) => `${key}=${Buffer.from(value).toString()}@${timestamp}`,
   );
@@ -102,7 +102,7 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
     it(
       "keeps any bytes",
       using(({ directory }) => {
-        const backEnd = directory.open("0_0");
+        const backend = directory.open("0_0");
         const keys = [
           "",
           "\0",
@@ -114,17 +114,17 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
           "k".repeat(5_000),
         ];
         const value = Buffer.alloc(70_000, 0xfe).toString("latin1");
-        const written = keys.map((key): [string, Written] => {
+        const written = keys.map((key): [string, RowWrite] => {
           return [key, { value: Buffer.from(value, "latin1"), timestamp: 2 ** 53 - 1 }];
         });
-        backEnd.commit({ header: "", stores: [{ store: "s", goneBelow: "", written }] });
-        const found = backEnd.rowsOf("s").range({}, 100);
+        backend.commit({ header: "", stores: [{ store: "s", deletedBelow: "", written }] });
+        const found = backend.rowsOf("s").range({}, 100);
         assert.deepEqual(
           found.map(([key]) => key),
           [...keys].sort(),
         );
         for (const key of keys) {
-          const row = backEnd.rowsOf("s").get(key);
+          const row = backend.rowsOf("s").get(key);
           assert.equal(row?.timestamp, 2 ** 53 - 1);
           assert.equal(Buffer.from(row.value).toString("latin1"), value);
         }
@@ -135,17 +135,17 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
       "agrees with a plain map, whatever is written and asked",
       using(({ directory }) => {
         const random = new Prng(7, name);
-        const backEnd = directory.open("0_0");
+        const backend = directory.open("0_0");
         const model = new Map<string, string>();
         const key = (): string => `k${random.between(0, 2_000)}`;
         for (let round = 0; round < 60; round++) {
           const rows = Array.from({ length: random.between(0, 200) }, (_, index): Given => {
             return [key(), random.between(0, 3) === 0 ? null : `${round}.${index}`];
           });
-          const goneBelow = random.between(0, 5) > 0 ? "" : round === 40 ? EVERYTHING : key();
-          for (const old of model.keys()) if (old < goneBelow) model.delete(old);
+          const deletedBelow = random.between(0, 5) > 0 ? "" : round === 40 ? EVERYTHING : key();
+          for (const old of model.keys()) if (old < deletedBelow) model.delete(old);
           const latest = new Map(rows.map((row) => [row[0], row]));
-          commit(backEnd, [...latest.values()], { goneBelow });
+          commit(backend, [...latest.values()], { deletedBelow });
           for (const [each, value] of latest.values()) {
             if (value === null) model.delete(each);
             else model.set(each, value);
@@ -161,11 +161,11 @@ export function stateContract(name: string, make: () => DirectoryUnderTest): voi
           if (isDescending) expected.reverse();
           const countMax = random.between(1, 300);
           assert.deepEqual(
-            rowsIn(backEnd, { from, to, isDescending }, "s", countMax),
+            rowsIn(backend, { from, to, isDescending }, "s", countMax),
             expected.slice(0, countMax).map(([each, value]) => `${each}=${value}@1`),
           );
           const asked = key();
-          const found = backEnd.rowsOf("s").get(asked);
+          const found = backend.rowsOf("s").get(asked);
           assert.equal(found && Buffer.from(found.value).toString(), model.get(asked));
         }
       }),

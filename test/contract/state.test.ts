@@ -9,10 +9,10 @@ import { DatabaseSync } from "node:sqlite";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
 import { SimStateDirectory } from "../../simulator/src/state-directory.ts";
-import type { StateBatch, Written } from "../../clients/streams/src/state/backend.ts";
+import type { StateBatch, RowWrite } from "../../clients/streams/src/state/backend.ts";
 import { MemoryStateDirectory } from "../../clients/streams/src/state/backend.ts";
 import { bootIdAt } from "../../protocol/src/adapters/boot-id.ts";
-import { SqliteBackEnd } from "../../clients/streams/src/state/disk/sqlite-backend.ts";
+import { SqliteBackend } from "../../clients/streams/src/state/disk/sqlite-backend.ts";
 import { openStateDirectory } from "../../clients/streams/src/state/disk/state-directory.ts";
 import type { DirectoryUnderTest } from "./state.contract.ts";
 import { stateContract } from "./state.contract.ts";
@@ -100,30 +100,30 @@ describe("state on disk", () => {
     "refuses a commit whole when the disk is full, and takes it when there is room",
     inDirectory((path) => {
       const database = new DatabaseSync(`${path}/state`);
-      const backEnd = new SqliteBackEnd(database, 1_000);
+      const backend = new SqliteBackend(database, 1_000);
       const batchOf = (count: number): StateBatch => {
-        const row = (at: number): [string, Written] => {
+        const row = (at: number): [string, RowWrite] => {
           return [`k${at}`, { value: new Uint8Array(1_000), timestamp: count }];
         };
         const written = Array.from({ length: count }, (_, at) => row(at));
-        return { header: `${count}`, stores: [{ store: "s", goneBelow: "", written }] };
+        return { header: `${count}`, stores: [{ store: "s", deletedBelow: "", written }] };
       };
-      assert.ok(backEnd.commit(batchOf(2)).ok);
+      assert.ok(backend.commit(batchOf(2)).ok);
       database.exec("PRAGMA max_page_count = 20");
-      const refused = backEnd.commit(batchOf(100));
+      const refused = backend.commit(batchOf(100));
       assert.deepEqual(refused, { ok: false, fault: "ENOSPC", detail: "the disk is full" });
-      assert.equal(backEnd.header, "2");
+      assert.equal(backend.header, "2");
       assert.deepEqual(
-        backEnd
+        backend
           .rowsOf("s")
           .range({}, 200)
           .map(([key, { timestamp }]) => `${key} ${timestamp}`),
         ["k0 2", "k1 2"],
       );
       database.exec("PRAGMA max_page_count = 1000");
-      assert.ok(backEnd.commit(batchOf(100)).ok);
-      assert.equal(backEnd.rowsOf("s").range({}, 200).length, 100);
-      backEnd.close();
+      assert.ok(backend.commit(batchOf(100)).ok);
+      assert.equal(backend.rowsOf("s").range({}, 200).length, 100);
+      backend.close();
     }),
   );
 });
@@ -137,14 +137,14 @@ describe("state on disk whose process is killed", () => {
       child.kill("SIGKILL");
       await once(child, "exit");
       const directory = openStateDirectory(path, "app", { kernelAt: bootIdAt });
-      const backEnd = directory.open("0_0");
-      assert.ok(Number(backEnd.header) >= 20);
+      const backend = directory.open("0_0");
+      assert.ok(Number(backend.header) >= 20);
       for (const store of ["one", "two"]) {
-        const rows = backEnd.rowsOf(store).range({}, 1_000);
+        const rows = backend.rowsOf(store).range({}, 1_000);
         assert.equal(rows.length, 200);
-        for (const [, { timestamp }] of rows) assert.equal(String(timestamp), backEnd.header);
+        for (const [, { timestamp }] of rows) assert.equal(String(timestamp), backend.header);
       }
-      backEnd.close();
+      backend.close();
       directory.close();
     }
     rmSync(path, { recursive: true });
@@ -156,12 +156,12 @@ describe("simulated state", () => {
     const seen = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const directory = new SimStateDirectory();
-      const backEnd = directory.open("0_0");
+      const backend = directory.open("0_0");
       for (let at = 0; at < 5; at++) {
         const written: [string, { value: Uint8Array; timestamp: number }][] = [
           [`k${at}`, { value: new Uint8Array(1), timestamp: at }],
         ];
-        backEnd.commit({ header: `${at}`, stores: [{ store: "s", goneBelow: "", written }] });
+        backend.commit({ header: `${at}`, stores: [{ store: "s", deletedBelow: "", written }] });
       }
       directory.powerCut(new Prng(seed));
       const after = directory.open("0_0");
@@ -177,11 +177,11 @@ describe("simulated state", () => {
 
   it("refuses commits while it is full", () => {
     const directory = new SimStateDirectory();
-    const backEnd = directory.open("0_0");
+    const backend = directory.open("0_0");
     directory.isFull = true;
-    assert.equal(backEnd.commit({ header: "1", stores: [] }).ok, false);
-    assert.equal(backEnd.header, undefined);
+    assert.equal(backend.commit({ header: "1", stores: [] }).ok, false);
+    assert.equal(backend.header, undefined);
     directory.isFull = false;
-    assert.ok(backEnd.commit({ header: "1", stores: [] }).ok);
+    assert.ok(backend.commit({ header: "1", stores: [] }).ok);
   });
 });

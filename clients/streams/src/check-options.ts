@@ -1,13 +1,15 @@
 // Rejects misspelt and mistyped options, which JavaScript callers get no type errors for. A store that silently got a
 // generated name would lose its state when the topology changes.
 
+import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
+import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import type { Rule } from "../../node/src/api/given-options.ts";
 import {
   aBoolean,
   aFunction,
   aNumberFrom,
-  aText,
   anything,
+  aText,
   checkEntry,
   checkGiven,
   INT32_MAX,
@@ -66,7 +68,7 @@ const rules = {
   create: aFunction,
 } as const;
 
-export type OptionName = keyof typeof rules;
+type OptionName = keyof typeof rules;
 
 /** `where`: which call took them. A pair of `key` and `value` is often passed where one of them would do. */
 export function checkOptions(where: string, options: unknown, names: readonly OptionName[]): void {
@@ -114,4 +116,26 @@ export function checkSource(
     if (options[what] !== undefined) continue;
     throw new TypeError(`${where} has to read ${what}s: say how, as { ${what}: text }`);
   }
+}
+
+// Lengths of time as people write them: `"5m"`, `"30s"`, or a number of milliseconds.
+
+export type Duration = number | string;
+
+/** `what` is named by the error: `the size of a window`. */
+export function millisecondsOf(duration: Duration, what: string, leastMs = 0): number {
+  const ms = typeof duration === "number" ? duration : parsed(duration);
+  if (ms === undefined || !Number.isSafeInteger(ms)) {
+    throw new RangeError(
+      `${what} is "${duration}": write a number and its unit, such as "30s", "5m", "1h" or "7d", or milliseconds`,
+    );
+  }
+  if (ms >= leastMs) return ms;
+  throw new RangeError(`${what} is ${duration}, and has to be at least ${leastMs} ms`);
+}
+
+function parsed(text: string): number | undefined {
+  const [, amount, unit] = /^\s*(\d+(?:\.\d+)?)\s*(ms|s|m|h|d)\s*$/.exec(text) ?? [];
+  if (amount === undefined) return undefined;
+  return Math.round(Number(amount) * unitsMs[unit as TimeUnit]);
 }

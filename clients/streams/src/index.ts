@@ -9,7 +9,7 @@ import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 import { bootIdAt } from "../../../protocol/src/adapters/boot-id.ts";
 import type { StreamsOptions, StreamsPorts } from "./app/streams.ts";
-import { StreamsOver } from "./app/streams.ts";
+import { StreamsBase } from "./app/streams.ts";
 import { JsonNumber } from "./json-numbers.ts";
 import type { JsonOptions, JsonSerde } from "./serdes.ts";
 import { jsonSerde } from "./serdes.ts";
@@ -34,7 +34,7 @@ const ports: StreamsPorts = {
 };
 
 /** An application that runs a topology, beside others of the same `applicationId` that share its work. */
-export class Streams extends StreamsOver {
+export class Streams extends StreamsBase {
   /** Throws for options that cannot be meant; connects to nobody. */
   constructor(topology: Topology, options: StreamsOptions, identity?: StreamsPorts["identity"]) {
     super(topology, options, identity === undefined ? ports : portsOfThread(identity));
@@ -84,7 +84,7 @@ export type { RecordHeader, RecordPlace, StreamRecord } from "./processor.ts";
 export type { JsonOptions, JsonSerde, Serde, SerdeOf } from "./serdes.ts";
 export { bytes, float64, int64, text } from "./serdes.ts";
 export { StreamsError } from "./streams-error.ts";
-export type { Duration } from "./duration.ts";
+export type { Duration } from "./check-options.ts";
 export type { Windowed } from "./windows.ts";
 export { sessionWindowed, timeWindowed } from "./windows.ts";
 export type { SessionWindows, SlidingWindows, TimeWindows } from "./windows.ts";
@@ -92,7 +92,7 @@ export { hopping, session, sliding, tumbling, unlimited } from "./windows.ts";
 export { CogroupedStream } from "./dsl/cogrouped-stream.ts";
 export { GroupedStream } from "./dsl/grouped-stream.ts";
 export { GroupedTable } from "./dsl/grouped-table.ts";
-export { GlobalTable } from "./dsl/global-table.ts";
+export { GlobalTable } from "./dsl/source-tables.ts";
 export { Stream } from "./dsl/stream.ts";
 export { StreamsBuilder } from "./dsl/streams-builder.ts";
 export type { RowTransformer, TableOptions, TableRow } from "./dsl/table.ts";

@@ -30,7 +30,6 @@ export type Change<V> = {
 
 // What processors are, and what they are given. The operators of the DSL are made of the same.
 
-
 /** One for each task. Nothing in it may wait: what is asynchronous belongs into `mapAsync`. */
 export interface Processor<K = unknown, V = unknown, KOut = unknown, VOut = unknown> {
   init?(context: ProcessorContext<KOut, VOut>): void;
@@ -70,19 +69,18 @@ export interface ProcessorContext<K = unknown, V = unknown> {
 
 // What the operators of the DSL are given beyond what any processor is.
 
-
 /** Where a table's updates go: on at once, or, with a cache, the latest of each key at the next commit. */
 export interface Updates<K, V> {
   forward(update: StreamRecord<K, Change<V>>): void;
   /** What has not gone on yet of this key. */
-  waiting?(key: K): Change<V> | undefined;
+  pending?(key: K): Change<V> | undefined;
 }
 
 /** What takes its time. */
 export type CallRequest = CallOptions & Pick<AsyncCall, "lane" | "run" | "ended">;
 
 /** Something that is held back until time has gone on. */
-export type Waiting = {
+export type TimeListener = {
   /** The stream time at which some of it goes on; Infinity: nothing is held back. */
   readonly dueMs: () => number;
   /** It is this time by now, though no record has said so. */
@@ -98,11 +96,11 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
    */
   keepTime(name: string, timeOf: () => number | undefined): number | undefined;
   /** For operators that hold something back: time may go on while no records come. */
-  waitForTime(waiting: Waiting): void;
+  waitForTime(listener: TimeListener): void;
   /** The record at hand is not processed, and counted as dropped: `it has no key`. */
   drop(reason: string): void;
   /** The record at hand goes to the topic of dead letters as it was read. */
-  keepDeadLetter(reason: Error): void;
+  sendDeadLetter(reason: Error): void;
   /** `ended` is called with what came of it when the task is at work again, for the record at hand. */
   call(request: CallRequest): void;
   /** `isCached`: the table has a store whose results may wait. `store`: that one, for those who look rows up in it. */

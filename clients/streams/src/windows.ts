@@ -1,9 +1,8 @@
 // Which windows there are. All times are those of the records, never the clock's.
 
 import { anything, checkGiven } from "../../node/src/api/given-options.ts";
-import { checkSerdes } from "./check-options.ts";
-import type { Duration } from "./duration.ts";
-import { millisecondsOf } from "./duration.ts";
+import type { Duration } from "./check-options.ts";
+import { checkSerdes, millisecondsOf } from "./check-options.ts";
 import type { Serde } from "./serdes.ts";
 import { readTime, TIME_BYTES, writeTime } from "./state/encoding.ts";
 
@@ -94,7 +93,6 @@ export function checkWindows(windows: unknown): void {
 
 // Keys of windowed tables: a key and the window's times. Their bytes are Kafka Streams', so that its programs can read
 // them. The partition follows from the inner key alone.
-
 
 /** Milliseconds since 1970. The end belongs to sliding windows and sessions, not to tumbling and hopping windows. */
 export type Windowed<K> = { readonly key: K; readonly start: number; readonly end: number };

@@ -7,25 +7,24 @@ import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import type { Heard } from "../../../node/src/producer-batch.ts";
 import type { ChangelogRecord, StoreDefinition } from "../state/store-definition.ts";
-import { CountedReader, CountedWriter } from "../state/encoding.ts";
+import { openReadOnly } from "../state/store-definition.ts";
+import { LengthPrefixedReader, LengthPrefixedWriter } from "../state/encoding.ts";
 import type { TaskState } from "../state/task-state.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { PartitionQueue } from "../task/partition-queue.ts";
-import { Silence } from "../task/silence.ts";
-import { Task } from "../task/task.ts";
+import type { RecordQueue } from "../task/record-queue.ts";
+import { Silence, Task } from "../task/task.ts";
 import { hasChangelog } from "./internal-topics.ts";
 import type { Metric } from "./metrics.ts";
-import { metricsOf, storeMetrics, TaskCounts } from "./metrics.ts";
-import { stateSumOf, StoreReading } from "./store-reading.ts";
-import { openToRead } from "./stores-to-read.ts";
+import { metricsOf, storeMetrics, TaskMetrics } from "./metrics.ts";
+import { stateSumOf, StateUpdater } from "./state-updater.ts";
 import type { TaskInput, TaskPlan } from "./task-plan.ts";
 import { changelogOf } from "./task-plan.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 
-const SAVE_AGAIN_MS = 1_000;
+const SAVE_RETRY_MS = 1_000;
 
 type Input = TaskInput & {
-  readonly queue: PartitionQueue;
+  readonly queue: RecordQueue;
   /** Behind everything that is or was in the queue. */
   position: number | undefined;
   /** Up to where there is something to read, as far as that is known. */
@@ -33,11 +32,11 @@ type Input = TaskInput & {
   committed: number | undefined;
 };
 
-export type Committed = ReadonlyMap<string, OffsetToCommit>;
+export type CommittedOffsets = ReadonlyMap<string, OffsetToCommit>;
 
-export class LiveTask {
+export class ActiveTask {
   readonly plan: TaskPlan;
-  readonly #world: TaskWorld;
+  readonly #services: TaskServices;
   readonly #state: TaskState;
   readonly #inputs = new Map<string, Input>();
   /** Where the log was first read; what the group goes back to where nothing was committed. */
@@ -45,9 +44,9 @@ export class LiveTask {
   /** Of the changelogs, behind what was written since the last commit. */
   readonly #changelogOffsets = new Map<string, number>();
   readonly #consumed = new Map<string, number>();
-  readonly #heard = new Map<string, Heard>();
-  readonly #reading: StoreReading;
-  readonly counts = new TaskCounts();
+  readonly #listeners = new Map<string, Heard>();
+  readonly #updater: StateUpdater;
+  readonly counts = new TaskMetrics();
   #task: Task | undefined;
   #silence: Silence | undefined;
   /** Since the last commit time has gone on without records, and somebody was told of it. */
@@ -56,13 +55,17 @@ export class LiveTask {
   /** Since when one of its partitions has had nothing to read. */
   #idleSinceMs: number | undefined;
   /** Something was done since the last commit. */
-  isDirty = false;
+  #isDirty = false;
 
-  constructor(plan: TaskPlan, world: TaskWorld) {
+  constructor(plan: TaskPlan, services: TaskServices) {
     this.plan = plan;
-    this.#world = world;
-    this.#state = world.openState(plan, (store, record) => this.#log(store, record));
-    this.#reading = new StoreReading(plan, this.#state, world, world.changelogs);
+    this.#services = services;
+    this.#state = services.openState(plan, (store, record) => this.#log(store, record));
+    this.#updater = new StateUpdater(plan, this.#state, services, services.changelogs);
+  }
+
+  get isDirty(): boolean {
+    return this.#isDirty;
   }
 
   get running(): Task | undefined {
@@ -72,8 +75,8 @@ export class LiveTask {
   // ------------------------------------------------------------ restore
 
   /** `committed`: how far the group has come, before the ends of the changelogs are asked for. */
-  restore(committed: Committed, done: () => void, failed: (reason: unknown) => void): void {
-    this.#reading.restore(committed, done, failed);
+  restore(committed: CommittedOffsets, done: () => void, failed: (reason: unknown) => void): void {
+    this.#updater.restore(committed, done, failed);
   }
 
   /** How far the stores are in their changelogs: a sum of offsets. */
@@ -82,7 +85,7 @@ export class LiveTask {
   }
 
   /** Its stores have rows, and the group does not know what they were made of. */
-  hasForgotten(committed: Committed): boolean {
+  hasLostOffsets(committed: CommittedOffsets): boolean {
     const { inputs, kept } = this.plan;
     if (inputs.some((input) => committed.has(keyOf(input)))) return false;
     return this.#state.hasRows(
@@ -91,16 +94,16 @@ export class LiveTask {
   }
 
   /** All is restored. */
-  run(committed: Committed): void {
+  run(committed: CommittedOffsets): void {
     const before = this.plan.inputs.map((input) => committed.get(keyOf(input)));
     const timesMs = before.map((each) => partitionTimeOf(each?.metadata));
-    const isFirstLife = before.every((each) => each === undefined);
-    const keptTimes = isFirstLife ? undefined : keptTimesOf(before.map((each) => each?.metadata));
-    const { topology } = this.#world;
-    const surroundings = this.#world.surroundingsOf(this, this.#state);
+    const isFirstRun = before.every((each) => each === undefined);
+    const keptTimes = isFirstRun ? undefined : keptTimesOf(before.map((each) => each?.metadata));
+    const { topology } = this.#services;
+    const environment = this.#services.environmentOf(this, this.#state);
     const streamTimeMs = Math.max(-1, ...timesMs);
     const task = new Task(topology, this.plan.subtopology.nodes, {
-      ...surroundings,
+      ...environment,
       streamTimeMs,
       keptTimes,
     });
@@ -118,8 +121,8 @@ export class LiveTask {
       });
     });
     this.#task = task;
-    const silentAfterMs = this.#world.silentAfterMs(this.plan);
-    this.#silence = new Silence(task, silentAfterMs, () => this.#world.monotonicMs());
+    const silentAfterMs = this.#services.silentAfterMs(this.plan);
+    this.#silence = new Silence(task, silentAfterMs, () => this.#services.monotonicMs());
   }
 
   // ------------------------------------------------------------ records
@@ -127,7 +130,7 @@ export class LiveTask {
   /** There is room for more records of this partition. */
   takes(key: string): boolean {
     const input = this.#inputs.get(key);
-    return input !== undefined && input.queue.size < this.#world.bufferedRecordsMax;
+    return input !== undefined && input.queue.size < this.#services.bufferedRecordsMax;
   }
 
   take({ parts, fetchOffset, nextOffset, endOffset, ...place }: HandedBatches): void {
@@ -160,12 +163,12 @@ export class LiveTask {
   get hasWork(): boolean {
     const task = this.#task;
     if (task === undefined || !this.#state.hasRoom) return false;
-    return task.hasRecords && !task.isHeldUp && !this.#waitsForOthers();
+    return task.hasRecords && !task.isBlocked && !this.#waitsForOtherInputs();
   }
 
   /** Functions that take their time have records of this task. */
   get waitsForCalls(): boolean {
-    return (this.#task?.callsUnderWay ?? 0) > 0;
+    return (this.#task?.callsInFlight ?? 0) > 0;
   }
 
   finishCalls(): void {
@@ -173,7 +176,7 @@ export class LiveTask {
   }
 
   #hasWorked(): void {
-    this.isDirty = true;
+    this.#isDirty = true;
     this.#silence?.end();
   }
 
@@ -183,18 +186,17 @@ export class LiveTask {
     if (task === undefined || !this.#hasRoom()) return 0;
     let count = 0;
     const { latenessMs } = task;
-    while (count < max && !task.isHeldUp && !this.#waitsForOthers() && task.processNext()) {
+    while (count < max && !task.isBlocked && !this.#waitsForOtherInputs() && task.processNext()) {
       task.punctuateStreamTime();
       count += 1;
     }
-    this.counts.processed += count;
-    this.counts.latenessMs += task.latenessMs - latenessMs;
+    this.counts.countProcessed(count, task.latenessMs - latenessMs);
     if (count > 0) this.#hasWorked();
     return count;
   }
 
   punctuate(): void {
-    if (this.#task?.punctuateWallTime() === true) this.isDirty = true;
+    if (this.#task?.punctuateWallTime() === true) this.#isDirty = true;
   }
 
   // ------------------------------------------------------------ silence
@@ -213,28 +215,28 @@ export class LiveTask {
   }
 
   passTime(streamTimeMs: number): void {
-    this.isDirty = true;
+    this.#isDirty = true;
     this.#hasTimePassed = true;
     this.#task?.passTime(streamTimeMs);
   }
 
   #positionOf(input: Input): number | undefined {
-    return input.position ?? this.#world.positionOf(input);
+    return input.position ?? this.#services.positionOf(input);
   }
 
   /** The disk may have been full, and have room again. */
   #hasRoom(): boolean {
     if (this.#state.hasRoom) return true;
-    const nowMs = this.#world.monotonicMs();
+    const nowMs = this.#services.monotonicMs();
     if (nowMs < this.#saveAtMs) return false;
-    this.#saveAtMs = nowMs + SAVE_AGAIN_MS;
+    this.#saveAtMs = nowMs + SAVE_RETRY_MS;
     this.#state.save();
     return this.#state.hasRoom;
   }
 
   /** Records are taken by their timestamps, so one that is still to be read may come before those that are there. */
-  #waitsForOthers(): boolean {
-    const { maxTaskIdleMs } = this.#world;
+  #waitsForOtherInputs(): boolean {
+    const { maxTaskIdleMs } = this.#services;
     if (this.#inputs.size < 2 || maxTaskIdleMs < 0) return false;
     let isOneEmpty = false;
     for (const input of this.#inputs.values()) {
@@ -247,13 +249,13 @@ export class LiveTask {
       this.#idleSinceMs = undefined;
       return false;
     }
-    const nowMs = this.#world.monotonicMs();
+    const nowMs = this.#services.monotonicMs();
     this.#idleSinceMs ??= nowMs;
     return nowMs < this.#idleSinceMs + maxTaskIdleMs;
   }
 
   /** What was read and not committed is read again from there; undefined: nobody has read anything. */
-  beginningOf(key: string, committed: Committed): number | undefined {
+  startOffsetOf(key: string, committed: CommittedOffsets): number | undefined {
     return committed.get(key)?.offset ?? this.#firstOffsets.get(key);
   }
 
@@ -269,26 +271,27 @@ export class LiveTask {
     const keptTimes = this.#task?.keptTimes;
     return [...this.#inputs.values()].flatMap((input) => {
       const { topic, partition, queue, committed } = input;
-      const offset = reached(input) ?? committed;
-      const isNews = offset !== committed || this.#hasTimePassed;
-      if (offset === undefined || !isNews) return [];
+      const offset = offsetToCommit(input) ?? committed;
+      const isChanged = offset !== committed || this.#hasTimePassed;
+      if (offset === undefined || !isChanged) return [];
       return [{ topic, partition, offset, metadata: offsetMetadata(queue.takenTimeMs, keptTimes) }];
     });
   }
 
   /** The group knows how far it has come: what was written counts. */
   committed(): void {
-    const { topology } = this.#world;
+    const { topology } = this.#services;
     for (const [store, source] of topology.sourceChangelogs) {
       const input = [...this.#inputs.values()].find(({ ownName }) => ownName === source);
-      const offset = input && reached(input);
+      const offset = input && offsetToCommit(input);
       if (offset !== undefined) this.#changelogOffsets.set(store, offset);
     }
     this.#state.commit(this.#changelogOffsets);
     this.#changelogOffsets.clear();
-    for (const input of this.#inputs.values()) input.committed = reached(input) ?? input.committed;
+    for (const input of this.#inputs.values())
+      input.committed = offsetToCommit(input) ?? input.committed;
     this.#hasTimePassed = false;
-    this.isDirty = false;
+    this.#isDirty = false;
   }
 
   /** What the group knows of this task. */
@@ -300,7 +303,7 @@ export class LiveTask {
 
   /** What was done since the last commit never was. */
   drop(): void {
-    this.#reading.stop();
+    this.#updater.stop();
     try {
       this.#task?.close();
     } catch {
@@ -310,12 +313,12 @@ export class LiveTask {
     this.#inputs.clear();
     this.#changelogOffsets.clear();
     this.#state.discard();
-    this.isDirty = false;
+    this.#isDirty = false;
   }
 
   /** After a commit, or after `drop`. */
   close(): void {
-    this.#reading.stop();
+    this.#updater.stop();
     const task = this.#task;
     this.#task = undefined;
     this.#inputs.clear();
@@ -331,11 +334,11 @@ export class LiveTask {
     const task = this.#task;
     if (task === undefined || !this.plan.stores.some(({ name }) => name === definition.name))
       return undefined;
-    return openToRead(definition, this.#state.rowsOf(definition), task.streamTimeMs);
+    return openReadOnly(definition, this.#state.rowsOf(definition), task.streamTimeMs);
   }
 
   metrics(threadId: string): Metric[] {
-    const own = this.counts.metrics(threadId, this.plan.id, this.#reading.recordsLeft);
+    const own = this.counts.metrics(threadId, this.plan.id, this.#updater.recordsLeft);
     const topics = [...this.#consumed].flatMap(([topic, count]) => {
       const tags = { "thread-id": threadId, "task-id": this.plan.id, "topic-name": topic };
       return metricsOf("stream-topic-metrics", tags, { "records-consumed-total": count });
@@ -346,26 +349,27 @@ export class LiveTask {
   // ------------------------------------------------------------ changelogs
 
   #log(store: string, { key, value, timestamp: ownMs }: ChangelogRecord): void {
-    const { topology, applicationId, sender } = this.#world;
+    const { topology, applicationId, collector } = this.#services;
     const definition = topology.stores.get(store)!;
     if (!hasChangelog(topology, definition)) return;
     const { headers = [], isStampedWhenSent } = definition.changelog ?? {};
-    const timestamp = isStampedWhenSent === true ? otherThan(ownMs, this.#world.wallMs()) : ownMs;
+    const timestamp =
+      isStampedWhenSent === true ? otherThan(ownMs, this.#services.wallMs()) : ownMs;
     const topic = changelogOf(applicationId, store);
     const { partition } = this.plan;
-    sender.send({ topic, partition, key, value, timestamp, headers }, this.#heardOf(store));
+    collector.send({ topic, partition, key, value, timestamp, headers }, this.#listenerOf(store));
   }
 
-  #heardOf(store: string): Heard {
-    let heard = this.#heard.get(store);
-    if (heard === undefined) {
-      heard = this.#world.sender.hearing((offset, count) => {
+  #listenerOf(store: string): Heard {
+    let listener = this.#listeners.get(store);
+    if (listener === undefined) {
+      listener = this.#services.collector.listenerFor((offset, count) => {
         const known = this.#changelogOffsets.get(store) ?? 0;
         this.#changelogOffsets.set(store, Math.max(known, offset + count));
       });
-      this.#heard.set(store, heard);
+      this.#listeners.set(store, listener);
     }
-    return heard;
+    return listener;
   }
 }
 
@@ -374,7 +378,7 @@ function otherThan(ownMs: number, nowMs: number): number {
 }
 
 /** Behind the last record that was processed; where nothing is left to do, behind what has no records, too. */
-function reached({ queue, position }: Input): number | undefined {
+function offsetToCommit({ queue, position }: Input): number | undefined {
   return queue.size === 0 ? (position ?? queue.nextOffset) : queue.nextOffset;
 }
 
@@ -382,26 +386,25 @@ function reached({ queue, position }: Input): number | undefined {
 // goes on elsewhere, and the times that its operators keep. In Java's format: a version, an int64, and if there are any such
 // times their number, then for each its name and an int64; as base64.
 
-
 type KeptTimes = ReadonlyMap<string, number>;
 
 const PLAIN = 1;
 const WITH_TIMES = 2;
 /** The version and the partition's time. */
-const LEAST_BYTES = 9;
+const BYTES_MIN = 9;
 /** More is refused by a broker whose `offset.metadata.max.bytes` nobody has raised. */
 const LENGTH_MAX = 4096;
 
 export function offsetMetadata(partitionTimeMs: number, kept: KeptTimes = new Map()): string {
-  const plain = written(partitionTimeMs, new Map());
+  const plain = encodeMetadata(partitionTimeMs, new Map());
   if (kept.size === 0) return plain;
-  const whole = written(partitionTimeMs, kept);
+  const whole = encodeMetadata(partitionTimeMs, kept);
   return whole.length > LENGTH_MAX ? plain : whole;
 }
 
-function written(partitionTimeMs: number, kept: KeptTimes): string {
+function encodeMetadata(partitionTimeMs: number, kept: KeptTimes): string {
   const version = Uint8Array.of(kept.size === 0 ? PLAIN : WITH_TIMES);
-  const writer = new CountedWriter().raw(version).int64(partitionTimeMs);
+  const writer = new LengthPrefixedWriter().raw(version).int64(partitionTimeMs);
   if (kept.size > 0) writer.int32(kept.size);
   for (const [name, timeMs] of kept) writer.counted(Buffer.from(name)).int64(timeMs);
   return Buffer.from(writer.done()).toString("base64");
@@ -410,7 +413,7 @@ function written(partitionTimeMs: number, kept: KeptTimes): string {
 /** -1: nothing is known. Others may have written anything. */
 export function partitionTimeOf(metadata: string | undefined): number {
   const read = Buffer.from(metadata ?? "", "base64");
-  if (read.length < LEAST_BYTES) return -1;
+  if (read.length < BYTES_MIN) return -1;
   const timeMs = Number(read.readBigInt64BE(1));
   return Number.isSafeInteger(timeMs) ? Math.max(-1, timeMs) : -1;
 }
@@ -427,10 +430,10 @@ export function keptTimesOf(metadata: Iterable<string | undefined>): KeptTimes {
 }
 
 function timesIn(read: Buffer): [name: string, timeMs: number][] {
-  if (read.length < LEAST_BYTES || read[0] !== WITH_TIMES) return [];
+  if (read.length < BYTES_MIN || read[0] !== WITH_TIMES) return [];
   const times: [string, number][] = [];
   try {
-    const reader = new CountedReader(read.subarray(LEAST_BYTES));
+    const reader = new LengthPrefixedReader(read.subarray(BYTES_MIN));
     if (reader.isAtEnd) return [];
     for (let left = reader.int32(); left > 0; left -= 1) {
       times.push([Buffer.from(reader.bytes() ?? []).toString(), reader.int64()]);

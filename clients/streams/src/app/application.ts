@@ -3,37 +3,37 @@
 
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { GroupConsumer } from "../../../node/src/group/group-consumer.ts";
-import type { CacheRoom } from "../cache-room.ts";
-import { cacheRoom } from "../cache-room.ts";
+import type { CacheBudgets } from "../state/cache-budget.ts";
+import { cacheBudgets } from "../state/cache-budget.ts";
 import type { StateDirectory } from "../state/backend.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { TaskState } from "../state/task-state.ts";
 import { StreamsError } from "../streams-error.ts";
 import { errorPolicy } from "../task/error-policy.ts";
-import type { TaskSurroundings } from "../task/surroundings.ts";
+import type { TaskEnvironment } from "../task/environment.ts";
 import type { Topology } from "../topology/topology.ts";
 import { GlobalTables } from "./global-tables.ts";
-import { LastLetters, RecordSender } from "./record-collector.ts";
-import type { Outlet } from "./streams-producer.ts";
-import { Lease, PlainOutlet, TransactionalOutlet } from "./streams-producer.ts";
-import { LeftState } from "./left-state.ts";
-import { LogReader } from "./log-reader.ts";
+import { FinalDeadLetters, RecordCollector } from "./record-collector.ts";
+import type { StreamsProducer } from "./streams-producer.ts";
+import { GroupSession, AtLeastOnceProducer, ExactlyOnceProducer } from "./streams-producer.ts";
+import { StateCleaner } from "./state-cleaner.ts";
+import { ChangelogReader } from "./changelog-reader.ts";
 import { Member } from "./member.ts";
 import type { Metric } from "./metrics.ts";
-import { TaskCounts } from "./metrics.ts";
+import { TaskMetrics } from "./metrics.ts";
 import type { ResolvedSettings } from "./settings.ts";
 import { offsetResets, transactionTimeoutOf } from "./settings.ts";
 import { fullNameOf, partitionCountsOf, TaskPlans } from "./task-plan.ts";
-import type { Prepared } from "./prepare-topics.ts";
+import type { PreparedTopics } from "./prepare-topics.ts";
 import { PatternWatch, TopicPreparation } from "./prepare-topics.ts";
 import { silentAfterMs } from "./silent-tasks.ts";
-import { Standbys } from "./standbys.ts";
+import { StandbyTasks } from "./standby-tasks.ts";
 import { TaskAssignor } from "./task-assignor.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 import { checkRetention } from "./internal-topics.ts";
 
 /** For topics that were there, each after a longer pause. */
-const LOOKS_MAX = 6;
+const TOPIC_CHECKS_MAX = 6;
 /** As Java's `probing.rebalance.interval.ms`. */
 const PROBE_MS = 600_000;
 
@@ -49,7 +49,7 @@ export type ApplicationPorts = {
 export type ApplicationEvents = {
   running(isRunning: boolean): void;
   failed(reason: unknown): void;
-  warn(sentence: string): void;
+  warn(message: string): void;
   /** Its patterns match other topics now. It has to be closed, and replaced with a new one. */
   outdated?(): void;
 };
@@ -60,16 +60,16 @@ export class Application {
   readonly #settings: ResolvedSettings;
   readonly #ports: ApplicationPorts;
   readonly #events: ApplicationEvents;
-  readonly #changelogs: LogReader;
-  readonly #lease: Lease;
-  readonly #outlet: Outlet;
-  readonly #sender: RecordSender;
-  readonly #followers: LogReader;
-  readonly #lastLetters: LastLetters;
-  readonly #leftState: LeftState;
-  readonly #cache: CacheRoom | undefined;
+  readonly #changelogs: ChangelogReader;
+  readonly #groupSession: GroupSession;
+  readonly #streamsProducer: StreamsProducer;
+  readonly #collector: RecordCollector;
+  readonly #followers: ChangelogReader;
+  readonly #finalDeadLetters: FinalDeadLetters;
+  readonly #stateCleaner: StateCleaner;
+  readonly #cache: CacheBudgets | undefined;
   #globals: GlobalTables | undefined;
-  #standbys: Standbys | undefined;
+  #standbys: StandbyTasks | undefined;
   #member: Member | undefined;
   #patterns: PatternWatch | undefined;
   #probe: ReturnType<Cluster["ports"]["clock"]["startTimer"]> | undefined;
@@ -88,28 +88,31 @@ export class Application {
     this.#settings = settings;
     this.#ports = ports;
     this.#events = events;
-    this.#cache = cacheRoom(settings.cacheBytesMax);
+    this.#cache = cacheBudgets(settings.cacheBytesMax);
     const { cluster } = ports;
-    this.#changelogs = new LogReader(cluster, { readCommitted: this.#isExactlyOnce });
-    this.#followers = new LogReader(cluster, { readCommitted: this.#isExactlyOnce });
-    this.#lease = new Lease(cluster.ports.clock, settings.sessionTimeoutMs, () =>
+    this.#changelogs = new ChangelogReader(cluster, { readCommitted: this.#isExactlyOnce });
+    this.#followers = new ChangelogReader(cluster, { readCommitted: this.#isExactlyOnce });
+    this.#groupSession = new GroupSession(cluster.ports.clock, settings.sessionTimeoutMs, () =>
       this.#member?.confirm(),
     );
-    this.#outlet = this.#makeOutlet(this.#lease);
-    this.#sender = new RecordSender(cluster, this.#outlet);
-    this.#lastLetters = new LastLetters(cluster, (sentence) => events.warn(sentence));
-    this.#leftState = new LeftState(cluster.ports.clock, ports.states, (task) => this.#uses(task));
+    this.#streamsProducer = this.#createProducer(this.#groupSession);
+    this.#collector = new RecordCollector(cluster, this.#streamsProducer);
+    this.#finalDeadLetters = new FinalDeadLetters(cluster, (message) => events.warn(message));
+    this.#stateCleaner = new StateCleaner(cluster.ports.clock, ports.states, (task) =>
+      this.#uses(task),
+    );
   }
 
   get #isExactlyOnce(): boolean {
     return this.#settings.guarantee === "exactly-once";
   }
 
-  #makeOutlet(lease: Lease): Outlet {
+  #createProducer(groupSession: GroupSession): StreamsProducer {
     const { cluster, processId, thread } = this.#ports;
     const { compression, applicationId } = this.#settings;
-    if (!this.#isExactlyOnce) return new PlainOutlet(cluster, { compression, lingerMs: 5 }, lease);
-    return new TransactionalOutlet(cluster, {
+    if (!this.#isExactlyOnce)
+      return new AtLeastOnceProducer(cluster, { compression, lingerMs: 5 }, groupSession);
+    return new ExactlyOnceProducer(cluster, {
       compression,
       lingerMs: 5,
       transactionalId: `${applicationId}-${processId}-${thread}`,
@@ -135,26 +138,26 @@ export class Application {
     this.#whenEnded.push(done);
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#leftState.stop();
+    this.#stateCleaner.stop();
     this.#patterns?.stop();
     if (this.#probe !== undefined) this.#ports.cluster.ports.clock.stopTimer(this.#probe);
     const end = (): void => {
       this.#changelogs.close();
       this.#followers.close();
       this.#hasEnded = true;
-      for (const heard of this.#whenEnded.splice(0)) heard();
+      for (const notify of this.#whenEnded.splice(0)) notify();
     };
-    const say = (): void => this.#lastLetters.send(end);
-    if (this.#member === undefined) say();
-    else this.#member.close(say);
+    const sendDeadLetters = (): void => this.#finalDeadLetters.send(end);
+    if (this.#member === undefined) sendDeadLetters();
+    else this.#member.close(sendDeadLetters);
   }
 
   #fillGlobals(done: () => void): void {
     if (this.#topology.globalStores.length === 0) return done();
     const { cluster } = this.#ports;
     this.#attempt(() => {
-      const surroundings = this.#surroundingsOf("global", new TaskCounts());
-      const globals = new GlobalTables(this.#topology, cluster, this.#followers, surroundings);
+      const environment = this.#environmentOf("global", new TaskMetrics());
+      const globals = new GlobalTables(this.#topology, cluster, this.#followers, environment);
       this.#globals = globals;
       globals.fill(done, (reason) => this.#events.failed(reason));
     });
@@ -168,32 +171,37 @@ export class Application {
     }
   }
 
-  #join({ counts, topics, doubts }: Prepared): void {
-    const warn = (sentence: string): void => this.#events.warn(sentence);
-    doubts.forEach(warn);
+  #join({ counts, topics, warnings }: PreparedTopics): void {
+    const warn = (message: string): void => this.#events.warn(message);
+    warnings.forEach(warn);
     checkRetention(this.#ports.cluster, topics, warn);
     const { applicationId } = this.#settings;
     const plans = new TaskPlans(this.#topology, applicationId, counts);
     const consumer: GroupConsumer = this.#consumer(plans);
-    const world = this.#world(consumer);
-    const standbys = new Standbys(plans, world, this.#followers, {
+    const services = this.#services(consumer);
+    const standbys = new StandbyTasks(plans, services, this.#followers, {
       warn,
       warm: () => consumer.rejoin("the state of a task is where the task is to go"),
     });
     this.#standbys = standbys;
-    const around = { cluster: this.#ports.cluster, consumer, outlet: this.#outlet, standbys };
-    const member = new Member(around, this.#settings, plans, world, this.#events);
+    const parts = {
+      cluster: this.#ports.cluster,
+      consumer,
+      streamsProducer: this.#streamsProducer,
+      standbys,
+    };
+    const member = new Member(parts, this.#settings, plans, services, this.#events);
     this.#member = member;
-    member.isPaused = this.#isPaused;
+    member.setPaused(this.#isPaused);
     consumer.subscribe([
       ...new Set(plans.all.flatMap(({ inputs }) => inputs.map(({ topic }) => topic))),
     ]);
     member.start();
-    this.#leftState.start();
+    this.#stateCleaner.start();
     this.#patterns = new PatternWatch(this.#ports.cluster, this.#topology, this.#settings, () =>
       this.#events.outdated?.(),
     );
-    this.#patterns.look();
+    this.#patterns.check();
   }
 
   #consumer(plans: TaskPlans): GroupConsumer {
@@ -205,11 +213,11 @@ export class Application {
       sharing: { standbys: this.#settings.standbys, lagMax: this.#settings.recoveryLagMax },
       plansFor: (counts) => this.#plansFor(counts, plans),
       states: () => this.#stateSums(),
-      standingBy: (tasks, warmups) => {
+      standbysAssigned: (tasks, warmups) => {
         // Another member may have found a new topic. Tasks stall while members disagree on their inputs.
-        this.#patterns?.look();
+        this.#patterns?.check();
         this.#standbys?.want(tasks, warmups);
-        if (warmups.length > 0 && !this.#isClosed) this.#lookAgain();
+        if (warmups.length > 0 && !this.#isClosed) this.#scheduleProbe();
       },
     });
     return new GroupConsumer(
@@ -228,15 +236,15 @@ export class Application {
         lost: (partitions, done) => this.#member!.lost(partitions, done),
       },
       {
-        alive: (_identity, askedAtMs) => this.#lease.renew(askedAtMs),
-        decided: (_identity, _owned, _assigned, askedAtMs) => this.#lease.renew(askedAtMs),
-        expelled: () => this.#lease.end(),
+        alive: (_identity, askedAtMs) => this.#groupSession.renew(askedAtMs),
+        decided: (_identity, _owned, _assigned, askedAtMs) => this.#groupSession.renew(askedAtMs),
+        expelled: () => this.#groupSession.end(),
       },
     );
   }
 
   /** A copy that has caught up may have been behind again when that was looked at. */
-  #lookAgain(): void {
+  #scheduleProbe(): void {
     const { clock } = this.#ports.cluster.ports;
     if (this.#probe !== undefined) clock.stopTimer(this.#probe);
     this.#probe = clock.startTimer(PROBE_MS, () => {
@@ -264,13 +272,13 @@ export class Application {
 
   pause(isPaused: boolean): void {
     this.#isPaused = isPaused;
-    if (this.#member !== undefined) this.#member.isPaused = isPaused;
+    this.#member?.setPaused(isPaused);
   }
 
   /** One for each task here that has it; a global one is one. */
-  stores<S>(asked: StoreDefinition<S>): S[] {
-    const name = this.#topology.storeNameOf(asked.name);
-    const definition = name === asked.name ? asked : { ...asked, name };
+  stores<S>(requested: StoreDefinition<S>): S[] {
+    const name = this.#topology.storeNameOf(requested.name);
+    const definition = name === requested.name ? requested : { ...requested, name };
     const found = this.#globals?.store(definition);
     if (found !== undefined) return [found];
     return (this.#member?.tasks ?? []).flatMap((task) => task.store(definition) ?? []);
@@ -284,7 +292,7 @@ export class Application {
       ...member.counts.metrics(threadId, this.#ports.cluster.ports.clock.monotonicMs()),
       ...member.tasks.flatMap((task) => task.metrics(threadId)),
       ...(this.#standbys?.metrics(threadId) ?? []),
-      ...this.#sender.metrics(threadId),
+      ...this.#collector.metrics(threadId),
     ];
   }
 
@@ -298,13 +306,13 @@ export class Application {
       );
     } catch {
       // A broker that has just started may not know them yet.
-      this.#lookForTopics(1);
+      this.#waitForTopics(1);
       return known;
     }
   }
 
   /** They are there again, or the application cannot go on. */
-  #lookForTopics(attempt: number): void {
+  #waitForTopics(attempt: number): void {
     const { cluster } = this.#ports;
     cluster.backOff(attempt, () => {
       cluster.refresh(null, (outcome) => {
@@ -312,11 +320,11 @@ export class Application {
         try {
           if (outcome.ok) this.#plansOf((topic) => this.#countOf(topic));
         } catch (reason) {
-          if (attempt >= LOOKS_MAX) return this.#events.failed(reason);
-          return this.#lookForTopics(attempt + 1);
+          if (attempt >= TOPIC_CHECKS_MAX) return this.#events.failed(reason);
+          return this.#waitForTopics(attempt + 1);
         }
         if (outcome.ok) this.#member?.rejoin("topics are there again");
-        else this.#lookForTopics(attempt);
+        else this.#waitForTopics(attempt);
       });
     });
   }
@@ -336,13 +344,13 @@ export class Application {
 
   // ------------------------------------------------------------ what tasks are given
 
-  #world(consumer: GroupConsumer): TaskWorld {
+  #services(consumer: GroupConsumer): TaskServices {
     const { applicationId, bufferedRecordsMax, maxTaskIdleMs } = this.#settings;
     const { clock } = this.#ports.cluster.ports;
     return {
       topology: this.#topology,
       applicationId,
-      sender: this.#sender,
+      collector: this.#collector,
       changelogs: this.#changelogs,
       bufferedRecordsMax,
       maxTaskIdleMs,
@@ -355,48 +363,46 @@ export class Application {
       positionOf: (partition) => consumer.position(partition),
       committed: (partitions, done) => consumer.committed(partitions, done),
       later: (delayMs, run) => void clock.startTimer(delayMs, run),
-      warn: (sentence) => this.#events.warn(sentence),
+      warn: (message) => this.#events.warn(message),
       openState: ({ id, stores }, changed) => {
-        const backEnd = this.#ports.states.open(id);
+        const backend = this.#ports.states.open(id);
         try {
           return new TaskState({
-            ...{ stores, backEnd, changed, cache: this.#cache },
+            ...{ stores, backend, changed, cache: this.#cache },
             full: () => this.#member?.wantCommit(),
-            warn: (sentence) => this.#events.warn(sentence),
+            warn: (message) => this.#events.warn(message),
             nowMs: () => clock.monotonicMs(),
           });
         } catch (reason) {
-          backEnd.close();
+          backend.close();
           throw reason;
         }
       },
-      surroundingsOf: ({ plan, counts }, state) => ({
-        ...this.#surroundingsOf(plan.id, counts),
+      environmentOf: ({ plan, counts }, state) => ({
+        ...this.#environmentOf(plan.id, counts),
         rowsOf: (store) => state.rowsOf(store),
         ...(this.#globals && { globalStores: this.#globals.stores }),
       }),
     };
   }
 
-  #surroundingsOf(taskId: string, counts: TaskCounts): Omit<TaskSurroundings, "rowsOf"> {
+  #environmentOf(taskId: string, counts: TaskMetrics): Omit<TaskEnvironment, "rowsOf"> {
     const { applicationId, emitIntervalMs } = this.#settings;
     return {
       applicationId,
       taskId,
-      collector: this.#sender,
+      collector: this.#collector,
       wallTimeMs: () => this.#ports.cluster.ports.clock.wallMs(),
       cache: this.#cache,
       emitIntervalMs,
       ...errorPolicy(
         this.#settings,
-        (record) => this.#sender.send(record),
-        (record) => this.#lastLetters.keep(record),
+        (record) => this.#collector.send(record),
+        (record) => this.#finalDeadLetters.keep(record),
       ),
-      callEnded: () => this.#member?.called(),
+      callEnded: () => this.#member?.callEnded(),
       monotonicMs: () => this.#ports.cluster.ports.clock.monotonicMs(),
-      dropped: () => {
-        counts.dropped += 1;
-      },
+      dropped: () => counts.countDropped(),
       commitWanted: () => this.#member?.wantCommit(),
     };
   }

@@ -2,34 +2,34 @@
 // there.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
-import { MemoryBackEnd } from "../state/backend.ts";
+import { MemoryBackend } from "../state/backend.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
+import { openReadOnly } from "../state/store-definition.ts";
 import { TaskState } from "../state/task-state.ts";
-import type { TaskSurroundings } from "../task/surroundings.ts";
+import type { TaskEnvironment } from "../task/environment.ts";
 import { Task } from "../task/task.ts";
 import type { Topology } from "../topology/topology.ts";
-import type { LogReader } from "./log-reader.ts";
-import { openToRead } from "./stores-to-read.ts";
+import type { ChangelogReader } from "./changelog-reader.ts";
 
 export class GlobalTables {
   readonly #topology: Topology;
   readonly #cluster: Cluster;
-  readonly #reader: LogReader;
+  readonly #reader: ChangelogReader;
   readonly #state: TaskState;
   readonly #task: Task;
 
   constructor(
     topology: Topology,
     cluster: Cluster,
-    reader: LogReader,
-    surroundings: Omit<TaskSurroundings, "rowsOf">,
+    reader: ChangelogReader,
+    environment: Omit<TaskEnvironment, "rowsOf">,
   ) {
     this.#topology = topology;
     this.#cluster = cluster;
     this.#reader = reader;
     this.#state = new TaskState({
       stores: topology.globalStores.map(({ store }) => store),
-      backEnd: new MemoryBackEnd(),
+      backend: new MemoryBackend(),
       // They are their own changelogs.
       changed: () => {},
     });
@@ -37,7 +37,7 @@ export class GlobalTables {
     this.#task = new Task(
       topology,
       parts.flatMap(({ nodes }) => nodes),
-      { ...surroundings, cache: undefined, rowsOf: (store) => this.#state.rowsOf(store) },
+      { ...environment, cache: undefined, rowsOf: (store) => this.#state.rowsOf(store) },
     );
   }
 
@@ -51,7 +51,7 @@ export class GlobalTables {
     if (!this.#topology.globalStores.some(({ store }) => store.name === definition.name)) {
       return undefined;
     }
-    return openToRead(definition, this.#state.rowsOf(definition), this.#task.streamTimeMs);
+    return openReadOnly(definition, this.#state.rowsOf(definition), this.#task.streamTimeMs);
   }
 
   /** `done`: all is there that was when reading began. */

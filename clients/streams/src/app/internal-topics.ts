@@ -2,13 +2,22 @@
 // and what brings equal keys together again.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { DescribeConfigsRequest, DescribeConfigsResponse } from "../../../../protocol/src/kafka/messages/32-describe-configs.ts";
+import {
+  DescribeConfigsRequest,
+  DescribeConfigsResponse,
+} from "../../../../protocol/src/kafka/messages/32-describe-configs.ts";
 import type { TopicPlan } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Topology } from "../topology/topology.ts";
 import type { PartitionCounts } from "./task-plan.ts";
-import { changelogOf, fullNameOf, repartitionTopicsOf, sourceTopicsOf, storesOf } from "./task-plan.ts";
+import {
+  changelogOf,
+  fullNameOf,
+  repartitionTopicsOf,
+  sourceTopicsOf,
+  storesOf,
+} from "./task-plan.ts";
 
 /** Rows are needed for so much longer than the store says, since the brokers' clocks are others. */
 const MORE_RETENTION_MS = 24 * 60 * 60 * 1_000;
@@ -75,7 +84,6 @@ function changelogConfigs({ changelog }: StoreDefinition): Record<string, string
 // Whether the cluster keeps the application's topics for as long as the application needs them: somebody else may have made
 // them, or its windows may have been shorter then.
 
-
 const configsApi = { request: DescribeConfigsRequest, response: DescribeConfigsResponse };
 /** On the wire. */
 const TOPIC = 2;
@@ -86,7 +94,7 @@ const RETENTION = "retention.ms";
 export function checkRetention(
   cluster: Cluster,
   topics: readonly InternalTopic[],
-  warn: (sentence: string) => void,
+  warn: (message: string) => void,
 ): void {
   if (topics.length === 0) return;
   const configurationKeys = [POLICY, RETENTION];

@@ -14,17 +14,17 @@ import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { LiveTask } from "./active-task.ts";
+import type { ActiveTask } from "./active-task.ts";
 import type { MemberParts } from "./task-manager.ts";
-import { isHopeless, TaskKeeper } from "./task-manager.ts";
-import { MemberCounts } from "./metrics.ts";
+import { isFatal, TaskManager } from "./task-manager.ts";
+import { MemberMetrics } from "./metrics.ts";
 import type { ResolvedSettings } from "./settings.ts";
 import { SilentTasks } from "./silent-tasks.ts";
-import type { Standbys } from "./standbys.ts";
-import type { Outlet } from "./streams-producer.ts";
+import type { StandbyTasks } from "./standby-tasks.ts";
+import type { StreamsProducer } from "./streams-producer.ts";
 import type { TaskPlans } from "./task-plan.ts";
 import { repartitionTopicsOf } from "./task-plan.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 
 type MemberEvents = {
   /** Every task that it was given runs. */
@@ -36,8 +36,8 @@ type MemberEvents = {
 /** So long records are processed before sockets and timers have their turn. */
 const SLICE_MS = 10;
 const SLICE_RECORDS = 10_000;
-const IN_A_ROW = 50;
-const LOOK_AGAIN_MS = 100;
+const RECORDS_PER_TURN = 50;
+const DRAIN_CHECK_MS = 100;
 const POLL_MS = 100;
 /** Results that are on their way; more wait for these. */
 const UNSENT_BYTES_MAX = 32 * 1024 * 1024;
@@ -47,15 +47,15 @@ export class Member {
   readonly #settings: ResolvedSettings;
   readonly #events: MemberEvents;
   readonly #consumer: GroupConsumer;
-  readonly #outlet: Outlet;
-  readonly #keeper: TaskKeeper;
-  readonly #standbys: Standbys;
+  readonly #streamsProducer: StreamsProducer;
+  readonly #taskManager: TaskManager;
+  readonly #standbys: StandbyTasks;
   readonly #purge: RepartitionPurge;
   readonly #silent: SilentTasks;
   readonly #choice;
-  readonly counts: MemberCounts;
+  readonly counts: MemberMetrics;
   /** Records wait, and the group is told nothing. */
-  isPaused = false;
+  #isPaused = false;
   #commitDueMs = 0;
   #isCommitWanted = false;
   #isPolling = false;
@@ -64,43 +64,47 @@ export class Member {
   /** Nothing is begun any more. */
   #isLeaving = false;
   #hasFailed = false;
-  #whenCalled: (() => void) | undefined;
-  #whenAtRest: (() => void) | undefined;
+  #whenCallEnded: (() => void) | undefined;
+  #whenIdle: (() => void) | undefined;
   /** Gives back what the group wants to have. A commit comes first, and may fail. */
   #release: (() => void) | undefined;
   #failures = 0;
   #failingSinceMs: number | undefined;
 
   constructor(
-    around: MemberParts,
+    parts: MemberParts,
     settings: ResolvedSettings,
     plans: TaskPlans,
-    world: TaskWorld,
+    services: TaskServices,
     events: MemberEvents,
   ) {
-    this.#cluster = around.cluster;
-    this.#consumer = around.consumer;
-    this.#outlet = around.outlet;
+    this.#cluster = parts.cluster;
+    this.#consumer = parts.consumer;
+    this.#streamsProducer = parts.streamsProducer;
     this.#settings = settings;
     this.#events = events;
-    this.#standbys = around.standbys;
-    this.#silent = new SilentTasks(around.cluster);
-    this.#purge = new RepartitionPurge(around.cluster, repartitionTopicsOf(world));
-    this.counts = new MemberCounts(this.#nowMs());
-    this.#keeper = new TaskKeeper(around, plans, world, {
-      isQuiet: () => this.#isPolling && !this.#isCommitting,
-      changed: () => this.#tell(),
+    this.#standbys = parts.standbys;
+    this.#silent = new SilentTasks(parts.cluster);
+    this.#purge = new RepartitionPurge(parts.cluster, repartitionTopicsOf(services));
+    this.counts = new MemberMetrics(this.#nowMs());
+    this.#taskManager = new TaskManager(parts, plans, services, {
+      isIdle: () => this.#isPolling && !this.#isCommitting,
+      changed: () => this.#reportRunning(),
       failed: (reason) => this.#fail(reason),
     });
     this.#choice = {
       partitionsMax: () => Infinity,
       takes: (partition: TopicPartition) =>
-        this.#keeper.reading(partition)?.takes(keyOf(partition)) === true,
+        this.#taskManager.reading(partition)?.takes(keyOf(partition)) === true,
     };
   }
 
-  get tasks(): readonly LiveTask[] {
-    return this.#keeper.all;
+  get tasks(): readonly ActiveTask[] {
+    return this.#taskManager.all;
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
   }
 
   start(): void {
@@ -128,23 +132,23 @@ export class Member {
     this.#isLeaving = true;
     const leave = (): void => {
       this.#consumer.close(() => {
-        this.#keeper.remove(this.#keeper.all);
+        this.#taskManager.remove(this.#taskManager.all);
         this.#standbys.close();
-        this.#outlet.abort(() => {
-          this.#outlet.close();
+        this.#streamsProducer.abort(() => {
+          this.#streamsProducer.close();
           done();
         });
       });
     };
-    this.#whenAtRest = leave;
+    this.#whenIdle = leave;
     this.#maybeLeave();
   }
 
   /** Not in the middle of a commit, whoever has asked for that. */
   #maybeLeave(): void {
     if (!this.#isPolling || this.#isCommitting) return;
-    const leave = this.#whenAtRest;
-    this.#whenAtRest = undefined;
+    const leave = this.#whenIdle;
+    this.#whenIdle = undefined;
     leave?.();
   }
 
@@ -157,21 +161,21 @@ export class Member {
   #poll(): void {
     this.#isPolling = true;
     if (this.#isLeaving) return this.#maybeLeave();
-    const beganMs = this.#nowMs();
+    const startMs = this.#nowMs();
     this.#consumer.pollBatches(this.#waitMs(), this.#choice, (handed, failure) => {
       if (this.#isLeaving) return;
       this.#isPolling = false;
-      this.counts.pollMs += this.#nowMs() - beganMs;
+      this.counts.countPoll(this.#nowMs() - startMs);
       if (failure !== undefined) return this.#fail(failure);
       this.#attempt(() => this.#work(handed));
     });
   }
 
   #waitMs(): number {
-    const running = this.#keeper.running;
-    if (!this.isPaused && running.some((task) => task.hasWork)) return this.#isFull ? 1 : 0;
+    const running = this.#taskManager.running;
+    if (!this.#isPaused && running.some((task) => task.hasWork)) return this.#isFull ? 1 : 0;
     // Nobody is called before `resume`.
-    const called = this.isPaused ? [] : running;
+    const called = this.#isPaused ? [] : running;
     const wallTimeMs = Math.min(...called.map((task) => task.running!.nextWallTimeMs));
     const dueMs = Math.min(wallTimeMs - this.#cluster.ports.clock.wallMs(), POLL_MS);
     const isDirty = running.some((task) => task.isDirty);
@@ -179,20 +183,20 @@ export class Member {
   }
 
   get #isFull(): boolean {
-    return this.#outlet.producer.bufferedBytes > UNSENT_BYTES_MAX;
+    return this.#streamsProducer.producer.bufferedBytes > UNSENT_BYTES_MAX;
   }
 
   #work(handed: readonly HandedBatches[]): void {
-    for (const batches of handed) this.#keeper.reading(batches)?.take(batches);
-    this.#keeper.runRestored();
-    if (this.#keeper.running.length === 0) return this.#poll();
-    this.#outlet.open((failure) => {
+    for (const batches of handed) this.#taskManager.reading(batches)?.take(batches);
+    this.#taskManager.runRestored();
+    if (this.#taskManager.running.length === 0) return this.#poll();
+    this.#streamsProducer.open((failure) => {
       if (failure !== undefined) {
-        this.#goBack(failure);
+        this.#rollBack(failure);
         return this.#poll();
       }
       this.#attempt(() => {
-        if (!this.#isFull && !this.isPaused) this.#process();
+        if (!this.#isFull && !this.#isPaused) this.#process();
         if (this.#isCommitDue()) this.#commit(() => this.#poll());
         else this.#poll();
       });
@@ -200,26 +204,27 @@ export class Member {
   }
 
   #process(): void {
-    const { running } = this.#keeper;
-    const beganMs = this.#nowMs();
-    const untilMs = beganMs + SLICE_MS;
+    const { running } = this.#taskManager;
+    const startMs = this.#nowMs();
+    const untilMs = startMs + SLICE_MS;
     let left = SLICE_RECORDS;
     for (const task of running) task.finishCalls();
     for (let before = Infinity; left < before && left > 0 && this.#nowMs() < untilMs;) {
       before = left;
-      for (const task of running) left -= task.process(IN_A_ROW);
+      for (const task of running) left -= task.process(RECORDS_PER_TURN);
     }
     for (const task of running) task.punctuate();
-    this.#silent.look(running);
-    this.counts.processed += SLICE_RECORDS - left;
-    this.counts.processMs += this.#nowMs() - beganMs;
+    this.#silent.check(running);
+    this.counts.countProcessed(SLICE_RECORDS - left, this.#nowMs() - startMs);
   }
 
   // ------------------------------------------------------------ commits
 
   #isCommitDue(): boolean {
-    if (this.#isCommitWanted || this.#outlet.hasFailed) return true;
-    return this.#nowMs() >= this.#commitDueMs && this.#keeper.running.some((task) => task.isDirty);
+    if (this.#isCommitWanted || this.#streamsProducer.hasFailed) return true;
+    return (
+      this.#nowMs() >= this.#commitDueMs && this.#taskManager.running.some((task) => task.isDirty)
+    );
   }
 
   /** `done`: whatever came of it. */
@@ -231,31 +236,31 @@ export class Member {
 
   /** Records that are with functions that take their time come to their end; no others begin. */
   #drain(done: () => void): void {
-    const { running } = this.#keeper;
+    const { running } = this.#taskManager;
     // The application was to be closed by now, and nothing can be written any more.
     if (this.#cluster.isClosed) for (const task of running) task.drop();
     for (const task of running) task.finishCalls();
     if (!running.some((task) => task.waitsForCalls)) return done();
     const again = (): void => {
-      if (this.#whenCalled !== again) return;
-      this.#whenCalled = undefined;
+      if (this.#whenCallEnded !== again) return;
+      this.#whenCallEnded = undefined;
       this.#attempt(() => this.#drain(done));
     };
-    this.#whenCalled = again;
+    this.#whenCallEnded = again;
     // Those that never end are given up in time.
-    this.#cluster.ports.clock.startTimer(LOOK_AGAIN_MS, again);
+    this.#cluster.ports.clock.startTimer(DRAIN_CHECK_MS, again);
   }
 
   /** A function that takes its time has ended. */
-  called(): void {
-    if (this.#whenCalled !== undefined) this.#whenCalled();
+  callEnded(): void {
+    if (this.#whenCallEnded !== undefined) this.#whenCallEnded();
     else this.#consumer.wake();
   }
 
   #commitAll(done: () => void): void {
-    const { running } = this.#keeper;
+    const { running } = this.#taskManager;
     // What is not going to count need not be complete.
-    if (!this.#outlet.hasFailed) for (const task of running) task.flush();
+    if (!this.#streamsProducer.hasFailed) for (const task of running) task.flush();
     const offsets = running.flatMap((task) => task.offsets());
     const committed = (): void => {
       this.#attempt(() => {
@@ -263,15 +268,16 @@ export class Member {
       });
     };
     const commit = { consumer: this.#consumer, offsets, committed };
-    const beganMs = this.#nowMs();
-    this.#outlet.commit(commit, (failure) => {
+    const startMs = this.#nowMs();
+    this.#streamsProducer.commit(commit, (failure) => {
       this.#isCommitting = false;
-      this.counts.commits += 1;
-      this.counts.commitMs += this.#nowMs() - beganMs;
+      this.counts.countCommit(this.#nowMs() - startMs);
       this.#commitDueMs = this.#nowMs() + this.#settings.commitIntervalMs;
-      if (failure !== undefined) this.#goBack(failure);
+      if (failure !== undefined) this.#rollBack(failure);
       else this.#recovered();
-      this.#purge.maybeRun(() => this.#keeper.running.flatMap((task) => task.committedOffsets));
+      this.#purge.maybeRun(() =>
+        this.#taskManager.running.flatMap((task) => task.committedOffsets),
+      );
       done();
     });
   }
@@ -280,8 +286,8 @@ export class Member {
 
   assigned(partitions: readonly TopicPartition[], done: () => void): void {
     this.#hasJoined = true;
-    this.#attempt(() => this.#keeper.add(partitions));
-    this.#tell();
+    this.#attempt(() => this.#taskManager.add(partitions));
+    this.#reportRunning();
     done();
   }
 
@@ -289,14 +295,14 @@ export class Member {
     const release = (): void => {
       if (this.#release !== release) return;
       this.#release = undefined;
-      this.#attempt(() => this.#keeper.remove(this.#tasksOf(partitions)));
+      this.#attempt(() => this.#taskManager.remove(this.#tasksOf(partitions)));
       done();
       this.#maybeLeave();
     };
     this.#hasJoined = false;
-    this.#tell();
+    this.#reportRunning();
     this.#release = release;
-    if (!this.#keeper.running.some((task) => task.isDirty)) return release();
+    if (!this.#taskManager.running.some((task) => task.isDirty)) return release();
     this.#attempt(() => this.#commit(release));
   }
 
@@ -305,37 +311,37 @@ export class Member {
     this.#hasJoined = false;
     const going = this.#tasksOf(partitions);
     for (const task of going) task.drop();
-    this.#keeper.remove(going);
-    this.#keeper.beginAgain(1);
+    this.#taskManager.remove(going);
+    this.#taskManager.restartAll(1);
     this.#recovered();
-    this.#tell();
+    this.#reportRunning();
     done();
   }
 
-  #tasksOf(partitions: readonly TopicPartition[]): Set<LiveTask> {
-    return new Set(partitions.flatMap((partition) => this.#keeper.reading(partition) ?? []));
+  #tasksOf(partitions: readonly TopicPartition[]): Set<ActiveTask> {
+    return new Set(partitions.flatMap((partition) => this.#taskManager.reading(partition) ?? []));
   }
 
-  #tell(): void {
-    const isRunning = this.#keeper.all.every((task) => task.running !== undefined);
+  #reportRunning(): void {
+    const isRunning = this.#taskManager.all.every((task) => task.running !== undefined);
     this.#events.running(this.#hasJoined && isRunning);
   }
 
   // ------------------------------------------------------------ what goes wrong
 
   /** The cluster has refused something, or has not answered: all begins anew from the last commit. */
-  #goBack(failure: ClientError): void {
+  #rollBack(failure: ClientError): void {
     this.#failures += 1;
     this.#failingSinceMs ??= this.#nowMs();
     const { taskTimeoutMs } = this.#settings;
-    const isOver = this.#nowMs() - this.#failingSinceMs > taskTimeoutMs;
-    if (isOver || isHopeless(failure)) {
+    const hasTimedOut = this.#nowMs() - this.#failingSinceMs > taskTimeoutMs;
+    if (hasTimedOut || isFatal(failure)) {
       return this.#fail(
         new StreamsError(`nothing can be committed: ${failure.message}`, { cause: failure }),
       );
     }
-    this.#keeper.beginAgain(this.#failures);
-    this.#tell();
+    this.#taskManager.restartAll(this.#failures);
+    this.#reportRunning();
   }
 
   #recovered(): void {
@@ -358,7 +364,7 @@ export class Member {
     this.#isPolling = true;
     // What has failed within a commit does not come to its end.
     this.#isCommitting = false;
-    for (const task of this.#keeper.all) task.drop();
+    for (const task of this.#taskManager.all) task.drop();
     this.#release?.();
     this.#events.failed(reason);
     // Whoever has closed it waits for the end of a commit that does not come.
@@ -368,7 +374,6 @@ export class Member {
 
 // Records that an application has written for itself and processed since are deleted now and then: nobody else reads them,
 // and their topics keep records for ever.
-
 
 const EVERY_MS = 30_000;
 

@@ -10,49 +10,72 @@ export type Metric = {
 };
 
 /** Of one member of the group. Times in milliseconds. */
-export class MemberCounts {
+export class MemberMetrics {
   readonly #startedMs: number;
-  processed = 0;
-  processMs = 0;
-  commits = 0;
-  commitMs = 0;
-  pollMs = 0;
+  #processed = 0;
+  #processMs = 0;
+  #commits = 0;
+  #commitMs = 0;
+  #pollMs = 0;
 
   constructor(nowMs: number) {
     this.#startedMs = nowMs;
   }
 
+  countPoll(durationMs: number): void {
+    this.#pollMs += durationMs;
+  }
+
+  countProcessed(records: number, durationMs: number): void {
+    this.#processed += records;
+    this.#processMs += durationMs;
+  }
+
+  countCommit(durationMs: number): void {
+    this.#commits += 1;
+    this.#commitMs += durationMs;
+  }
+
   metrics(threadId: string, nowMs: number): Metric[] {
     const aliveMs = Math.max(1, nowMs - this.#startedMs);
-    const told = {
-      "process-total": this.processed,
-      "process-rate": (this.processed * 1_000) / aliveMs,
-      "process-latency-avg": mean(this.processMs, this.processed),
-      "process-ratio": this.processMs / aliveMs,
-      "commit-total": this.commits,
-      "commit-rate": (this.commits * 1_000) / aliveMs,
-      "commit-latency-avg": mean(this.commitMs, this.commits),
-      "commit-ratio": this.commitMs / aliveMs,
-      "poll-ratio": this.pollMs / aliveMs,
+    const values = {
+      "process-total": this.#processed,
+      "process-rate": (this.#processed * 1_000) / aliveMs,
+      "process-latency-avg": mean(this.#processMs, this.#processed),
+      "process-ratio": this.#processMs / aliveMs,
+      "commit-total": this.#commits,
+      "commit-rate": (this.#commits * 1_000) / aliveMs,
+      "commit-latency-avg": mean(this.#commitMs, this.#commits),
+      "commit-ratio": this.#commitMs / aliveMs,
+      "poll-ratio": this.#pollMs / aliveMs,
     };
-    return metricsOf("stream-thread-metrics", { "thread-id": threadId }, told);
+    return metricsOf("stream-thread-metrics", { "thread-id": threadId }, values);
   }
 }
 
 /** Of one task. */
-export class TaskCounts {
-  processed = 0;
-  dropped = 0;
-  latenessMs = 0;
+export class TaskMetrics {
+  #processed = 0;
+  #dropped = 0;
+  #latenessMs = 0;
+
+  countProcessed(records: number, latenessMs: number): void {
+    this.#processed += records;
+    this.#latenessMs += latenessMs;
+  }
+
+  countDropped(): void {
+    this.#dropped += 1;
+  }
 
   metrics(threadId: string, taskId: string, recordsLeft: number): Metric[] {
-    const told = {
-      "process-total": this.processed,
-      "dropped-records-total": this.dropped,
-      "record-lateness-avg": mean(this.latenessMs, this.processed),
+    const values = {
+      "process-total": this.#processed,
+      "dropped-records-total": this.#dropped,
+      "record-lateness-avg": mean(this.#latenessMs, this.#processed),
       "restore-remaining-records-total": recordsLeft,
     };
-    return metricsOf("stream-task-metrics", { "thread-id": threadId, "task-id": taskId }, told);
+    return metricsOf("stream-task-metrics", { "thread-id": threadId, "task-id": taskId }, values);
   }
 }
 
@@ -64,8 +87,8 @@ export function storeMetrics(
 ): Metric[] {
   return stores.flatMap(({ store, gets, puts, restoredCount }) => {
     const tags = { "thread-id": threadId, "task-id": taskId, "state-id": store };
-    const told = { "get-total": gets, "put-total": puts, "restore-total": restoredCount };
-    return metricsOf("stream-state-metrics", tags, told);
+    const values = { "get-total": gets, "put-total": puts, "restore-total": restoredCount };
+    return metricsOf("stream-state-metrics", tags, values);
   });
 }
 

@@ -2,7 +2,10 @@
 // they are missing.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { MetadataRequest, MetadataResponse } from "../../../../protocol/src/kafka/messages/03-metadata.ts";
+import {
+  MetadataRequest,
+  MetadataResponse,
+} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
 import type { CreateTopicsResponse } from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
 import type { TopicPlan } from "../../../node/src/admin.ts";
 import { Admin } from "../../../node/src/admin.ts";
@@ -18,17 +21,17 @@ import type { ResolvedSettings } from "./settings.ts";
 import type { PartitionCounts } from "./task-plan.ts";
 import { fullNameOf, partitionCountsOf, sourceTopicsOf } from "./task-plan.ts";
 
-export type Prepared = {
+export type PreparedTopics = {
   /** The topology to run: with the names that its state has, and the topics that its patterns match. */
   readonly topology: Topology;
   readonly counts: PartitionCounts;
   /** Those of the application, as they should be. */
   readonly topics: readonly InternalTopic[];
   /** What somebody should look at, in sentences. */
-  readonly doubts: readonly string[];
+  readonly warnings: readonly string[];
 };
 
-type Done = (prepared: Prepared | StreamsError) => void;
+type Done = (prepared: PreparedTopics | StreamsError) => void;
 
 /** What was made a moment ago may not be known to every broker yet. */
 const ATTEMPTS_MAX = 6;
@@ -37,16 +40,16 @@ const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
 export class TopicPreparation {
   readonly #cluster: Cluster;
-  readonly #given: Topology;
+  readonly #original: Topology;
   /** Chosen anew in each attempt. */
   #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #done: Done;
-  #silentSinceMs: number | undefined;
+  #unreachableSinceMs: number | undefined;
 
   constructor(cluster: Cluster, topology: Topology, settings: ResolvedSettings, done: Done) {
     this.#cluster = cluster;
-    this.#given = topology;
+    this.#original = topology;
     this.#topology = topology;
     this.#settings = settings;
     this.#done = done;
@@ -56,27 +59,28 @@ export class TopicPreparation {
   run(attempt = 1): void {
     this.#cluster.refresh(null, (outcome) => {
       if (!outcome.ok) return this.#wait(`the cluster does not answer: ${outcome.detail}`);
-      this.#silentSinceMs = undefined;
+      this.#unreachableSinceMs = undefined;
       try {
         this.#make(attempt);
       } catch (reason) {
         if (!(reason instanceof StreamsError)) throw reason;
-        this.#again(attempt, reason.message);
+        this.#retry(attempt, reason.message);
       }
     });
   }
 
   /** Whoever was there a moment ago comes back. */
-  #wait(why: string): void {
+  #wait(message: string): void {
     const nowMs = this.#cluster.ports.clock.monotonicMs();
-    this.#silentSinceMs ??= nowMs;
-    const isLate = nowMs - this.#silentSinceMs > this.#settings.taskTimeoutMs;
-    if (isLate || this.#cluster.isClosed) return this.#done(new StreamsError(why));
+    this.#unreachableSinceMs ??= nowMs;
+    const isLate = nowMs - this.#unreachableSinceMs > this.#settings.taskTimeoutMs;
+    if (isLate || this.#cluster.isClosed) return this.#done(new StreamsError(message));
     this.#cluster.backOff(ATTEMPTS_MAX, () => this.run());
   }
 
-  #again(attempt: number, why: string): void {
-    if (attempt >= ATTEMPTS_MAX || this.#cluster.isClosed) return this.#done(new StreamsError(why));
+  #retry(attempt: number, message: string): void {
+    if (attempt >= ATTEMPTS_MAX || this.#cluster.isClosed)
+      return this.#done(new StreamsError(message));
     this.#cluster.backOff(attempt, () => this.run(attempt + 1));
   }
 
@@ -85,32 +89,35 @@ export class TopicPreparation {
     const countOf = (topic: string): number | undefined =>
       this.#cluster.topic(topic)?.partitions.size;
     const exists = (topic: string): boolean => countOf(topic) !== undefined;
-    const { topology: named, doubt } = chooseNames(this.#given, this.#settings, exists);
+    const { topology: named, warning } = chooseNames(this.#original, this.#settings, exists);
     const topology = withMatchingTopics(named, this.#cluster.topicNames(), this.#settings);
     this.#topology = topology;
     const ownCountOf = (topic: string): number | undefined =>
       countOf(fullNameOf(this.#topology, applicationId, topic));
     const counts = partitionCountsOf(this.#topology, countOf, ownCountOf);
     const wanted = internalTopicsOf(this.#topology, applicationId, counts, topicConfigs);
-    const missing = wanted.filter((topic) => !this.#isThere(topic));
+    const missing = wanted.filter((topic) => !this.#topicExists(topic));
     const plans = missing.map((topic) => ({ ...topic, replicationFactor }));
     if (plans.length > 0) return this.#create(plans, attempt);
     const sinks = this.#missingSinks();
     const letters = this.#missingLetters();
     const names = [...sinks, ...letters];
     // An application can do without dead letters, until a record fails.
-    const isAsked = sinks.length > 0 || (letters.length > 0 && attempt < LETTER_ATTEMPTS_MAX);
-    if (isAsked) return this.#askFor(names, attempt);
-    const doubts = letters.map(
+    const shouldRequest = sinks.length > 0 || (letters.length > 0 && attempt < LETTER_ATTEMPTS_MAX);
+    if (shouldRequest) return this.#requestAutoCreation(names, attempt);
+    const warnings = letters.map(
       (name) =>
         `records that fail are to go to ${name}, which the cluster does not have: create it, or nothing can be committed when one does`,
     );
-    doubts.push(...(doubt === undefined ? this.#unused() : [doubt]), ...this.#unequal(counts));
-    this.#done({ topology, counts, topics: wanted, doubts });
+    warnings.push(
+      ...(warning === undefined ? this.#unused() : [warning]),
+      ...this.#unequal(counts),
+    );
+    this.#done({ topology, counts, topics: wanted, warnings });
   }
 
   /** Throws when it is there and of no use. */
-  #isThere({ name, partitions }: InternalTopic): boolean {
+  #topicExists({ name, partitions }: InternalTopic): boolean {
     const count = this.#cluster.topic(name)?.partitions.size;
     if (count === undefined || count === partitions) return count !== undefined;
     throw new StreamsError(
@@ -120,10 +127,10 @@ export class TopicPreparation {
 
   #create(plans: readonly TopicPlan[], attempt: number): void {
     new Admin(this.#cluster).createTopics(plans, (outcome) => {
-      const refusal = outcome.ok ? refusalIn(outcome.value) : undefined;
-      if (refusal !== undefined) return this.#done(new StreamsError(refusal));
+      const rejection = outcome.ok ? rejectionIn(outcome.value) : undefined;
+      if (rejection !== undefined) return this.#done(new StreamsError(rejection));
       // Looked at again, with those that another instance has made meanwhile.
-      this.#again(
+      this.#retry(
         attempt,
         outcome.ok ? "the application's topics were made, and are not there" : outcome.detail,
       );
@@ -144,10 +151,10 @@ export class TopicPreparation {
     return name === undefined || this.#cluster.topic(name) !== undefined ? [] : [name];
   }
 
-  #askFor(names: readonly string[], attempt: number): void {
+  #requestAutoCreation(names: readonly string[], attempt: number): void {
     const topics = names.map((name) => ({ name }));
     this.#cluster.callAny(metadataApi, { topics, allowAutoTopicCreation: true }, () => {
-      this.#again(
+      this.#retry(
         attempt,
         `the application writes to ${names.join(", ")}, which the cluster does not have: create what is missing, or correct the name`,
       );
@@ -172,19 +179,19 @@ export class TopicPreparation {
     return this.#topology.merged.flatMap((sources) => {
       const topics = sourceTopicsOf(this.#topology, sources);
       if (new Set(topics.map((topic) => counts.get(topic))).size <= 1) return [];
-      const told = topics.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
-      return `records of these topics are aggregated together, and their partitions are not as many, so one key may have several results: ${told}. Put a repartition() before the aggregation`;
+      const listed = topics.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
+      return `records of these topics are aggregated together, and their partitions are not as many, so one key may have several results: ${listed}. Put a repartition() before the aggregation`;
     });
   }
 }
 
 /** Undefined: all are there now, or may be after another attempt. */
-function refusalIn({ topics }: CreateTopicsResponse): string | undefined {
+function rejectionIn({ topics }: CreateTopicsResponse): string | undefined {
   for (const { name, errorCode, errorMessage } of topics) {
-    const isPassing = errorCode === ErrorCode.NONE || describeError(errorCode).retriable;
-    if (isPassing || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
-    const why = errorMessage ?? describeError(errorCode).name;
-    return `the application's topic ${name} cannot be made: ${why}`;
+    const isRetriable = errorCode === ErrorCode.NONE || describeError(errorCode).retriable;
+    if (isRetriable || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+    const message = errorMessage ?? describeError(errorCode).name;
+    return `the application's topic ${name} cannot be made: ${message}`;
   }
   return undefined;
 }
@@ -192,11 +199,10 @@ function refusalIn({ topics }: CreateTopicsResponse): string | undefined {
 // Chooses between the generated names of Kafka Streams and those of Gofka 0.1.0, by the topics that the cluster has. Every
 // instance sees the same topics, so all choose alike, and instances of both versions can share a group.
 
-
 type ChosenNames = {
   readonly topology: Topology;
   /** Set if there is state under both kinds of names. */
-  readonly doubt?: string;
+  readonly warning?: string;
 };
 
 export function chooseNames(
@@ -222,12 +228,11 @@ export function chooseNames(
   if (ofKafka.length === 0) return { topology: legacy };
   return {
     topology: legacy,
-    doubt: `the application has state under the names of Gofka 0.1.0 (${ofLegacy.join(", ")}) and under those of Kafka Streams (${ofKafka.join(", ")}), and continues with the first. Set generatedNames to "legacy" or "kafka" to choose`,
+    warning: `the application has state under the names of Gofka 0.1.0 (${ofLegacy.join(", ")}) and under those of Kafka Streams (${ofKafka.join(", ")}), and continues with the first. Set generatedNames to "legacy" or "kafka" to choose`,
   };
 }
 
 // Notices when a topic that matches a source's pattern is created or deleted.
-
 
 export class PatternWatch {
   readonly #subscription: Subscription;
@@ -253,7 +258,7 @@ export class PatternWatch {
   }
 
   /** Looks now, and then every `metadataMaxAgeMs`. */
-  look(): void {
+  check(): void {
     if (!this.#isOver) this.#subscription.choose({ matches: this.#matches });
   }
 

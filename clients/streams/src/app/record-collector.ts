@@ -10,45 +10,45 @@ import { Producer } from "../../../node/src/producer.ts";
 import { nameOf } from "../../../node/src/record-input.ts";
 import { RecordRouter } from "../../../node/src/record-router.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { Collector, OutgoingStreamRecord } from "../task/surroundings.ts";
+import type { Collector, OutgoingStreamRecord } from "../task/environment.ts";
 import type { Metric } from "./metrics.ts";
 import { metricsOf } from "./metrics.ts";
-import type { Outlet } from "./streams-producer.ts";
+import type { StreamsProducer } from "./streams-producer.ts";
 
 /** Hears where records have come to lie: `count` in a row from `offset` on. */
-type Placed = (offset: number, count: number) => void;
+type OffsetListener = (offset: number, count: number) => void;
 
 /** `queues`: as long as the producer is the same. */
-type Written = { queues: PartitionQueue[]; count: number };
+type TopicQueues = { queues: PartitionQueue[]; count: number };
 
 const ATTEMPTS_MAX = 10;
 /** As Java's `max.request.size`: one record alone may not be longer. */
 const RECORD_BYTES_MAX = 1024 * 1024;
 
-export class RecordSender implements Collector {
+export class RecordCollector implements Collector {
   readonly #cluster: Cluster;
-  readonly #outlet: Outlet;
+  readonly #streamsProducer: StreamsProducer;
   readonly #sticky = new StickyPartitions(0);
-  readonly #topics = new Map<string, Written>();
+  readonly #topics = new Map<string, TopicQueues>();
   #producer: Producer | undefined;
-  readonly #later = new Map<string, OutgoingStreamRecord[]>();
-  readonly #heard: Heard;
+  readonly #awaitingMetadata = new Map<string, OutgoingStreamRecord[]>();
+  readonly #listener: Heard;
 
-  constructor(cluster: Cluster, outlet: Outlet) {
+  constructor(cluster: Cluster, streamsProducer: StreamsProducer) {
     this.#cluster = cluster;
-    this.#outlet = outlet;
-    this.#heard = this.hearing(() => {});
+    this.#streamsProducer = streamsProducer;
+    this.#listener = this.listenerFor(() => {});
   }
 
   /** For records whose place somebody wants to know. */
-  hearing(placed: Placed): Heard {
+  listenerFor(placed: OffsetListener): Heard {
     return (delivery, count) => {
       if (delivery.kind === "ok") {
         placed(delivery.offset, count);
-        return this.#outlet.settle(undefined, count);
+        return this.#streamsProducer.settle(undefined, count);
       }
       const failure = new ClientError(delivery.kind, delivery.code, "a record was not written");
-      this.#outlet.settle(failure, count);
+      this.#streamsProducer.settle(failure, count);
     };
   }
 
@@ -61,7 +61,7 @@ export class RecordSender implements Collector {
     );
   }
 
-  send(record: OutgoingStreamRecord, heard: Heard = this.#heard): void {
+  send(record: OutgoingStreamRecord, listener: Heard = this.#listener): void {
     const { topic, key, value } = record;
     const length = (key?.byteLength ?? 0) + (value?.byteLength ?? 0);
     if (length > RECORD_BYTES_MAX) {
@@ -69,11 +69,12 @@ export class RecordSender implements Collector {
         `a record for ${topic} has ${length} bytes, and ${RECORD_BYTES_MAX} is the most`,
       );
     }
-    const waiting = this.#later.get(topic);
+    const waiting = this.#awaitingMetadata.get(topic);
     if (waiting !== undefined) return void waiting.push(record);
     const count = this.#cluster.topic(topic)?.partitions.size;
-    if (count === undefined) return this.#ask(record);
-    if (this.#outlet.expect(1)) this.#write(record, this.#partitionOf(record, count), heard);
+    if (count === undefined) return this.#awaitMetadata(record);
+    if (this.#streamsProducer.expect(1))
+      this.#write(record, this.#partitionOf(record, count), listener);
   }
 
   #partitionOf(
@@ -86,7 +87,7 @@ export class RecordSender implements Collector {
     return this.#sticky.pick(
       topic,
       count,
-      (index) => this.#outlet.producer.isOpen(this.#queueOf(topic, index)),
+      (index) => this.#streamsProducer.producer.isOpen(this.#queueOf(topic, index)),
       (index) => this.#cluster.hasLeader(topic, index),
     );
   }
@@ -94,20 +95,20 @@ export class RecordSender implements Collector {
   #write(
     { topic, key, value, headers, timestamp }: OutgoingStreamRecord,
     index: number,
-    heard: Heard,
+    listener: Heard,
   ): void {
     const queue = this.#queueOf(topic, index);
     this.#topics.get(topic)!.count += 1;
-    this.#outlet.producer.write(queue, key, value, headers, timestamp, heard);
+    this.#streamsProducer.producer.write(queue, key, value, headers, timestamp, listener);
   }
 
   #queueOf(topic: string, index: number): PartitionQueue {
-    const { producer } = this.#outlet;
+    const { producer } = this.#streamsProducer;
     if (this.#producer !== producer) for (const each of this.#topics.values()) each.queues = [];
     this.#producer = producer;
-    let written = this.#topics.get(topic);
-    if (written === undefined) this.#topics.set(topic, (written = { queues: [], count: 0 }));
-    return (written.queues[index] ??= producer.queueOf(topic, index));
+    let known = this.#topics.get(topic);
+    if (known === undefined) this.#topics.set(topic, (known = { queues: [], count: 0 }));
+    return (known.queues[index] ??= producer.queueOf(topic, index));
   }
 
   metrics(threadId: string): Metric[] {
@@ -119,29 +120,33 @@ export class RecordSender implements Collector {
 
   // ------------------------------------------------------------ topics that nobody has asked for
 
-  #ask(first: OutgoingStreamRecord): void {
+  #awaitMetadata(first: OutgoingStreamRecord): void {
     const { topic } = first;
     // A commit waits for them.
-    if (!this.#outlet.expect(1)) return;
+    if (!this.#streamsProducer.expect(1)) return;
     const waiting = [first];
-    this.#later.set(topic, waiting);
-    this.#learn(topic, 1, (count) => {
-      this.#later.delete(topic);
+    this.#awaitingMetadata.set(topic, waiting);
+    this.#fetchPartitionCount(topic, 1, (count) => {
+      this.#awaitingMetadata.delete(topic);
       if (count === undefined) {
         const failure = new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", topic);
-        return this.#outlet.settle(failure, 1);
+        return this.#streamsProducer.settle(failure, 1);
       }
       for (const record of waiting) this.send(record);
-      this.#outlet.settle(undefined, 1);
+      this.#streamsProducer.settle(undefined, 1);
     });
   }
 
-  #learn(topic: string, attempt: number, done: (count: number | undefined) => void): void {
+  #fetchPartitionCount(
+    topic: string,
+    attempt: number,
+    done: (count: number | undefined) => void,
+  ): void {
     this.#cluster.refresh([topic], () => {
       const count = this.#cluster.topic(topic)?.partitions.size;
       const isOver = attempt >= ATTEMPTS_MAX || this.#cluster.isClosed;
       if (count !== undefined || isOver) return done(count);
-      this.#cluster.backOff(attempt, () => this.#learn(topic, attempt + 1, done));
+      this.#cluster.backOff(attempt, () => this.#fetchPartitionCount(topic, attempt + 1, done));
     });
   }
 }
@@ -149,13 +154,12 @@ export class RecordSender implements Collector {
 // The dead letter of a record that has stopped the application: it leaves when everything else that was not committed has
 // been given up, and outside of any transaction.
 
-
-export class LastLetters {
+export class FinalDeadLetters {
   readonly #cluster: Cluster;
-  readonly #warn: (sentence: string) => void;
+  readonly #warn: (message: string) => void;
   readonly #letters: OutgoingStreamRecord[] = [];
 
-  constructor(cluster: Cluster, warn: (sentence: string) => void) {
+  constructor(cluster: Cluster, warn: (message: string) => void) {
     this.#cluster = cluster;
     this.#warn = warn;
   }

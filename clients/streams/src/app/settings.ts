@@ -2,7 +2,14 @@
 
 import { aReset } from "../../../node/src/api/consumer-options.ts";
 import type { Rule } from "../../../node/src/api/given-options.ts";
-import { anInt32From, anObject, aNumberFrom, aText, checkGiven, oneOf } from "../../../node/src/api/given-options.ts";
+import {
+  anInt32From,
+  anObject,
+  aNumberFrom,
+  aText,
+  checkGiven,
+  oneOf,
+} from "../../../node/src/api/given-options.ts";
 import type { OffsetReset, OffsetResetOf } from "../../../node/src/group/start-positions.ts";
 import type { ProducerOptions } from "../../../node/src/producer.ts";
 import { aWholeNumber } from "../check-options.ts";
@@ -140,7 +147,6 @@ function withoutUndefined<T extends object>(given: T): T {
 
 // Where an application begins in topics that it has never read.
 
-
 /** What the application has written for itself is read from the start, whatever is said of others' topics. */
 export function offsetResets(
   topology: Topology,
@@ -161,7 +167,6 @@ export function offsetResets(
 
 // For how long a transaction of an application may be open. The cluster aborts one that takes longer, and what was read is
 // worked on again.
-
 
 type Times = Pick<ResolvedSettings, "commitIntervalMs" | "transactionTimeoutMs">;
 

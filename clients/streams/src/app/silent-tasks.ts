@@ -5,7 +5,7 @@ import { Admin } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { LiveTask } from "./active-task.ts";
+import type { ActiveTask } from "./active-task.ts";
 import type { ResolvedSettings } from "./settings.ts";
 import type { Topology } from "../topology/topology.ts";
 import type { TaskPlan } from "./task-plan.ts";
@@ -13,12 +13,12 @@ import { storesOf } from "./task-plan.ts";
 
 /** What ListOffsets calls the end. */
 const LATEST = -1;
-const ASK_AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
-type Asked = {
+type EndOffsetCheck = {
   /** The task's time when it was asked. */
   readonly streamTimeMs: number;
-  readonly askedAtMs: number;
+  readonly sentAtMs: number;
   /** Partitions that have not answered, or that have something. */
   left: number;
 };
@@ -43,23 +43,23 @@ export function silentAfterMs(
 
 export class SilentTasks {
   readonly #cluster: Cluster;
-  readonly #asked = new WeakMap<LiveTask, Asked>();
+  readonly #checks = new WeakMap<ActiveTask, EndOffsetCheck>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
   }
 
   /** Called whenever records may be processed. */
-  look(tasks: readonly LiveTask[]): void {
+  check(tasks: readonly ActiveTask[]): void {
     for (const task of tasks) {
       const streamTimeMs = task.silentTimeMs;
       if (streamTimeMs === undefined) continue;
-      const asked = this.#asked.get(task);
-      if (asked?.left === 0) {
-        this.#asked.delete(task);
-        task.passTime(asked.streamTimeMs);
-      } else if (asked === undefined || this.#nowMs() - asked.askedAtMs >= ASK_AGAIN_MS) {
-        this.#ask(task, streamTimeMs);
+      const check = this.#checks.get(task);
+      if (check?.left === 0) {
+        this.#checks.delete(task);
+        task.passTime(check.streamTimeMs);
+      } else if (check === undefined || this.#nowMs() - check.sentAtMs >= RETRY_MS) {
+        this.#fetchEndOffsets(task, streamTimeMs);
       }
     }
   }
@@ -68,14 +68,14 @@ export class SilentTasks {
     return this.#cluster.ports.clock.monotonicMs();
   }
 
-  #ask(task: LiveTask, streamTimeMs: number): void {
+  #fetchEndOffsets(task: ActiveTask, streamTimeMs: number): void {
     const { inputs } = task.plan;
-    const asked: Asked = { streamTimeMs, askedAtMs: this.#nowMs(), left: inputs.length };
-    this.#asked.set(task, asked);
+    const check: EndOffsetCheck = { streamTimeMs, sentAtMs: this.#nowMs(), left: inputs.length };
+    this.#checks.set(task, check);
     for (const input of inputs) {
       new Admin(this.#cluster).listOffset(input.topic, input.partition, LATEST, (outcome) => {
         if (!outcome.ok || outcome.value.errorCode !== ErrorCode.NONE) return;
-        if (task.hasReached(keyOf(input), outcome.value.offset)) asked.left -= 1;
+        if (task.hasReached(keyOf(input), outcome.value.offset)) check.left -= 1;
       });
     }
   }

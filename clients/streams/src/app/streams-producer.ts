@@ -19,7 +19,7 @@ export type Commit = {
   readonly committed: () => void;
 };
 
-export interface Outlet {
+export interface StreamsProducer {
   /** Another one after some failures. */
   readonly producer: Producer;
   /** A record was not written: the next commit will fail, and may as well be made now. */
@@ -37,10 +37,10 @@ export interface Outlet {
   close(): void;
 }
 
-export class PlainOutlet implements Outlet {
+export class AtLeastOnceProducer implements StreamsProducer {
   producer: Producer;
   readonly #newProducer: () => Producer;
-  #underWay = 0;
+  #inFlight = 0;
   /** The producer takes nothing any more. */
   #isDropping = false;
   #failure: ClientError | undefined;
@@ -48,17 +48,17 @@ export class PlainOutlet implements Outlet {
   readonly #toOpen: Done[] = [];
 
   /** `lease`: nothing leaves for tasks that others may have. */
-  constructor(cluster: Cluster, options: ProducerOptions, lease: Lease) {
+  constructor(cluster: Cluster, options: ProducerOptions, groupSession: GroupSession) {
     this.#newProducer = () => {
       const producer = new Producer(cluster, options);
-      producer.maySend = () => lease.holds();
+      producer.maySend = () => groupSession.isValid();
       return producer;
     };
     this.producer = this.#newProducer();
-    lease.changed = () => {
-      if (lease.isOver) this.#drop("the group has gone on without this process");
+    groupSession.onChange(() => {
+      if (groupSession.isExpired) this.#drop("the group has gone on without this process");
       else this.producer.flush();
-    };
+    });
   }
 
   get hasFailed(): boolean {
@@ -72,13 +72,13 @@ export class PlainOutlet implements Outlet {
 
   expect(count: number): boolean {
     if (this.#failure !== undefined) return false;
-    this.#underWay += count;
+    this.#inFlight += count;
     return true;
   }
 
   settle(failure: ClientError | undefined, count: number): void {
     this.#failure ??= failure;
-    this.#underWay -= count;
+    this.#inFlight -= count;
     this.#maybeIdle();
   }
 
@@ -99,11 +99,11 @@ export class PlainOutlet implements Outlet {
   }
 
   /** What has not left will not. */
-  #drop(why: string): void {
-    if (this.#underWay === 0) return;
-    this.#failure ??= new ClientError("refused", why, "records were not written");
+  #drop(reason: string): void {
+    if (this.#inFlight === 0) return;
+    this.#failure ??= new ClientError("refused", reason, "records were not written");
     this.#isDropping = true;
-    this.producer.abandon(why);
+    this.producer.abandon(reason);
   }
 
   #finish(done: Done): void {
@@ -117,7 +117,7 @@ export class PlainOutlet implements Outlet {
   }
 
   #maybeIdle(): void {
-    if (this.#underWay > 0) return;
+    if (this.#inFlight > 0) return;
     if (this.#isDropping) this.producer = this.#newProducer();
     this.#isDropping = false;
     if (this.#whenIdle === undefined) return;
@@ -133,14 +133,13 @@ export class PlainOutlet implements Outlet {
 // Results, state and how far the group has read, as one transaction after the other (KIP-447): the offsets carry the
 // member's generation, so whoever has lost its partitions cannot commit.
 
-
-export class TransactionalOutlet implements Outlet {
+export class ExactlyOnceProducer implements StreamsProducer {
   readonly #cluster: Cluster;
   readonly #options: TransactionalOptions;
   #transactions: TransactionalProducer;
   #state: "idle" | "busy" | "open" = "idle";
   hasFailed = false;
-  readonly #waiting: Done[] = [];
+  readonly #whenOpen: Done[] = [];
 
   constructor(cluster: Cluster, options: TransactionalOptions) {
     this.#cluster = cluster;
@@ -154,7 +153,7 @@ export class TransactionalOutlet implements Outlet {
 
   open(done: Done): void {
     if (this.#state === "open") return done(undefined);
-    this.#waiting.push(done);
+    this.#whenOpen.push(done);
     if (this.#state === "idle") this.#begin();
   }
 
@@ -163,7 +162,7 @@ export class TransactionalOutlet implements Outlet {
     if (this.#transactions.isFenced) this.#replace();
     this.#transactions.begin((failure) => {
       this.#state = failure === undefined ? "open" : "idle";
-      for (const done of this.#waiting.splice(0)) done(failure);
+      for (const done of this.#whenOpen.splice(0)) done(failure);
     });
   }
 
@@ -197,7 +196,7 @@ export class TransactionalOutlet implements Outlet {
     if (this.#state === "idle") return done();
     if (this.#state === "busy") {
       // It opens or ends at this moment.
-      this.#waiting.push(() => this.abort(done));
+      this.#whenOpen.push(() => this.abort(done));
       return;
     }
     this.#state = "busy";
@@ -210,7 +209,7 @@ export class TransactionalOutlet implements Outlet {
   #ended(): void {
     this.#state = "idle";
     this.hasFailed = false;
-    if (this.#waiting.length > 0) this.#begin();
+    if (this.#whenOpen.length > 0) this.#begin();
   }
 
   close(): void {
@@ -222,63 +221,66 @@ export class TransactionalOutlet implements Outlet {
 // others have the tasks, and a process that stood still meanwhile does not know. So what it has to write waits, from some time
 // after the coordinator's last answer on, until there is another one.
 
-
 export type Clock = Cluster["ports"]["clock"];
 
 /** Of the session: clocks differ, and what has left takes its time to arrive. */
-const HELD_SHARE = 2 / 3;
-const ASK_AGAIN_MS = 100;
+const TRUSTED_SHARE = 2 / 3;
+const RETRY_MS = 100;
 
-export class Lease {
+export class GroupSession {
   readonly #clock: Clock;
   readonly #spanMs: number;
-  readonly #ask: () => void;
+  readonly #confirm: () => void;
   /** Who has never been in the group has no tasks that others could have. */
   #untilMs = Infinity;
   /** The other clock may stand still with its machine. */
   #untilWallMs = Infinity;
   #timer: ReturnType<Clock["startTimer"]> | undefined;
   /** Who was told that it does not hold should look again. */
-  changed: () => void = () => {};
+  #changed: () => void = () => {};
 
   /** `ask`: whether the process is in the group still; `renew` is told. */
-  constructor(clock: Clock, sessionTimeoutMs: number, ask: () => void) {
+  constructor(clock: Clock, sessionTimeoutMs: number, confirm: () => void) {
     this.#clock = clock;
-    this.#spanMs = sessionTimeoutMs * HELD_SHARE;
-    this.#ask = ask;
+    this.#spanMs = sessionTimeoutMs * TRUSTED_SHARE;
+    this.#confirm = confirm;
   }
 
   /** The group has gone on without this process. */
-  get isOver(): boolean {
+  get isExpired(): boolean {
     return this.#untilMs === -Infinity;
   }
 
-  holds(): boolean {
+  onChange(listener: () => void): void {
+    this.#changed = listener;
+  }
+
+  isValid(): boolean {
     if (this.#clock.monotonicMs() < this.#untilMs && this.#clock.wallMs() < this.#untilWallMs)
       return true;
-    if (!this.isOver && this.#timer === undefined) {
-      this.#ask();
-      this.#timer = this.#clock.startTimer(ASK_AGAIN_MS, () => {
+    if (!this.isExpired && this.#timer === undefined) {
+      this.#confirm();
+      this.#timer = this.#clock.startTimer(RETRY_MS, () => {
         this.#timer = undefined;
-        this.changed();
+        this.#changed();
       });
     }
     return false;
   }
 
   /** The coordinator has answered what it was asked then. */
-  renew(askedAtMs: number): void {
-    const untilMs = askedAtMs + this.#spanMs;
+  renew(sentAtMs: number): void {
+    const untilMs = sentAtMs + this.#spanMs;
     this.#untilMs = untilMs;
     this.#untilWallMs = this.#clock.wallMs() + untilMs - this.#clock.monotonicMs();
     if (this.#timer === undefined) return;
     this.#clock.stopTimer(this.#timer);
     this.#timer = undefined;
-    this.changed();
+    this.#changed();
   }
 
   end(): void {
     this.#untilMs = -Infinity;
-    this.changed();
+    this.#changed();
   }
 }

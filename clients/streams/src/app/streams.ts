@@ -17,7 +17,7 @@ import { StreamsError } from "../streams-error.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkTopology } from "../topology/topology.ts";
 import { Application } from "./application.ts";
-import { LastingApplication } from "./lasting-application.ts";
+import { RestartingApplication } from "./restarting-application.ts";
 import type { Metric } from "./metrics.ts";
 import { metricsOf } from "./metrics.ts";
 import type { ResolvedSettings, StreamsSettings } from "./settings.ts";
@@ -42,29 +42,29 @@ export type StreamsState =
   | "PENDING_ERROR"
   | "ERROR";
 
-export type StatesAsked = {
+export type StateDirectoryRequest = {
   readonly applicationId: string;
   /** Undefined: in memory. */
   readonly path: string | undefined;
   /** For a directory that has none yet. */
   readonly processId: string;
-  readonly warn: (sentence: string) => void;
+  readonly warn: (message: string) => void;
 };
 
 export type StreamsPorts = FullPorts & {
   readonly logger: ClientLogger;
-  openStates(asked: StatesAsked): StateDirectory;
+  openStates(request: StateDirectoryRequest): StateDirectory;
   /** Left out: the only thread of a process. */
   readonly identity?: { readonly processId: string; readonly thread: number } | undefined;
 };
 
-export class StreamsOver {
+export class StreamsBase {
   readonly #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #session: Session;
   readonly #ports: StreamsPorts;
   #state: StreamsState = "CREATED";
-  #application: LastingApplication | undefined;
+  #application: RestartingApplication | undefined;
   #states: StateDirectory | undefined;
   #error: Error | undefined;
   #isPaused = false;
@@ -72,7 +72,7 @@ export class StreamsOver {
 
   constructor(topology: Topology, options: StreamsOptions, ports: StreamsPorts) {
     checkTopology(topology);
-    const { own, others } = divided(options);
+    const { own, others } = splitOptions(options);
     this.#topology = topology;
     this.#settings = resolveSettings(own);
     checkTransactionTime(this.#settings);
@@ -99,7 +99,7 @@ export class StreamsOver {
     if (this.#state !== "CREATED") {
       throw new StreamsError("an application is started once: make a new Streams to run it again");
     }
-    const warn = (sentence: string): void => this.#session.settings.logger.warn(sentence);
+    const warn = (message: string): void => this.#session.settings.logger.warn(message);
     const { applicationId, stateDirectory: path } = this.#settings;
     const fresh = hex(this.#ports.random.bytes(16));
     const states = this.#ports.openStates({ applicationId, path, processId: fresh, warn });
@@ -109,7 +109,7 @@ export class StreamsOver {
     if (cluster === undefined) return;
     const { identity = { processId: states.processId ?? fresh, thread: 1 } } = this.#ports;
     const ports = { cluster, states, ...identity };
-    const application = new LastingApplication(
+    const application = new RestartingApplication(
       (events) => new Application(this.#topology, this.#settings, ports, events),
       this.#settings.onError,
       cluster.ports.clock,
@@ -177,12 +177,12 @@ export class StreamsOver {
   metrics(): Metric[] {
     const tags = { "client-id": this.#session.settings.clientId };
     const hasFailed = this.#error !== undefined;
-    const told = {
+    const values = {
       state: this.#state,
       "alive-stream-threads": this.#state === "RUNNING" || this.#state === "REBALANCING" ? 1 : 0,
       "failed-stream-threads": hasFailed ? 1 : 0,
     };
-    return [...metricsOf("stream-metrics", tags, told), ...(this.#application?.metrics() ?? [])];
+    return [...metricsOf("stream-metrics", tags, values), ...(this.#application?.metrics() ?? [])];
   }
 
   /** Resolves when it has ended, by `close`; rejects when an error has ended it. */
@@ -223,11 +223,11 @@ export class StreamsOver {
     const isEnding = this.#state !== "REBALANCING" && this.#state !== "RUNNING";
     if (isEnding && (state === "REBALANCING" || state === "RUNNING")) return;
     this.#state = state;
-    for (const look of this.#waiting.splice(0)) look();
+    for (const wake of this.#waiting.splice(0)) wake();
   }
 
-  async #until(isSo: () => boolean): Promise<void> {
-    while (!isSo()) await new Promise<void>((look) => this.#waiting.push(look));
+  async #until(condition: () => boolean): Promise<void> {
+    while (!condition()) await new Promise<void>((wake) => this.#waiting.push(wake));
   }
 }
 
@@ -242,7 +242,7 @@ const clientOptions: ReadonlySet<string> = new Set<keyof KafkaOptions>([
   "logger",
 ]);
 
-function divided(options: StreamsOptions): { own: StreamsSettings; others: KafkaOptions } {
+function splitOptions(options: StreamsOptions): { own: StreamsSettings; others: KafkaOptions } {
   const of = (isOther: boolean): unknown =>
     Object.fromEntries(
       Object.entries(options).filter(([name]) => clientOptions.has(name) === isOther),

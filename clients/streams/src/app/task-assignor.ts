@@ -2,7 +2,11 @@
 // Members tell in their subscription what state they have, and hear in their assignment which tasks they stand by for.
 // What moves is first given up and then taken over (KIP-429).
 
-import type { Assignments, ClientAssignor, GroupMember } from "../../../node/src/group/assignors/assignor.ts";
+import type {
+  Assignments,
+  ClientAssignor,
+  GroupMember,
+} from "../../../node/src/group/assignors/assignor.ts";
 import { compareMembers } from "../../../node/src/group/assignors/assignor.ts";
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
@@ -10,19 +14,19 @@ import type { TaskPlan, TaskPlans } from "./task-plan.ts";
 
 type TaskAssignorOptions = {
   readonly processId: string;
-  readonly sharing: SharingOptions;
+  readonly sharing: AssignmentOptions;
   /** Of topics that may have grown since the application began. */
   readonly plansFor: (partitionCounts: ReadonlyMap<string, number>) => TaskPlans;
   /** What state this process has, by task. */
   readonly states: () => ReadonlyMap<string, number>;
   /** This member stands by for these tasks from now on; the group is to hear when it has the state of the latter. */
-  readonly standingBy: (tasks: readonly string[], warmups: readonly string[]) => void;
+  readonly standbysAssigned: (tasks: readonly string[], warmups: readonly string[]) => void;
 };
 
 /** Members that run another release may write another. */
 const VERSION = 1;
 
-type Told = {
+type SubscriptionData = {
   readonly version: number;
   readonly process: string;
   readonly states: Readonly<Record<string, number>>;
@@ -32,7 +36,7 @@ export class TaskAssignor implements ClientAssignor {
   readonly name = "gofka-streams";
   readonly isCooperative = true;
   readonly #options: TaskAssignorOptions;
-  #shared: ReadonlyMap<string, SharedOut> = new Map();
+  #assignments: ReadonlyMap<string, TaskAssignment> = new Map();
 
   constructor(options: TaskAssignorOptions) {
     this.#options = options;
@@ -40,12 +44,12 @@ export class TaskAssignor implements ClientAssignor {
 
   userDataFor(): Uint8Array {
     const { processId, states } = this.#options;
-    const told: Told = {
+    const data: SubscriptionData = {
       version: VERSION,
       process: processId,
       states: Object.fromEntries(states()),
     };
-    return Buffer.from(JSON.stringify(told));
+    return Buffer.from(JSON.stringify(data));
   }
 
   assign(
@@ -62,31 +66,31 @@ export class TaskAssignor implements ClientAssignor {
     const inOrder = members
       .toSorted(compareMembers)
       .map((member) => readMember(member, plans, holders));
-    this.#shared = shareTasks(tasks, inOrder, this.#options.sharing);
+    this.#assignments = assignTasks(tasks, inOrder, this.#options.sharing);
     return new Map(
-      [...this.#shared].map(([id, { active }]) => {
+      [...this.#assignments].map(([id, { active }]) => {
         const wanted = active.map((task) => plans.all.find((plan) => plan.id === task)!);
         // What somebody else has yet to give up is nobody's until then.
         const free = wanted.filter(({ inputs }) =>
           inputs.every((input) => (holders.get(keyOf(input)) ?? id) === id),
         );
-        return [id, free.flatMap(({ inputs }) => inputs.map(placeOf))];
+        return [id, free.flatMap(({ inputs }) => inputs.map(topicPartitionOf))];
       }),
     );
   }
 
   userDataTo(memberId: string): Uint8Array {
-    const { standby = [], warmup = [] } = this.#shared.get(memberId) ?? {};
+    const { standby = [], warmup = [] } = this.#assignments.get(memberId) ?? {};
     return Buffer.from(JSON.stringify({ version: VERSION, standby, warmup }));
   }
 
   told(userData: Uint8Array | null): void {
-    const told = read(userData) as Readonly<Record<string, unknown>> | undefined;
-    this.#options.standingBy(textsIn(told?.["standby"]), textsIn(told?.["warmup"]));
+    const data = read(userData) as Readonly<Record<string, unknown>> | undefined;
+    this.#options.standbysAssigned(textsIn(data?.["standby"]), textsIn(data?.["warmup"]));
   }
 }
 
-function placeOf({ topic, partition }: TopicPartition): TopicPartition {
+function topicPartitionOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition };
 }
 
@@ -110,7 +114,7 @@ function readMember(
     const isAble = plan !== undefined && able?.has(plan.id) !== false;
     return isAble && holders.get(keyOf(partition)) === memberId ? [plan] : [];
   });
-  const { process, states } = readTold(userData) ?? { process: memberId, states: {} };
+  const { process, states } = readSubscriptionData(userData) ?? { process: memberId, states: {} };
   return {
     id: memberId,
     processId: process,
@@ -130,14 +134,14 @@ function plansReading(
   return able.length === all.length ? undefined : new Set(able.map(({ id }) => id));
 }
 
-function readTold(userData: Uint8Array | null): Told | undefined {
-  const told = read(userData) as Partial<Told> | undefined;
-  const isWhole = typeof told?.process === "string" && typeof told.states === "object";
-  return isWhole ? (told as Told) : undefined;
+function readSubscriptionData(userData: Uint8Array | null): SubscriptionData | undefined {
+  const data = read(userData) as Partial<SubscriptionData> | undefined;
+  const isWhole = typeof data?.process === "string" && typeof data.states === "object";
+  return isWhole ? (data as SubscriptionData) : undefined;
 }
 
-function textsIn(told: unknown): readonly string[] {
-  return Array.isArray(told) ? told.filter((each) => typeof each === "string") : [];
+function textsIn(data: unknown): readonly string[] {
+  return Array.isArray(data) ? data.filter((each) => typeof each === "string") : [];
 }
 
 /** Undefined: it is no JSON. */
@@ -151,7 +155,7 @@ function read(userData: Uint8Array | null): unknown {
 
 // Who runs which task: equally many each, a task stays where it is, and else goes to whoever has most of its state.
 
-type SharedTask = {
+type AssignableTask = {
   readonly id: string;
   readonly subtopology: number;
   readonly isStateful: boolean;
@@ -169,14 +173,14 @@ type TaskMember = {
   readonly able?: ReadonlySet<string> | undefined;
 };
 
-type SharedOut = {
+type TaskAssignment = {
   readonly active: readonly string[];
   readonly standby: readonly string[];
   /** Standbys that are to run the task as soon as they have its state. */
   readonly warmup: readonly string[];
 };
 
-type SharingOptions = {
+type AssignmentOptions = {
   readonly standbys: number;
   /** Who lacks more records of a task's state does not get it while somebody else runs it. */
   readonly lagMax: number;
@@ -186,136 +190,135 @@ type SharingOptions = {
 const WARMUPS_MAX = 2;
 
 /** `members` in an order that is the same whoever asks. Each has an entry. */
-export function shareTasks(
-  tasks: readonly SharedTask[],
+export function assignTasks(
+  tasks: readonly AssignableTask[],
   members: readonly TaskMember[],
-  { standbys, lagMax }: SharingOptions,
-): ReadonlyMap<string, SharedOut> {
-  const places = members.map((member) => new Place(member));
-  const least = Math.floor(tasks.length / places.length);
-  const rest = { moreAllowed: tasks.length % places.length };
-  const hasRoom = (place: Place): boolean =>
-    place.active.length < least || (place.active.length === least && rest.moreAllowed > 0);
-  const put = (task: SharedTask, place: Place): void => {
-    if (place.active.length === least) rest.moreAllowed -= 1;
-    place.active.push(task);
+  { standbys, lagMax }: AssignmentOptions,
+): ReadonlyMap<string, TaskAssignment> {
+  const slots = members.map((member) => new MemberSlot(member));
+  const least = Math.floor(tasks.length / slots.length);
+  const rest = { moreAllowed: tasks.length % slots.length };
+  const hasRoom = (slot: MemberSlot): boolean =>
+    slot.active.length < least || (slot.active.length === least && rest.moreAllowed > 0);
+  const put = (task: AssignableTask, slot: MemberSlot): void => {
+    if (slot.active.length === least) rest.moreAllowed -= 1;
+    slot.active.push(task);
   };
   const sizes = new Map<number, number>();
   for (const { subtopology } of tasks) sizes.set(subtopology, (sizes.get(subtopology) ?? 0) + 1);
   /** Tasks of one part of the topology are alike in weight: each member has its share of them. */
-  const isFair = (task: SharedTask, place: Place): boolean =>
-    place.countOf(task) < Math.ceil(sizes.get(task.subtopology)! / places.length);
-  const stateOf = ({ id }: SharedTask, { member }: Place): number => member.states.get(id) ?? -1;
-  const weightOf = (task: SharedTask, place: Place): number =>
-    place.active.length * 1_000 + place.countOf(task);
+  const isFair = (task: AssignableTask, slot: MemberSlot): boolean =>
+    slot.countOf(task) < Math.ceil(sizes.get(task.subtopology)! / slots.length);
+  const stateOf = ({ id }: AssignableTask, { member }: MemberSlot): number =>
+    member.states.get(id) ?? -1;
+  const weightOf = (task: AssignableTask, slot: MemberSlot): number =>
+    slot.active.length * 1_000 + slot.countOf(task);
   let open = tasks;
-  const offer = (choose: (task: SharedTask) => Place | undefined): void => {
+  const offer = (choose: (task: AssignableTask) => MemberSlot | undefined): void => {
     open = open.filter((task) => {
-      const place = choose(task);
-      if (place !== undefined) put(task, place);
-      return place === undefined;
+      const slot = choose(task);
+      if (slot !== undefined) put(task, slot);
+      return slot === undefined;
     });
   };
   offer((task) =>
-    places.find(
-      (place) => place.member.owned.has(task.id) && hasRoom(place) && isFair(task, place),
-    ),
+    slots.find((slot) => slot.member.owned.has(task.id) && hasRoom(slot) && isFair(task, slot)),
   );
   offer((task) => {
-    const able = placesFor(task, places).filter(
-      (place) => stateOf(task, place) >= 0 && hasRoom(place) && isFair(task, place),
+    const able = slotsFor(task, slots).filter(
+      (slot) => stateOf(task, slot) >= 0 && hasRoom(slot) && isFair(task, slot),
     );
-    return firstBy(able, (place) => -stateOf(task, place));
+    return firstBy(able, (slot) => -stateOf(task, slot));
   });
   offer((task) => {
-    const able = placesFor(task, places).filter(hasRoom);
-    return firstBy(able, (place) => weightOf(task, place));
+    const able = slotsFor(task, slots).filter(hasRoom);
+    return firstBy(able, (slot) => weightOf(task, slot));
   });
   // Whoever alone can run them has more than its share.
-  offer((task) => firstBy(placesFor(task, places), (place) => weightOf(task, place)));
-  keepUntilWarm(places, lagMax);
-  addStandbys(tasks, places, standbys);
+  offer((task) => firstBy(slotsFor(task, slots), (slot) => weightOf(task, slot)));
+  keepUntilWarm(slots, lagMax);
+  addStandbys(tasks, slots, standbys);
   return new Map(
-    places.map(({ member, active, standby, warmup }) => [
+    slots.map(({ member, active, standby, warmup }) => [
       member.id,
       { active: idsOf(active), standby: idsOf(standby), warmup: idsOf(warmup) },
     ]),
   );
 }
 
-function placesFor({ id }: SharedTask, places: readonly Place[]): readonly Place[] {
-  return places.filter(({ member }) => member.able?.has(id) !== false);
+function slotsFor({ id }: AssignableTask, slots: readonly MemberSlot[]): readonly MemberSlot[] {
+  return slots.filter(({ member }) => member.able?.has(id) !== false);
 }
 
-function idsOf(tasks: readonly SharedTask[]): string[] {
+function idsOf(tasks: readonly AssignableTask[]): string[] {
   return tasks.map(({ id }) => id);
 }
 
 /** A task with much state stays where it runs until the state is where it is to go. */
-function keepUntilWarm(places: readonly Place[], lagMax: number): void {
+function keepUntilWarm(slots: readonly MemberSlot[], lagMax: number): void {
   let warmups = 0;
-  for (const place of places) {
-    for (const task of place.active.filter(({ isStateful }) => isStateful)) {
-      const home = places.find(({ member }) => member.owned.has(task.id));
-      if (home === undefined || home.member.processId === place.member.processId) continue;
-      const lag = (home.member.states.get(task.id) ?? 0) - (place.member.states.get(task.id) ?? 0);
+  for (const slot of slots) {
+    for (const task of slot.active.filter(({ isStateful }) => isStateful)) {
+      const home = slots.find(({ member }) => member.owned.has(task.id));
+      if (home === undefined || home.member.processId === slot.member.processId) continue;
+      const lag = (home.member.states.get(task.id) ?? 0) - (slot.member.states.get(task.id) ?? 0);
       if (lag <= lagMax) continue;
-      place.active.splice(place.active.indexOf(task), 1);
+      slot.active.splice(slot.active.indexOf(task), 1);
       home.active.push(task);
-      if (warmups < WARMUPS_MAX) place.warmup.push(task);
+      if (warmups < WARMUPS_MAX) slot.warmup.push(task);
       warmups += 1;
     }
   }
 }
 
-class Place {
+class MemberSlot {
   readonly member: TaskMember;
-  readonly active: SharedTask[] = [];
-  readonly standby: SharedTask[] = [];
-  readonly warmup: SharedTask[] = [];
+  readonly active: AssignableTask[] = [];
+  readonly standby: AssignableTask[] = [];
+  readonly warmup: AssignableTask[] = [];
 
   constructor(member: TaskMember) {
     this.member = member;
   }
 
   /** Of the same part of the topology. */
-  countOf({ subtopology }: SharedTask): number {
+  countOf({ subtopology }: AssignableTask): number {
     return this.active.filter((task) => task.subtopology === subtopology).length;
   }
 }
 
 /** In other processes than the task itself, first where there is state already. */
 function addStandbys(
-  tasks: readonly SharedTask[],
-  places: readonly Place[],
+  tasks: readonly AssignableTask[],
+  slots: readonly MemberSlot[],
   standbyCount: number,
 ): void {
   for (const task of tasks) {
     if (!task.isStateful) continue;
-    const home = places.find(({ active }) => active.includes(task));
+    const home = slots.find(({ active }) => active.includes(task));
     if (home === undefined) continue;
     const taken = new Set([home.member.processId]);
     for (let left = standbyCount; left > 0; left--) {
-      const able = placesFor(task, places).filter(({ member }) => !taken.has(member.processId));
-      const place = firstBy(able, ({ member, active, standby }) => {
+      const able = slotsFor(task, slots).filter(({ member }) => !taken.has(member.processId));
+      const slot = firstBy(able, ({ member, active, standby }) => {
         const weight = active.length + standby.length;
         return member.states.has(task.id) ? weight - tasks.length : weight;
       });
-      if (place === undefined) break;
-      place.standby.push(task);
-      taken.add(place.member.processId);
+      if (slot === undefined) break;
+      slot.standby.push(task);
+      taken.add(slot.member.processId);
     }
   }
 }
 
 /** The first of those with the least weight. */
-function firstBy<T>(places: readonly T[], weightOf: (place: T) => number): T | undefined {
+function firstBy<T>(slots: readonly T[], weightOf: (slot: T) => number): T | undefined {
   let best: T | undefined;
   let least = Infinity;
-  for (const place of places) {
-    const weight = weightOf(place);
+  for (const slot of slots) {
+    const weight = weightOf(slot);
     if (weight >= least) continue;
-    best = place;
+    best = slot;
     least = weight;
   }
   return best;

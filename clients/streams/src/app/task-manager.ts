@@ -11,23 +11,23 @@ import type { TopicPartition } from "../../../node/src/group/topic-partition.ts"
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { nameOf } from "../../../node/src/record-input.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { Committed } from "./active-task.ts";
-import { LiveTask } from "./active-task.ts";
-import type { Standbys } from "./standbys.ts";
-import type { Outlet } from "./streams-producer.ts";
+import type { CommittedOffsets } from "./active-task.ts";
+import { ActiveTask } from "./active-task.ts";
+import type { StandbyTasks } from "./standby-tasks.ts";
+import type { StreamsProducer } from "./streams-producer.ts";
 import type { TaskPlan, TaskPlans } from "./task-plan.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 
 export type MemberParts = {
   readonly cluster: Cluster;
   readonly consumer: GroupConsumer;
-  readonly outlet: Outlet;
-  readonly standbys: Standbys;
+  readonly streamsProducer: StreamsProducer;
+  readonly standbys: StandbyTasks;
 };
 
-type KeeperEvents = {
+type TaskManagerEvents = {
   /** Tasks may begin to run now: nothing is being processed or committed. */
-  isQuiet(): boolean;
+  isIdle(): boolean;
   changed(): void;
   failed(reason: unknown): void;
 };
@@ -35,47 +35,51 @@ type KeeperEvents = {
 /** What ListOffsets calls the end. */
 const LATEST = -1;
 
-type Restored = { readonly task: LiveTask; readonly committed: Committed; readonly life: number };
+type Restored = {
+  readonly task: ActiveTask;
+  readonly committed: CommittedOffsets;
+  readonly epoch: number;
+};
 
-export class TaskKeeper {
+export class TaskManager {
   readonly #cluster: Cluster;
   readonly #consumer: GroupConsumer;
-  readonly #outlet: Outlet;
+  readonly #streamsProducer: StreamsProducer;
   readonly #plans: TaskPlans;
-  readonly #world: TaskWorld;
-  readonly #events: KeeperEvents;
-  readonly #standbys: Standbys;
-  readonly #tasks = new Map<string, LiveTask>();
+  readonly #services: TaskServices;
+  readonly #events: TaskManagerEvents;
+  readonly #standbys: StandbyTasks;
+  readonly #tasks = new Map<string, ActiveTask>();
   /** How often a task has begun: answers for earlier lives are of no interest. */
-  readonly #lives = new Map<LiveTask, number>();
+  readonly #epochs = new Map<ActiveTask, number>();
   #restored: Restored[] = [];
   #hasWarned = false;
 
   constructor(
-    { cluster, consumer, outlet, standbys }: MemberParts,
+    { cluster, consumer, streamsProducer, standbys }: MemberParts,
     plans: TaskPlans,
-    world: TaskWorld,
-    events: KeeperEvents,
+    services: TaskServices,
+    events: TaskManagerEvents,
   ) {
     this.#standbys = standbys;
     this.#cluster = cluster;
     this.#consumer = consumer;
-    this.#outlet = outlet;
+    this.#streamsProducer = streamsProducer;
     this.#plans = plans;
-    this.#world = world;
+    this.#services = services;
     this.#events = events;
   }
 
-  get all(): readonly LiveTask[] {
+  get all(): readonly ActiveTask[] {
     return [...this.#tasks.values()];
   }
 
-  get running(): readonly LiveTask[] {
+  get running(): readonly ActiveTask[] {
     return this.all.filter((task) => task.running !== undefined);
   }
 
   /** Of the task that reads this partition. */
-  reading(partition: TopicPartition): LiveTask | undefined {
+  reading(partition: TopicPartition): ActiveTask | undefined {
     const plan = this.#plans.of(partition);
     return plan && this.#tasks.get(plan.id);
   }
@@ -90,9 +94,9 @@ export class TaskKeeper {
       if (this.#tasks.has(plan.id) || !plan.inputs.every((input) => held.has(keyOf(input))))
         continue;
       this.#standbys.release(plan.id);
-      const task = new LiveTask(plan, this.#world);
+      const task = new ActiveTask(plan, this.#services);
       this.#tasks.set(plan.id, task);
-      this.#begin(task);
+      this.#start(task);
     }
     this.#standbys.follow((id) => this.#tasks.has(id));
   }
@@ -101,7 +105,7 @@ export class TaskKeeper {
   #planOf(partition: TopicPartition): TaskPlan | undefined {
     const known = this.#plans.of(partition);
     if (known !== undefined) return known;
-    this.#plans.grow(this.#world.plansNow());
+    this.#plans.grow(this.#services.plansNow());
     const plan = this.#plans.of(partition);
     if (!this.#plans.read(partition.topic)) return undefined;
     const isKept = plan?.stores.some(({ changelog }) => changelog !== undefined) !== false;
@@ -111,10 +115,10 @@ export class TaskKeeper {
     );
   }
 
-  remove(tasks: Iterable<LiveTask>): void {
+  remove(tasks: Iterable<ActiveTask>): void {
     for (const task of tasks) {
       this.#tasks.delete(task.plan.id);
-      this.#lives.delete(task);
+      this.#epochs.delete(task);
       task.close();
     }
     this.#standbys.follow((id) => this.#tasks.has(id));
@@ -123,48 +127,48 @@ export class TaskKeeper {
   // ------------------------------------------------------------ from nothing to running
 
   /** What was not committed never was; then all begin anew. */
-  beginAgain(attempt: number): void {
+  restartAll(attempt: number): void {
     for (const task of this.all) {
-      this.#nextLife(task);
+      this.#nextEpoch(task);
       task.drop();
       this.#consumer.pause(task.plan.inputs);
     }
-    this.#outlet.abort(() => {
+    this.#streamsProducer.abort(() => {
       this.#cluster.backOff(attempt, () => {
-        for (const task of this.all) if (task.running === undefined) this.#begin(task);
+        for (const task of this.all) if (task.running === undefined) this.#start(task);
       });
     });
   }
 
-  #nextLife(task: LiveTask): number {
-    const life = (this.#lives.get(task) ?? 0) + 1;
-    this.#lives.set(task, life);
-    return life;
+  #nextEpoch(task: ActiveTask): number {
+    const epoch = (this.#epochs.get(task) ?? 0) + 1;
+    this.#epochs.set(task, epoch);
+    return epoch;
   }
 
   /** What an earlier transaction has left open is ended first, then the group knows how far it is, then the logs are read. */
-  #begin(task: LiveTask, attempt = 1): void {
-    const life = this.#nextLife(task);
-    const isOver = (): boolean => this.#lives.get(task) !== life || this.#cluster.isClosed;
-    const again = (): void => {
+  #start(task: ActiveTask, attempt = 1): void {
+    const epoch = this.#nextEpoch(task);
+    const isStale = (): boolean => this.#epochs.get(task) !== epoch || this.#cluster.isClosed;
+    const retry = (): void => {
       this.#cluster.backOff(attempt, () => {
-        if (!isOver()) this.#begin(task, attempt + 1);
+        if (!isStale()) this.#start(task, attempt + 1);
       });
     };
-    this.#outlet.open((failure) => {
-      if (isOver()) return;
-      if (failure !== undefined && isHopeless(failure)) {
-        const why = `no transaction can be begun: ${failure.message}`;
-        return this.#events.failed(new StreamsError(why, { cause: failure }));
+    this.#streamsProducer.open((failure) => {
+      if (isStale()) return;
+      if (failure !== undefined && isFatal(failure)) {
+        const message = `no transaction can be begun: ${failure.message}`;
+        return this.#events.failed(new StreamsError(message, { cause: failure }));
       }
-      if (failure !== undefined) return again();
+      if (failure !== undefined) return retry();
       this.#consumer.committed(task.plan.inputs, (outcome) => {
-        if (isOver()) return;
-        if (!outcome.ok) return again();
+        if (isStale()) return;
+        if (!outcome.ok) return retry();
         const committed = outcome.value;
         const done = (): void => {
-          this.#restored.push({ task, committed, life });
-          if (this.#events.isQuiet()) this.runRestored();
+          this.#restored.push({ task, committed, epoch });
+          if (this.#events.isIdle()) this.runRestored();
         };
         task.restore(committed, done, (reason) => this.#events.failed(reason));
       });
@@ -173,18 +177,18 @@ export class TaskKeeper {
 
   runRestored(): void {
     if (this.#restored.length === 0) return;
-    for (const { task, committed, life } of this.#restored.splice(0)) {
-      if (this.#lives.get(task) === life) this.#run(task, committed);
+    for (const { task, committed, epoch } of this.#restored.splice(0)) {
+      if (this.#epochs.get(task) === epoch) this.#run(task, committed);
     }
     this.#events.changed();
   }
 
-  #run(task: LiveTask, committed: Committed): void {
+  #run(task: ActiveTask, committed: CommittedOffsets): void {
     const { inputs } = task.plan;
-    if (!this.#hasWarned && task.hasForgotten(committed)) {
+    if (!this.#hasWarned && task.hasLostOffsets(committed)) {
       this.#hasWarned = true;
-      this.#world.warn(
-        `the group ${this.#world.applicationId} does not know how far it had come, as after offsets.retention.minutes without a member, and there are rows in its stores: what is read again counts twice. Reset the application to begin anew`,
+      this.#services.warn(
+        `the group ${this.#services.applicationId} does not know how far it had come, as after offsets.retention.minutes without a member, and there are rows in its stores: what is read again counts twice. Reset the application to begin anew`,
       );
     }
     try {
@@ -194,34 +198,33 @@ export class TaskKeeper {
     }
     for (const input of inputs) {
       // Without one the consumer looks for where to begin.
-      const offset = task.beginningOf(keyOf(input), committed);
+      const offset = task.startOffsetOf(keyOf(input), committed);
       if (offset !== undefined) this.#consumer.seek(input, offset);
     }
     this.#consumer.resume(inputs);
     // Of a single partition the next record is the next record.
-    if (inputs.length > 1) for (const input of inputs) this.#askForEnd(task, input);
+    if (inputs.length > 1) for (const input of inputs) this.#fetchEndOffset(task, input);
   }
 
   /** A partition without records tells nothing by itself: is there nothing, or has it yet to come? */
-  #askForEnd(task: LiveTask, input: TopicPartition, attempt = 1): void {
-    const life = this.#lives.get(task);
+  #fetchEndOffset(task: ActiveTask, input: TopicPartition, attempt = 1): void {
+    const epoch = this.#epochs.get(task);
     const { topic, partition } = input;
-    const heard = (outcome: Outcome<{ readonly errorCode: number; readonly offset: number }>) => {
-      if (this.#lives.get(task) !== life || this.#cluster.isClosed) return;
+    const onReply = (outcome: Outcome<{ readonly errorCode: number; readonly offset: number }>) => {
+      if (this.#epochs.get(task) !== epoch || this.#cluster.isClosed) return;
       if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) {
         return task.endsAt(keyOf(input), outcome.value.offset);
       }
-      this.#cluster.backOff(attempt, () => this.#askForEnd(task, input, attempt + 1));
+      this.#cluster.backOff(attempt, () => this.#fetchEndOffset(task, input, attempt + 1));
     };
-    const { readCommitted } = this.#world;
-    new Admin(this.#cluster).listOffset(topic, partition, LATEST, heard, { readCommitted });
+    const { readCommitted } = this.#services;
+    new Admin(this.#cluster).listOffset(topic, partition, LATEST, onReply, { readCommitted });
   }
 }
 
 // Errors of the cluster that no second attempt mends.
 
-
-const hopeless: ReadonlySet<string> = new Set([
+const fatalErrors: ReadonlySet<string> = new Set([
   "MESSAGE_TOO_LARGE",
   "RECORD_LIST_TOO_LARGE",
   "INVALID_RECORD",
@@ -237,6 +240,6 @@ const hopeless: ReadonlySet<string> = new Set([
   "SASL_AUTHENTICATION_FAILED",
 ]);
 
-export function isHopeless({ code }: ClientError): boolean {
-  return hopeless.has(nameOf(code));
+export function isFatal({ code }: ClientError): boolean {
+  return fatalErrors.has(nameOf(code));
 }

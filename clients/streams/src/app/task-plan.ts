@@ -35,7 +35,7 @@ export function partitionCountsOf(
   }
   const groups = copartitionedTopics(topology);
   while (settleOne(topology, counts, groups));
-  for (const group of groups) mustBeEqual(group, counts);
+  for (const group of groups) checkCopartitioned(group, counts);
   for (const topic of topology.repartitionTopics.keys()) {
     if (!counts.has(topic)) {
       throw new StreamsError(
@@ -110,17 +110,16 @@ function copartitionedTopics(topology: Topology): string[][] {
   return groups;
 }
 
-function mustBeEqual(group: readonly string[], counts: PartitionCounts): void {
+function checkCopartitioned(group: readonly string[], counts: PartitionCounts): void {
   const numbers = new Set(group.map((topic) => counts.get(topic)));
   if (numbers.size <= 1) return;
-  const told = group.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
+  const listed = group.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
   throw new StreamsError(
-    `records with equal keys have to meet, and these topics have different numbers of partitions: ${told}. Put a repartition() before the operator that brings them together`,
+    `records with equal keys have to meet, and these topics have different numbers of partitions: ${listed}. Put a repartition() before the operator that brings them together`,
   );
 }
 
 // The tasks of an application: each part of the topology once for every partition number of its topics.
-
 
 export type TaskInput = TopicPartition & {
   /** As the topology names the topic: without the application's id. */
@@ -128,7 +127,7 @@ export type TaskInput = TopicPartition & {
 };
 
 /** A store whose rows can be read again: from its changelog, or from the input that it is made of. */
-export type KeptStore = {
+export type RestorableStore = {
   readonly name: string;
   readonly input: TaskInput | undefined;
 };
@@ -141,7 +140,7 @@ export type TaskPlan = {
   readonly inputs: readonly TaskInput[];
   /** Without global ones. */
   readonly stores: readonly StoreDefinition[];
-  readonly kept: readonly KeptStore[];
+  readonly kept: readonly RestorableStore[];
 };
 
 /** What brokers call a topic that the topology names. */

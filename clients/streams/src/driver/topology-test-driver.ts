@@ -5,7 +5,7 @@
 //   driver.pipe("words", { key: "a", value: "hello hello" });
 //   assert.deepEqual(driver.read("counts").map(({ value }) => value), [1, 2]);
 
-import { cacheRoom } from "../cache-room.ts";
+import { cacheBudgets } from "../state/cache-budget.ts";
 import type { Rule } from "../../../node/src/api/given-options.ts";
 import {
   aNumberFrom,
@@ -17,14 +17,13 @@ import {
 import type { RecordHeader, StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import type { ChangelogRecord, StoreDefinition } from "../state/store-definition.ts";
-import { MemoryBackEnd } from "../state/backend.ts";
+import { MemoryBackend } from "../state/backend.ts";
 import { TaskState } from "../state/task-state.ts";
-import type { PartitionQueue } from "../task/partition-queue.ts";
-import type { OutgoingStreamRecord, TaskSurroundings } from "../task/surroundings.ts";
+import type { RecordQueue } from "../task/record-queue.ts";
+import type { OutgoingStreamRecord, TaskEnvironment } from "../task/environment.ts";
 import type { ErrorOptions } from "../task/error-policy.ts";
 import { aVerdict, errorPolicy } from "../task/error-policy.ts";
-import { Silence } from "../task/silence.ts";
-import { Task } from "../task/task.ts";
+import { Silence, Task } from "../task/task.ts";
 import type { PatternScope } from "../topology/patterns.ts";
 import { patternsOf, sourcesMatching } from "../topology/patterns.ts";
 import type { Topology } from "../topology/topology.ts";
@@ -80,11 +79,11 @@ export class TopologyTestDriver {
   readonly #topology: Topology;
   readonly #scope: PatternScope;
   readonly #state: TaskState;
-  readonly #surroundings: TaskSurroundings;
+  readonly #environment: TaskEnvironment;
   #task: Task;
   /** Fills the global tables. */
   readonly #globalTask: Task;
-  readonly #queues = new Map<string, PartitionQueue>();
+  readonly #queues = new Map<string, RecordQueue>();
   /** What was written and not read, by topic. */
   readonly #written = new Map<string, OutgoingStreamRecord[]>();
   #toFeedBack: OutgoingStreamRecord[] = [];
@@ -104,7 +103,7 @@ export class TopologyTestDriver {
     checkGiven("new TopologyTestDriver()", options, rules);
     const { applicationId = "test", wallTimeMs = 0, cacheBytesMax = 0 } = options;
     const { emitIntervalMs = 0 } = options;
-    const cache = cacheRoom(cacheBytesMax);
+    const cache = cacheBudgets(cacheBytesMax);
     this.#topology = topology;
     this.#scope = { applicationId, deadLetterTopic: options.deadLetterTopic };
     this.#wallTimeMs = wallTimeMs;
@@ -112,11 +111,11 @@ export class TopologyTestDriver {
     this.#silentAfterMs = options.silentAfterMs ?? Infinity;
     this.#state = new TaskState({
       stores: [...topology.stores.values()],
-      backEnd: new MemoryBackEnd(),
+      backend: new MemoryBackend(),
       changed: (store, record) => this.#changed(store, record),
       cache,
     });
-    this.#surroundings = {
+    this.#environment = {
       applicationId,
       taskId: "0_0",
       collector: { send: (record) => this.#take(record), partitionCount: () => 1 },
@@ -137,14 +136,14 @@ export class TopologyTestDriver {
   }
 
   /** A task for the global tables, or for everything else. */
-  #start(isGlobal: boolean, more: Partial<TaskSurroundings> = {}): Task {
+  #start(isGlobal: boolean, more: Partial<TaskEnvironment> = {}): Task {
     const topology = this.#topology;
     const globals = topology.subtopologies().filter((part) => part.isGlobal);
     const globalNodes = new Set(globals.flatMap((part) => part.nodes));
     const nodes = [...topology.nodes.keys()].filter((name) => globalNodes.has(name) === isGlobal);
     const globalStores = isGlobal ? undefined : this.#globalTask.stores;
     const own = globalStores === undefined ? more : { ...more, globalStores };
-    const task = new Task(topology, nodes, { ...this.#surroundings, ...own });
+    const task = new Task(topology, nodes, { ...this.#environment, ...own });
     for (const name of nodes) {
       const node = topology.nodes.get(name)!;
       if (node.kind !== "source") continue;
@@ -191,7 +190,7 @@ export class TopologyTestDriver {
   /** The same, and waits for functions that take their time. */
   async pipeAsync(topic: string, record: PipedRecord): Promise<void> {
     this.pipe(topic, record);
-    while (this.#task.callsUnderWay > 0) {
+    while (this.#task.callsInFlight > 0) {
       if (!this.#task.finishCalls()) {
         await new Promise<void>((wake) => this.#waiting.push(wake));
         continue;
@@ -320,7 +319,7 @@ export class TopologyTestDriver {
   }
 
   /** A topic that matches a pattern gets its queue with its first record. */
-  #findQueue(topic: string): PartitionQueue | undefined {
+  #findQueue(topic: string): RecordQueue | undefined {
     if (!this.#queues.has(topic)) {
       const [source] = sourcesMatching(this.#topology, topic, this.#scope);
       if (source !== undefined) this.#queues.set(topic, this.#task.addPartition(topic, 0, source));
@@ -328,7 +327,7 @@ export class TopologyTestDriver {
     return this.#queues.get(topic);
   }
 
-  #queueOf(topic: string): PartitionQueue {
+  #queueOf(topic: string): RecordQueue {
     const queue = this.#findQueue(topic);
     if (queue !== undefined) return queue;
     const topics = [...this.#queues.keys(), ...patternsOf(this.#topology)].join(", ");

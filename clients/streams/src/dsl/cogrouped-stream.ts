@@ -3,7 +3,7 @@
 //   orders.groupByKey().cogroup(addOrder).cogroup(refunds.groupByKey(), addRefund).aggregate(() => noMoney, { value })
 
 import type { LateOption } from "../operators/window-results.ts";
-import type { KeptByKey } from "../operators/table-view.ts";
+import type { KeptByKey } from "../operators/table.ts";
 import type { Merge } from "../operators/window-aggregation.ts";
 import { SessionAggregation } from "../operators/window-aggregation.ts";
 import { passing } from "../operators/stateless.ts";
@@ -161,7 +161,7 @@ function cogrouped<K, K2, A>(
   checkOptions("aggregate of a cogroup", options, ["store", "history", "retention"]);
   const storeName = plan.names.store("COGROUPKSTREAM-AGGREGATE-", options.store);
   const flows = parts.map(({ flow, repartitionName }) =>
-    flow.isMarked ? repartitioned(flow, { name: repartitionName ?? storeName }) : flow,
+    flow.needsRepartition ? repartitioned(flow, { name: repartitionName ?? storeName }) : flow,
   );
   const names = parts.map((_, n) =>
     plan.names.operator("COGROUPKSTREAM-AGGREGATE-", given && `${given}-cogroup-agg-${n}`),
@@ -192,7 +192,7 @@ function cogrouped<K, K2, A>(
   const sources = flows.flatMap((flow) => flow.sources);
   plan.copartition(...flows.map((flow) => flow.sources));
   return new Table(
-    { plan, step, key, value, isMarked: false, sources },
+    { plan, step, key, value, needsRepartition: false, sources },
     storedRows(store, kept.initial),
   );
 }

@@ -1,13 +1,12 @@
 // Streams without the repeats that senders make when they are not sure.
 
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
+import { checkOptions, millisecondsOf } from "../check-options.ts";
 import { Deduplication } from "../operators/deduplication.ts";
 import type { StreamRecord } from "../processor.ts";
 import { bytes } from "../serdes.ts";
-import { CountedWriter } from "../state/encoding.ts";
+import { LengthPrefixedWriter } from "../state/encoding.ts";
 import { windowStore } from "../state/window-store.ts";
-import { checkOptions } from "../check-options.ts";
 import { repartitioned } from "./repartition.ts";
 import type { Flow, Named } from "./plan.ts";
 import { knownSerde } from "./plan.ts";
@@ -31,14 +30,14 @@ export function deduplicated<K, V>(
   const name = names.operator("KSTREAM-DEDUPLICATE-", givenName);
   const storeName = names.store("KSTREAM-DEDUPLICATE-", givenStore);
   const withinMs = millisecondsOf(within, `the time within which ${name} looks for repeats`);
-  const flow = given.isMarked ? repartitioned(given, { name }) : given;
+  const flow = given.needsRepartition ? repartitioned(given, { name }) : given;
   const { plan, step: before } = flow;
   const keys = knownSerde(flow.key, "key", name);
   const idOf = (record: StreamRecord<K, V>): Uint8Array | null => {
     const key = record.key === null ? null : keys.serialize(record.key);
     if (by === undefined) return key;
     const id = by(record);
-    return id === null ? null : new CountedWriter().counted(key).raw(Buffer.from(id)).done();
+    return id === null ? null : new LengthPrefixedWriter().counted(key).raw(Buffer.from(id)).done();
   };
   // A late record may repeat one that was as late.
   const retention = 2 * withinMs + 1;

@@ -2,9 +2,18 @@
 // write to each other by two topics.
 
 import { keepingNumberTexts } from "../json-numbers.ts";
-import type { Answer } from "../operators/foreign-key-join.ts";
-import { answerSerde, FirstAnswer, LaterAnswers, Resolver, Subscriber, SubscriptionKeeper, subscriptionSerde, subscriptionStore } from "../operators/foreign-key-join.ts";
-import type { TableView } from "../operators/table-view.ts";
+import type { SubscriptionResponse } from "../operators/foreign-key-join.ts";
+import {
+  responseSerde,
+  SubscriptionJoin,
+  ForeignTableJoin,
+  ResponseJoin,
+  SubscriptionSender,
+  SubscriptionReceiver,
+  subscriptionSerde,
+  subscriptionStore,
+} from "../operators/foreign-key-join.ts";
+import type { TableView } from "../operators/table.ts";
 import type { Serde } from "../serdes.ts";
 import { bytes, serdeOf } from "../serdes.ts";
 import type { PartitionOf } from "../topology/nodes.ts";
@@ -38,11 +47,11 @@ export function joinedByForeignKey<K, V, KF, VF, VOut>(
     key: knownSerde(left.flow.key, "key", names.output),
     value: knownSerde(left.flow.value, "value", names.output),
     foreignKey: knownSerde(right.flow.key, "key", names.output),
-    answers: answerSerde(knownSerde(right.flow.value, "value", names.output)),
+    responses: responseSerde(knownSerde(right.flow.value, "value", names.output)),
   };
-  left.rows.tellOldValues(true);
+  left.rows.enableOldValues(true);
   // So that a filter need not delete what was never there, which all subscribers would be told.
-  right.rows.tellOldValues(true);
+  right.rows.enableOldValues(true);
   const views = { left: left.rows.view(), right: right.rows.view() };
   const parts = { ...joining, names, serdes, views };
   const make = () =>
@@ -57,7 +66,7 @@ export function joinedByForeignKey<K, V, KF, VF, VOut>(
     parents: [left.flow.step, right.flow.step],
     write(topology) {
       writeSubscriptions(topology, parts);
-      writeAnswers(topology, parts);
+      writeResponses(topology, parts);
       writeResolver(topology, parts);
       rows.write(topology, names.output, names.resolver);
     },
@@ -70,7 +79,7 @@ export function joinedByForeignKey<K, V, KF, VF, VOut>(
     step,
     key: serdes.key,
     value: serdeOf(options.value),
-    isMarked: false,
+    needsRepartition: false,
     sources,
   };
   return { flow, rows };
@@ -82,7 +91,7 @@ type Parts<K, V, KF, VF, VOut> = ForeignKeyJoining<K, V, KF, VF, VOut> & {
     readonly key: Serde<K>;
     readonly value: Serde<V>;
     readonly foreignKey: Serde<KF>;
-    readonly answers: Serde<Answer<VF>>;
+    readonly responses: Serde<SubscriptionResponse<VF>>;
   };
   readonly views: { readonly left: TableView<K, V>; readonly right: TableView<KF, VF> };
 };
@@ -93,44 +102,44 @@ function writeSubscriptions<K, V, KF, VF, VOut>(
 ): void {
   const { key, value, foreignKey: foreignKeySerde } = serdes;
   const topic = names.registration;
-  topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+  topology.addRepartitionTopic(topic);
   topology.addProcessor(names.subscriber, {
     parents: [left.flow.step.name],
-    create: () => new Subscriber({ key, value, foreignKeySerde, foreignKey, isLeft }),
+    create: () => new SubscriptionSender({ key, value, foreignKeySerde, foreignKey, isLeft }),
   });
   const written = { key: foreignKeySerde, value: subscriptionSerde };
   topology.addSink(names.registrationSink, { parents: [names.subscriber], topic, ...written });
   topology.addSource(names.registrationSource, { topics: [topic], ...written });
 }
 
-function writeAnswers<K, V, KF, VF, VOut>(
+function writeResponses<K, V, KF, VF, VOut>(
   topology: Topology,
   { right, names, serdes, views }: Parts<K, V, KF, VF, VOut>,
 ): void {
   const store = subscriptionStore(names.store);
   topology.addStore(store);
-  topology.addProcessor(names.keeper, {
+  topology.addProcessor(names.receiver, {
     parents: [names.registrationSource],
-    create: () => new SubscriptionKeeper(store, serdes.foreignKey),
+    create: () => new SubscriptionReceiver(store, serdes.foreignKey),
     stores: [store.name],
   });
   topology.addProcessor(names.first, {
-    parents: [names.keeper],
-    create: () => new FirstAnswer(views.right),
+    parents: [names.receiver],
+    create: () => new SubscriptionJoin(views.right),
     stores: views.right.stores,
   });
   topology.addProcessor(names.later, {
     parents: [right.flow.step.name],
-    create: () => new LaterAnswers(store, serdes.foreignKey),
+    create: () => new ForeignTableJoin(store, serdes.foreignKey),
     stores: [store.name],
   });
   const topic = names.response;
-  topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+  topology.addRepartitionTopic(topic);
   topology.addSink(names.responseSink, {
     parents: [names.first, names.later],
     topic,
     key: bytes,
-    value: serdes.answers,
+    value: serdes.responses,
     partitionOf: toSubscriber,
   });
 }
@@ -139,16 +148,16 @@ function writeResolver<K, V, KF, VF, VOut>(
   topology: Topology,
   { names, serdes, views, join }: Parts<K, V, KF, VF, VOut>,
 ): void {
-  const { key, value, answers } = serdes;
-  topology.addSource(names.responseSource, { topics: [names.response], key, value: answers });
+  const { key, value, responses } = serdes;
+  topology.addSource(names.responseSource, { topics: [names.response], key, value: responses });
   topology.addProcessor(names.resolver, {
     parents: [names.responseSource],
-    create: () => new Resolver({ left: views.left, value, join: keepingNumberTexts(join) }),
+    create: () => new ResponseJoin({ left: views.left, value, join: keepingNumberTexts(join) }),
     stores: views.left.stores,
   });
 }
 
-const toSubscriber: PartitionOf = ({ value }) => (value as Answer<unknown>).partition;
+const toSubscriber: PartitionOf = ({ value }) => (value as SubscriptionResponse<unknown>).partition;
 
 /** In the order of Kafka Streams. */
 function namesOf(names: Names, { name, store }: Named & StoreOption) {
@@ -161,7 +170,7 @@ function namesOf(names: Names, { name, store }: Named & StoreOption) {
     registrationSink: next("SINK-", "subscription-registration-sink"),
     registrationSource: next("SOURCE-", "subscription-registration-source"),
     store: next(`${prefix}STATE-STORE-`, "subscription-store"),
-    keeper: next(`${prefix}PROCESSOR-`, "subscription-receive"),
+    receiver: next(`${prefix}PROCESSOR-`, "subscription-receive"),
     first: next(`${prefix}PROCESSOR-`, "subscription-join-foreign"),
     later: next(`${prefix}PROCESSOR-`, "foreign-join-subscription"),
     response: `${next(`${prefix}RESPONSE-`, "subscription-response")}-topic`,

@@ -37,7 +37,7 @@ export class GroupedStream<K, V> {
   constructor(flow: Flow<K, V>, repartitionName: string | undefined) {
     this.flow = flow;
     this.repartitionName = repartitionName;
-    if (!flow.isMarked) flow.plan.noteMerged(flow.sources);
+    if (!flow.needsRepartition) flow.plan.noteMerged(flow.sources);
   }
 
   /** How many records there have been of each key. */
@@ -106,7 +106,7 @@ export class GroupedStream<K, V> {
     const { prefix, initial, add } = aggregating;
     const storeName = names.store(prefix, given.store);
     const name = names.operator(prefix, given.name);
-    const flow = this.flow.isMarked
+    const flow = this.flow.needsRepartition
       ? repartitioned(this.flow, { name: this.repartitionName ?? storeName })
       : this.flow;
     const { plan, step: before, sources } = flow;
@@ -123,7 +123,7 @@ export class GroupedStream<K, V> {
       },
     });
     return new Table(
-      { plan, step, key, value, isMarked: false, sources },
+      { plan, step, key, value, needsRepartition: false, sources },
       storedRows(store, initial),
     );
   }

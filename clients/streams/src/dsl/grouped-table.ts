@@ -110,7 +110,7 @@ export class GroupedTable<K, V> {
         topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
       },
     });
-    return tableOf({ plan, step, key, value, isMarked: false, sources }, storedRows(store));
+    return tableOf({ plan, step, key, value, needsRepartition: false, sources }, storedRows(store));
   }
 
   /** Old and new values go by one topic, in one record if the row has stayed in its group. */
@@ -129,7 +129,7 @@ export class GroupedTable<K, V> {
         name: source,
         parents: [before],
         write: (topology) => {
-          topology.repartitionTopics.set(topic, { name: topic, partitionCount: undefined });
+          topology.addRepartitionTopic(topic);
           topology.addSink(sink, { parents: [before.name], topic, key, value });
           topology.addSource(source, { topics: [topic], key, value });
         },
@@ -140,7 +140,6 @@ export class GroupedTable<K, V> {
 }
 
 // How changes of rows are written to the topic between a grouped table and its aggregation: as Kafka Streams does.
-
 
 /** The last byte says what is before it. */
 const OLD = 0;

@@ -58,7 +58,7 @@ export class Plan {
   }
 
   /** For what comes together. */
-  mustBeOf(other: Plan): void {
+  checkSameBuilder(other: Plan): void {
     if (other === this) return;
     throw new TypeError(
       "streams and tables that come together have to be made by the same StreamsBuilder",
@@ -93,10 +93,10 @@ export class Plan {
     const topology = new Topology();
     for (const step of this.#steps) if (step.usesNullKeys === true) this.#markBefore(step);
     for (const step of this.#steps) step.write(topology);
-    for (const [name, legacy] of this.names.legacy) topology.legacyNames.set(name, legacy);
-    topology.copartitioned.push(...this.#copartitioned);
+    topology.addLegacyNames(this.names.legacy);
+    for (const sources of this.#copartitioned) topology.addCopartitioned(sources);
     // Which topics a pattern matches is known only at the start.
-    topology.merged.push(...this.#merged);
+    for (const sources of this.#merged) topology.addMerged(sources);
     return topology;
   }
 }
@@ -158,7 +158,6 @@ function numbered(prefix: string, number: number): string {
 
 // What every step of the DSL knows of the one before it.
 
-
 export type Flow<K, V> = {
   readonly plan: Plan;
   readonly step: PlanStep;
@@ -166,7 +165,7 @@ export type Flow<K, V> = {
   readonly key: Serde<K> | undefined;
   readonly value: Serde<V> | undefined;
   /** Equal keys may lie in different partitions: an operator has changed them. */
-  readonly isMarked: boolean;
+  readonly needsRepartition: boolean;
   /** The sources that its records come from. */
   readonly sources: readonly string[];
 };
@@ -200,7 +199,6 @@ export function requiredSerde<T>(
 
 // Functions on their way into the graph, which knows no types: those of the chain have been checked by then, but for
 // programs in JavaScript.
-
 
 export type Untyped<F> = F extends (record: never) => infer R ? (record: StreamRecord) => R : never;
 

@@ -47,11 +47,11 @@ function written<K, V>(flow: Flow<K, V>, given: Repartitioning, names: Names): F
       const create = plan.keepsNullKeys(step)
         ? passing()
         : filtering((record) => record.key !== null);
-      topology.repartitionTopics.set(topic, { name: topic, partitionCount });
+      topology.addRepartitionTopic(topic, partitionCount);
       topology.addProcessor(filter, { parents: [before.name], create });
       topology.addSink(sink, { parents: [filter], topic, key, value, partitionOf });
       topology.addSource(source, { topics: [topic], key, value });
     },
   });
-  return { plan, step, key, value, isMarked: false, sources: [source] };
+  return { plan, step, key, value, needsRepartition: false, sources: [source] };
 }

@@ -1,14 +1,12 @@
 // Which join it is follows from what a stream is joined with.
 
-import { checkOptions } from "../check-options.ts";
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
+import { checkOptions, millisecondsOf } from "../check-options.ts";
 import { keepingNumberTexts } from "../json-numbers.ts";
-import type { Joiner, JoinWindow, StreamJoinSide } from "../operators/stream-join.ts";
-import { JoinWindowing, SelfJoin, StreamJoin } from "../operators/stream-join.ts";
+import type { Joiner, JoinWindow, StreamJoinSide } from "../operators/stream-joins.ts";
+import { JoinWindowing, SelfJoin, StreamJoin, StreamTableJoin } from "../operators/stream-joins.ts";
 import { passing } from "../operators/stateless.ts";
-import { StreamTableJoin } from "../operators/stream-table-join.ts";
-import { viewOfStore } from "../operators/table-view.ts";
+import { viewOfStore } from "../operators/table.ts";
 import type { Processor, StreamRecord } from "../processor.ts";
 import type { SerdeOf } from "../serdes.ts";
 import { serdeOf } from "../serdes.ts";
@@ -16,7 +14,7 @@ import type { JoinStore } from "../state/join-stores.ts";
 import { joinStore, unmatchedStore } from "../state/join-stores.ts";
 import { recordBuffer } from "../state/buffer-stores.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import { GlobalTable } from "./global-table.ts";
+import { GlobalTable } from "./source-tables.ts";
 import type { Flow, Named, PlanStep } from "./plan.ts";
 import { checkFunctions, knownSerde } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
@@ -45,7 +43,7 @@ export function joinedStream<K, V>(
   if (!isTable && (other as Partial<Stream<K, unknown>> | undefined)?.flow === undefined) {
     throw new TypeError("a join of a stream takes a stream, a table or a global table");
   }
-  if (!(other instanceof GlobalTable)) flow.plan.mustBeOf(other.flow.plan);
+  if (!(other instanceof GlobalTable)) flow.plan.checkSameBuilder(other.flow.plan);
   const isLeft = kind === "left";
   const joiner = keepingNumberTexts(join as Joiner<K, V, unknown, unknown>);
   if (other instanceof Table) return joinedWithTable(flow, other, joiner, { ...options, isLeft });
@@ -62,7 +60,6 @@ export function joinedStream<K, V>(
 }
 
 // Joins of two streams: records of equal keys that lie near enough in time.
-
 
 export type StreamJoinOptions<V> = Named & {
   /** How far the timestamps of two partners may lie apart. */
@@ -126,8 +123,8 @@ function joinedStreams<K, L, R, V>(
   // The graph knows no types; those of the streams have been checked by then.
   const [leftFlow, rightFlow] = [given.left as Untyped, given.right as Untyped];
   const untyped = joiner as Joiner<unknown, unknown, unknown, unknown>;
-  const left = inPartition(leftFlow, options.name && `${options.name}-left`);
-  const right = inPartition(rightFlow, options.name && `${options.name}-right`);
+  const left = repartitionedIfNeeded(leftFlow, options.name && `${options.name}-left`);
+  const right = repartitionedIfNeeded(rightFlow, options.name && `${options.name}-right`);
   const names = namesOf(left, kind, options);
   const join = {
     left,
@@ -147,7 +144,7 @@ function joinedStreams<K, L, R, V>(
     step,
     key: given.left.key,
     value: serdeOf(options.value),
-    isMarked: false,
+    needsRepartition: false,
     sources,
   };
 }
@@ -170,8 +167,8 @@ function windowOf({
   };
 }
 
-function inPartition(flow: Untyped, name: string | undefined): Untyped {
-  if (!flow.isMarked) return flow;
+function repartitionedIfNeeded(flow: Untyped, name: string | undefined): Untyped {
+  if (!flow.needsRepartition) return flow;
   return repartitioned(flow, { name: name ?? flow.step.name });
 }
 
@@ -282,7 +279,6 @@ function selfJoin({ left, window, joiner, names, stores }: Join): PlanStep {
 
 // Joins of streams with tables: each record of the stream finds what the table has at that moment.
 
-
 /** `name`: also that of the topic by way of which records come to their rows, if their keys were changed. */
 export type StreamTableJoinOptions<V> = Named & {
   readonly value?: SerdeOf<V>;
@@ -309,11 +305,11 @@ function joinedWithTable<K, V, VT, VOut>(
   checkOptions("a join with a table", others, ["grace"]);
   const { name: givenName, value } = others;
   const topic = givenName ?? given.step.name;
-  const flow = given.isMarked ? repartitioned(given, { name: topic }) : given;
+  const flow = given.needsRepartition ? repartitioned(given, { name: topic }) : given;
   const { plan, step: before, key, sources } = flow;
   const name = plan.names.operator(isLeft ? "KSTREAM-LEFTJOIN-" : "KSTREAM-JOIN-", givenName);
   const view = table.rows.view();
-  const waiting = waitingFor(flow, table, name, options.grace);
+  const waiting = graceBufferOf(flow, table, name, options.grace);
   const joining = {
     table: view,
     keyOf: (record: StreamRecord<K, V>) => record.key,
@@ -336,10 +332,10 @@ function joinedWithTable<K, V, VT, VOut>(
   });
   plan.copartition(sources, table.flow.sources);
   const all = [...new Set([...sources, ...table.flow.sources])];
-  return { plan, step, key, value: serdeOf(value), isMarked: false, sources: all };
+  return { plan, step, key, value: serdeOf(value), needsRepartition: false, sources: all };
 }
 
-function waitingFor<K, V, VT>(
+function graceBufferOf<K, V, VT>(
   flow: Flow<K, V>,
   table: Table<K, VT>,
   name: string,

@@ -21,10 +21,17 @@ import { checked } from "../check-options.ts";
 import { GroupedStream } from "./grouped-stream.ts";
 import type { DeduplicateOptions } from "./deduplicate.ts";
 import { deduplicated } from "./deduplicate.ts";
-import type { GlobalTable } from "./global-table.ts";
+import type { GlobalTable } from "./source-tables.ts";
+import { tableOfStream } from "./source-tables.ts";
 import { repartitioned } from "./repartition.ts";
-import { tableOfStream } from "./source-table.ts";
-import type { AnyJoin, AnyJoinOptions, GlobalJoinOptions, Joinable, StreamJoinOptions, StreamTableJoinOptions } from "./stream-joins.ts";
+import type {
+  AnyJoin,
+  AnyJoinOptions,
+  GlobalJoinOptions,
+  Joinable,
+  StreamJoinOptions,
+  StreamTableJoinOptions,
+} from "./stream-joins.ts";
 import { joinedStream } from "./stream-joins.ts";
 import type { Flow, Named, Untyped } from "./plan.ts";
 import { checkFunctions, requiredSerde, untyped } from "./plan.ts";
@@ -47,7 +54,7 @@ export type RepartitionOptions<K, V> = Named &
     readonly partitionOf?: PartitionOf;
   };
 
-type Step<K, V> = Partial<Pick<Flow<K, V>, "isMarked">> &
+type Step<K, V> = Partial<Pick<Flow<K, V>, "needsRepartition">> &
   Defined<Pick<Flow<K, V>, "key" | "value">> &
   Partial<Pick<ProcessorNode, "callTimeoutMs">>;
 
@@ -81,7 +88,10 @@ export class Stream<K, V> {
   ): Stream<K2, V2> {
     const { name, key, value } = checked("map", options);
     const create = mapping(untyped("map(to)", to));
-    return this.#next("KSTREAM-MAP-", name, create, { isMarked: true, ...given({ key, value }) });
+    return this.#next("KSTREAM-MAP-", name, create, {
+      needsRepartition: true,
+      ...definedOnly({ key, value }),
+    });
   }
 
   mapValues<V2>(
@@ -100,7 +110,7 @@ export class Stream<K, V> {
     const { name, key } = checked("selectKey", options);
     const create = mappingKeys(untyped("selectKey(to)", to));
     const { value } = this.flow;
-    const next = { isMarked: true, ...given({ key, value }) };
+    const next = { needsRepartition: true, ...definedOnly({ key, value }) };
     return this.#next("KSTREAM-KEY-SELECT-", name, create, next);
   }
 
@@ -111,7 +121,7 @@ export class Stream<K, V> {
   ): Stream<K2, V2> {
     const { name, key, value } = checked("flatMap", options);
     const create = flatMapping(untyped("flatMap(to)", to));
-    const next = { isMarked: true, ...given({ key, value }) };
+    const next = { needsRepartition: true, ...definedOnly({ key, value }) };
     return this.#next("KSTREAM-FLATMAP-", name, create, next);
   }
 
@@ -189,9 +199,9 @@ export class Stream<K, V> {
   /** The records of both, in the order in which they are processed. */
   merge(other: Stream<K, V>, options: Named = {}): Stream<K, V> {
     const { name } = checked("merge", options);
-    const { plan, step, isMarked, sources } = this.flow;
+    const { plan, step, needsRepartition, sources } = this.flow;
     if (!(other instanceof Stream)) throw new TypeError("merge takes a stream");
-    plan.mustBeOf(other.flow.plan);
+    plan.checkSameBuilder(other.flow.plan);
     const own = plan.names.operator("KSTREAM-MERGE-", name);
     const parents = [step, other.flow.step];
     const merged = plan.add({
@@ -206,7 +216,7 @@ export class Stream<K, V> {
     return new Stream({
       ...this.flow,
       step: merged,
-      isMarked: isMarked || other.flow.isMarked,
+      needsRepartition: needsRepartition || other.flow.needsRepartition,
       sources: [...sources, ...other.flow.sources],
     });
   }
@@ -224,7 +234,7 @@ export class Stream<K, V> {
     options: Named & KeyOption<KOut> & ValueOption<VOut> = {},
   ): Stream<KOut, VOut> {
     const { name, key, value } = checked("process", options);
-    const next = { isMarked: true, ...given({ key, value }) };
+    const next = { needsRepartition: true, ...definedOnly({ key, value }) };
     const own = this.flow.plan.names.operatorUnlessNamed("KSTREAM-PROCESSOR-", name);
     return this.#next("", undefined, supplier.create, next, supplier.stores, own);
   }
@@ -275,7 +285,7 @@ export class Stream<K, V> {
     checked("repartition", options, ["partitionCount", "partitionOf"]);
     const name = options.name ?? plan.names.operator("KSTREAM-REPARTITION-");
     const { partitionCount, partitionOf } = options;
-    const flow = { ...this.flow, ...given({ key: options.key, value: options.value }) };
+    const flow = { ...this.flow, ...definedOnly({ key: options.key, value: options.value }) };
     return new Stream(repartitioned(flow, { name, partitionCount, partitionOf, isShared: false }));
   }
 
@@ -286,7 +296,7 @@ export class Stream<K, V> {
     options: Named & StoreOption & HistoryOption & KeyOption<K> & ValueOption<V> = {},
   ): Table<K, V> {
     const { key, value } = options;
-    return tableOfStream({ ...this.flow, ...given({ key, value }) }, options);
+    return tableOfStream({ ...this.flow, ...definedOnly({ key, value }) }, options);
   }
 
   // ------------------------------------------------------------ joins
@@ -351,7 +361,7 @@ export class Stream<K, V> {
 
   groupByKey(options: Named & KeyOption<K> & ValueOption<V> = {}): GroupedStream<K, V> {
     const { name, key, value } = checked("groupByKey", options);
-    return new GroupedStream({ ...this.flow, ...given({ key, value }) }, name);
+    return new GroupedStream({ ...this.flow, ...definedOnly({ key, value }) }, name);
   }
 
   /** `name` is that of the topic by way of which the records of a group meet. */
@@ -363,27 +373,27 @@ export class Stream<K, V> {
     const named = name === undefined ? {} : { name };
     const { flow } = this.selectKey(untyped("groupBy(keyOf)", keyOf), {
       ...named,
-      ...given({ key }),
+      ...definedOnly({ key }),
     });
-    return new GroupedStream({ ...flow, ...given({ value }) }, name);
+    return new GroupedStream({ ...flow, ...definedOnly({ value }) }, name);
   }
 
   // ------------------------------------------------------------ one more step
 
   #same(prefix: string, name: string | undefined, create: () => Processor, whole?: string) {
     const { key, value } = this.flow;
-    return this.#next<K, V>(prefix, name, create, { ...given({ key, value }) }, [], whole);
+    return this.#next<K, V>(prefix, name, create, { ...definedOnly({ key, value }) }, [], whole);
   }
 
   #withKey<V2>({ value }: { readonly value: SerdeOf<V2> | undefined }): Step<K, V2> {
-    return given({ key: this.flow.key, value });
+    return definedOnly({ key: this.flow.key, value });
   }
 
   #next<K2, V2>(
     prefix: string,
     name: string | undefined,
     create: () => Processor,
-    { isMarked: changesKey = false, key, value, callTimeoutMs }: Step<K2, V2>,
+    { needsRepartition: changesKey = false, key, value, callTimeoutMs }: Step<K2, V2>,
     stores: readonly StoreDefinition[] = [],
     whole?: string,
   ): Stream<K2, V2> {
@@ -391,7 +401,7 @@ export class Stream<K, V> {
     checked("a processor", { stores }, ["stores"]);
     const { plan, step: before, sources } = this.flow;
     const own = whole ?? plan.names.operator(prefix, name);
-    const isMarked = changesKey || this.flow.isMarked;
+    const needsRepartition = changesKey || this.flow.needsRepartition;
     const step = plan.add({
       name: own,
       parents: [before],
@@ -403,14 +413,14 @@ export class Stream<K, V> {
         topology.addProcessor(own, { parents, create, stores: used, callTimeoutMs });
       },
     });
-    return new Stream({ plan, step, key, value, isMarked, sources });
+    return new Stream({ plan, step, key, value, needsRepartition, sources });
   }
 }
 
-type Given = { readonly [name: string]: unknown };
+type AnyOptions = { readonly [name: string]: unknown };
 type Defined<T> = { [P in keyof T]?: Exclude<T[P], undefined | JsonOfAnything> };
 
-function given<T extends Given>(options: T): Defined<T> {
+function definedOnly<T extends AnyOptions>(options: T): Defined<T> {
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries) as Defined<T>;
 }

@@ -15,11 +15,10 @@ import { bytes } from "../serdes.ts";
 import type { SourceNode } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkSource } from "../check-options.ts";
-import type { GlobalTable } from "./global-table.ts";
-import { globalTable } from "./global-table.ts";
+import type { GlobalTable } from "./source-tables.ts";
+import { globalTable, sourceTable } from "./source-tables.ts";
 import type { Flow, Named } from "./plan.ts";
 import { Plan } from "./plan.ts";
-import { sourceTable } from "./source-table.ts";
 import { Stream } from "./stream.ts";
 import type { Table } from "./table.ts";
 import type { HistoryOption, StoreOption } from "./table-rows.ts";
@@ -80,7 +79,7 @@ export class StreamsBuilder {
       write: (topology) =>
         topology.addSource(name, { ...read, key, value, timestampOf, offsetReset }),
     });
-    return { plan, step, key, value, isMarked: false, sources: [name] };
+    return { plan, step, key, value, needsRepartition: false, sources: [name] };
   }
 
   /** The latest value of each key of a topic. A record whose value is `null` deletes the row. */

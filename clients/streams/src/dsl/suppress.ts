@@ -1,16 +1,15 @@
 // Tables whose updates are held back.
 
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
+import { checkOptions, millisecondsOf } from "../check-options.ts";
 import type { SuppressionRules } from "../operators/suppression.ts";
 import { Suppression } from "../operators/suppression.ts";
-import type { TableView } from "../operators/table-view.ts";
+import type { TableView } from "../operators/table.ts";
 import type { Processor } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { SuppressionStore } from "../state/buffer-stores.ts";
 import { suppressionStore } from "../state/buffer-stores.ts";
 import type { Windowed } from "../windows.ts";
-import { checkOptions } from "../check-options.ts";
 import type { Flow, Named, PlanStep } from "./plan.ts";
 import { knownSerde } from "./plan.ts";
 import type { TableRows } from "./table-rows.ts";
@@ -33,7 +32,7 @@ export function suppressed<K, V>(
   options: SuppressOptions,
 ): readonly [Flow<K, V>, TableRows<K, V>] {
   checkOptions("suppress", options, ["until", "maxRecords", "maxBytes", "whenFull"]);
-  rows.tellOldValues(true);
+  rows.enableOldValues(true);
   const { plan, step: before, sources } = flow;
   const name = plan.names.operatorUnlessNamed("KTABLE-SUPPRESS-", options.name);
   const storeName = plan.names.store("KTABLE-SUPPRESS-", options.name && `${options.name}-store`);
@@ -52,7 +51,10 @@ export function suppressed<K, V>(
       topology.addProcessor(name, { parents: [before.name], create, stores: [storeName] });
     },
   });
-  return [{ plan, step, key, value, isMarked: false, sources }, suppressedRows(rows, store)];
+  return [
+    { plan, step, key, value, needsRepartition: false, sources },
+    suppressedRows(rows, store),
+  ];
 }
 
 /** As those behind it know them: what is held back has not happened yet. */
@@ -71,11 +73,11 @@ function suppressedRows<K, V>(
           if (held === undefined) return reader.get(key);
           return held.value === null ? undefined : { value: held.value, timestamp: -1 };
         };
-        return { get, told: get };
+        return { get, getForwarded: get };
       },
     };
   };
-  return { store: undefined, historyMs: undefined, tellOldValues: () => true, view };
+  return { store: undefined, historyMs: undefined, enableOldValues: () => true, view };
 }
 
 function rulesOf<K>(before: PlanStep, options: SuppressOptions, name: string): SuppressionRules<K> {

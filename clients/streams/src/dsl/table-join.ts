@@ -2,9 +2,8 @@
 
 import { checkOptions } from "../check-options.ts";
 import { passing } from "../operators/stateless.ts";
-import { TableJoin, TableMapping } from "../operators/table.ts";
-import type { TableView } from "../operators/table-view.ts";
-import { joinedView, viewOfStore } from "../operators/table-view.ts";
+import type { TableView } from "../operators/table.ts";
+import { joinedView, TableJoin, TableMapping, viewOfStore } from "../operators/table.ts";
 import { serdeOf } from "../serdes.ts";
 import type { KeyValueStore } from "../state/key-value-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -52,11 +51,11 @@ export function joinedTables<K, V1, V2, V>({
           history,
         });
   // Where one side is enough, a delete that finds no row on the other side has to know whether there was one on its own.
-  if (kind !== "inner") left.rows.tellOldValues(true);
-  if (kind === "outer") right.rows.tellOldValues(true);
+  if (kind !== "inner") left.rows.enableOldValues(true);
+  if (kind === "outer") right.rows.enableOldValues(true);
   const [leftView, rightView] = [left.rows.view(), right.rows.view()];
   const rows = new JoinedRows({ left: left.rows, right: right.rows, join, store });
-  const tellsOldValues = (): boolean => rows.tellsOldValues;
+  const sendsOldValues = (): boolean => rows.sendsOldValues;
   const parents = [left.flow.step, right.flow.step] as const;
   const step = plan.add({
     name: merge,
@@ -65,7 +64,7 @@ export function joinedTables<K, V1, V2, V>({
       topology.addProcessor(ofLeft, {
         parents: [parents[0].name],
         create: () =>
-          new TableJoin({ other: rightView, join, needsOther: kind === "inner", tellsOldValues }),
+          new TableJoin({ other: rightView, join, needsOther: kind === "inner", sendsOldValues }),
         stores: rightView.stores,
       });
       topology.addProcessor(ofRight, {
@@ -75,13 +74,13 @@ export function joinedTables<K, V1, V2, V>({
             other: leftView,
             join: (own, other, of) => join(other, own, of),
             needsOther: kind !== "outer",
-            tellsOldValues,
+            sendsOldValues,
           }),
         stores: leftView.stores,
       });
       if (store !== undefined) topology.addStore(store);
       const open = () => (_: K, joined: V | null) => joined;
-      const mapping = { open, store, tellsOldValues: true, skipsAbsent: false };
+      const mapping = { open, store, sendsOldValues: true, skipsAbsent: false };
       topology.addProcessor(merge, {
         parents: [ofLeft, ofRight],
         create: store === undefined ? passing() : () => new TableMapping(mapping),
@@ -91,12 +90,11 @@ export function joinedTables<K, V1, V2, V>({
   });
   plan.copartition(left.flow.sources, right.flow.sources);
   const sources = [...new Set([...left.flow.sources, ...right.flow.sources])];
-  const flow = { plan, step, key, value: serdeOf(value), isMarked: false, sources };
+  const flow = { plan, step, key, value: serdeOf(value), needsRepartition: false, sources };
   return { flow, rows };
 }
 
 // What a join of two tables can do for the operators behind it.
-
 
 type JoinedRowsOptions<K, V1, V2, V> = {
   readonly left: TableRows<K, V1>;
@@ -107,7 +105,7 @@ type JoinedRowsOptions<K, V1, V2, V> = {
 
 class JoinedRows<K, V1, V2, V> implements TableRows<K, V> {
   readonly #options: JoinedRowsOptions<K, V1, V2, V>;
-  tellsOldValues = false;
+  sendsOldValues = false;
 
   constructor(options: JoinedRowsOptions<K, V1, V2, V>) {
     this.#options = options;
@@ -122,11 +120,11 @@ class JoinedRows<K, V1, V2, V> implements TableRows<K, V> {
     return historyOf(this.store);
   }
 
-  tellOldValues(mayAddStore: boolean): boolean {
+  enableOldValues(mayAddStore: boolean): boolean {
     const { left, right, store } = this.#options;
     if (store !== undefined) return true;
-    this.tellsOldValues ||= left.tellOldValues(mayAddStore) && right.tellOldValues(mayAddStore);
-    return this.tellsOldValues;
+    this.sendsOldValues ||= left.enableOldValues(mayAddStore) && right.enableOldValues(mayAddStore);
+    return this.sendsOldValues;
   }
 
   view(): TableView<K, V> {

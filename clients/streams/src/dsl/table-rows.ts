@@ -1,11 +1,9 @@
 // The store that a table is kept in, as its options say.
 
-import type { Duration } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
 import type { OperatorContext } from "../processor.ts";
-import type { RowMapper } from "../operators/table.ts";
-import { SourceTable } from "../operators/table.ts";
-import type { KeptByKey, TableView } from "../operators/table-view.ts";
-import { mappedView, viewOfStore } from "../operators/table-view.ts";
+import type { KeptByKey, RowMapper, TableView } from "../operators/table.ts";
+import { mappedView, SourceTable, viewOfStore } from "../operators/table.ts";
 import type { Serde } from "../serdes.ts";
 import type { KeyValueStore } from "../state/key-value-store.ts";
 import { keyValueStore } from "../state/key-value-store.ts";
@@ -52,7 +50,6 @@ export function tableStore<K, V>(
 // What a table can do for the operators behind it: tell what a row was before, and have its rows looked up. Both may need
 // a store, which tables that nobody asks do without.
 
-
 export interface TableRows<K, V> {
   /** Its own, if it has one. */
   readonly store: StoreDefinition<KeptByKey<K, V>> | undefined;
@@ -61,7 +58,7 @@ export interface TableRows<K, V> {
   /** Left out: it has no past. Otherwise its updates may be out of order. */
   readonly historyMs: number | undefined;
   /** Asks that updates tell old values. False: they will not, as that takes a store, and none may be added. */
-  tellOldValues(mayAddStore: boolean): boolean;
+  enableOldValues(mayAddStore: boolean): boolean;
   view(): TableView<K, V>;
 }
 
@@ -74,7 +71,7 @@ export function storedRows<K, V>(
     store,
     initial,
     historyMs: historyOf(store),
-    tellOldValues: () => true,
+    enableOldValues: () => true,
     view: () => viewOfStore(store),
   };
 }
@@ -96,7 +93,7 @@ export class RowsOnDemand<K, V> implements TableRows<K, V> {
     return historyOf(this.store);
   }
 
-  tellOldValues(mayAddStore: boolean): boolean {
+  enableOldValues(mayAddStore: boolean): boolean {
     if (mayAddStore) this.store ??= this.#make();
     return this.store !== undefined;
   }
@@ -121,7 +118,7 @@ export class MappedRows<K, V, V2> implements TableRows<K, V2> {
   readonly store: StoreDefinition<KeyValueStore<K, V2>> | undefined;
   readonly #from: TableRows<K, V>;
   readonly #open: (context: OperatorContext) => RowMapper<K, V, V2>;
-  tellsOldValues = false;
+  sendsOldValues = false;
 
   constructor(
     from: TableRows<K, V>,
@@ -137,9 +134,9 @@ export class MappedRows<K, V, V2> implements TableRows<K, V2> {
     return this.store === undefined ? this.#from.historyMs : historyOf(this.store);
   }
 
-  tellOldValues(mayAddStore: boolean): boolean {
-    this.tellsOldValues ||= this.store !== undefined || this.#from.tellOldValues(mayAddStore);
-    return this.tellsOldValues;
+  enableOldValues(mayAddStore: boolean): boolean {
+    this.sendsOldValues ||= this.store !== undefined || this.#from.enableOldValues(mayAddStore);
+    return this.sendsOldValues;
   }
 
   view(): TableView<K, V2> {

@@ -3,10 +3,9 @@
 import { keepingNumberTexts, withNumberTexts } from "../json-numbers.ts";
 import type { Change, OperatorContext, ProcessorContext } from "../processor.ts";
 import { stateless } from "../operators/stateless.ts";
-import type { RowMapper } from "../operators/table.ts";
+import type { KeptByKey, RowMapper } from "../operators/table.ts";
 import { TableMapping } from "../operators/table.ts";
 import { TableSelection } from "../operators/aggregation.ts";
-import type { KeptByKey } from "../operators/table-view.ts";
 import type { SerdeOf } from "../serdes.ts";
 import { serdeOf } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -144,7 +143,7 @@ export class Table<K, V> {
     checkFunctions("groupBy(to, { key, value })", { to });
     checked("groupBy", options);
     const { plan, step: before } = this.flow;
-    this.rows.tellOldValues(true);
+    this.rows.enableOldValues(true);
     const name = plan.names.operator("KTABLE-SELECT-", options.name);
     const key = knownSerde(options.key, "key", `groupBy of ${before.name}`);
     const value = serdeOf(options.value);
@@ -242,7 +241,7 @@ export class Table<K, V> {
 
   #checkJoin(other: unknown, functions: Readonly<Record<string, unknown>>): void {
     if (!(other instanceof Table)) throw new TypeError("a table can be joined only with a table");
-    this.flow.plan.mustBeOf(other.flow.plan);
+    this.flow.plan.checkSameBuilder(other.flow.plan);
     checkFunctions(`join(other, ${Object.keys(functions).join(", ")}, options)`, functions);
   }
 
@@ -280,21 +279,24 @@ export class Table<K, V> {
           });
     const rows = new MappedRows(this.rows, open, store);
     // A filter that knows what was there before need not delete what was never sent.
-    if (skipsAbsent) rows.tellOldValues(false);
+    if (skipsAbsent) rows.enableOldValues(false);
     const step = plan.add({
       name,
       parents: [before],
       write: (topology) => {
         const all = store === undefined ? stores : [store, ...stores];
         for (const each of all) topology.addStore(each);
-        const { tellsOldValues } = rows;
-        const isQuiet = skipsAbsent && tellsOldValues && this.rows.historyMs === undefined;
+        const { sendsOldValues } = rows;
+        const isQuiet = skipsAbsent && sendsOldValues && this.rows.historyMs === undefined;
         const create = () =>
-          new TableMapping({ open, store, tellsOldValues, skipsAbsent: isQuiet });
+          new TableMapping({ open, store, sendsOldValues, skipsAbsent: isQuiet });
         const used = all.map((each) => each.name);
         topology.addProcessor(name, { parents: [before.name], create, stores: used });
       },
     });
-    return new Table({ plan, step, key, value: serdeOf(value), isMarked: false, sources }, rows);
+    return new Table(
+      { plan, step, key, value: serdeOf(value), needsRepartition: false, sources },
+      rows,
+    );
   }
 }

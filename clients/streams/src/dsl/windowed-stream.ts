@@ -1,11 +1,14 @@
 // A grouped stream that is cut into windows: each key has a result for each of its windows.
 
-import { checkOptions } from "../check-options.ts";
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
+import { checkOptions, millisecondsOf } from "../check-options.ts";
 import type { ClosesAt, Emit, LateOption, Next, WindowTable } from "../operators/window-results.ts";
 import type { Merge } from "../operators/window-aggregation.ts";
-import { SessionAggregation, SlidingAggregation, WindowAggregation } from "../operators/window-aggregation.ts";
+import {
+  SessionAggregation,
+  SlidingAggregation,
+  WindowAggregation,
+} from "../operators/window-aggregation.ts";
 import type { Change, Processor } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import { int64, serdeOf } from "../serdes.ts";
@@ -121,11 +124,11 @@ export class SessionStream<K, V> {
     merge: Merge<K, A>,
   ): Table<Windowed<K>, A> {
     const windows = this.#windows;
-    const making = { prefix, windows, value: serdeOf(options.value) };
+    const spec = { prefix, windows, value: serdeOf(options.value) };
     return windowedTable<K, V, A>(
       this.#group,
       options,
-      making,
+      spec,
       (table) => new SessionAggregation(windows, table, next, merge),
     );
   }
@@ -159,7 +162,6 @@ function skipStoreNumber({ names }: Plan, options: WindowedOptions): void {
 
 // Builds the tables that windowed aggregations have as their results.
 
-
 export type WindowedOptions = Named &
   StoreOption & {
     /** `close`: one result for each window, when it takes no more records. Left out: each update. */
@@ -173,7 +175,7 @@ type Grouping<K, V> = LateOption<K, V> & {
   readonly repartitionName: string | undefined;
 };
 
-type Making<A> = {
+type WindowedTableSpec<A> = {
   readonly prefix: "KSTREAM-AGGREGATE-" | "KSTREAM-REDUCE-";
   readonly windows: Windows;
   readonly value: Serde<A> | undefined;
@@ -183,14 +185,14 @@ type Making<A> = {
 function windowedTable<K, V, A>(
   { flow: given, repartitionName, ...late }: Grouping<K, V>,
   options: WindowedOptions,
-  { prefix, windows, value: valueSerde, initial }: Making<A>,
+  { prefix, windows, value: valueSerde, initial }: WindowedTableSpec<A>,
   create: (table: WindowTable<K, A>) => Processor<K, V, never, never>,
 ): Table<Windowed<K>, A> {
   const { names } = given.plan;
   checkOptions("a windowed table", options, ["store", "emit", "retention"]);
   const storeName = names.store(prefix, options.store);
   const name = names.operator(prefix, options.name);
-  const flow = given.isMarked
+  const flow = given.needsRepartition
     ? repartitioned(given, { name: repartitionName ?? storeName })
     : given;
   const { plan, step: before, sources } = flow;
@@ -209,12 +211,12 @@ function windowedTable<K, V, A>(
     },
   });
   return new Table(
-    { plan, step, key: kept.key, value, isMarked: false, sources },
+    { plan, step, key: kept.key, value, needsRepartition: false, sources },
     storedRows(store, initial),
   );
 }
 
-type Keeping<K, A> = Pick<WindowedOptions, "emit" | "retention"> &
+type WindowStoreSpec<K, A> = Pick<WindowedOptions, "emit" | "retention"> &
   Pick<WindowTable<K, A>, "onLate"> & {
     readonly key: Serde<K>;
     readonly value: Serde<A>;
@@ -231,18 +233,18 @@ type KeptWindows<K, A> = {
 export function keptWindows<K, A>(
   name: string,
   windows: Windows,
-  keeping: Keeping<K, A>,
+  spec: WindowStoreSpec<K, A>,
 ): KeptWindows<K, A> {
-  const { emit = "update" } = keeping;
+  const { emit = "update" } = spec;
   const graceMs = graceOf(windows);
   if (emit === "close" && graceMs === Infinity) {
     throw new TypeError('an unlimited window never closes, so it has no result with emit: "close"');
   }
-  const retentionMs = retentionOf(name, windows, keeping.retention);
-  const store = windowedStore(name, windows, { ...keeping, retention: retentionMs });
+  const retentionMs = retentionOf(name, windows, spec.retention);
+  const store = windowedStore(name, windows, { ...spec, retention: retentionMs });
   const isSession = windows.kind === "session";
   const closesAt = closingTimeOf(windows);
-  const { onLate } = keeping;
+  const { onLate } = spec;
   const table = {
     store,
     closesAt,
@@ -252,7 +254,7 @@ export function keptWindows<K, A>(
     isSession,
     ...(onLate && { onLate }),
   };
-  return { key: windowedSerde(windows, keeping.key), store, table, graceMs };
+  return { key: windowedSerde(windows, spec.key), store, table, graceMs };
 }
 
 function windowedSerde<K>(windows: Windows, key: Serde<K>): Serde<Windowed<K>> {
@@ -287,7 +289,7 @@ function retentionOf(name: string, windows: Windows, retention: Duration | undef
 function windowedStore<K, A>(
   name: string,
   windows: Windows,
-  options: Pick<Keeping<K, A>, "key" | "value"> & { readonly retention: number },
+  options: Pick<WindowStoreSpec<K, A>, "key" | "value"> & { readonly retention: number },
 ): StoreDefinition<WindowStore<K, A>> {
   if (windows.kind === "session") return sessionStore(name, options);
   const size = windows.kind === "time" ? windows.sizeMs : windows.differenceMs;

@@ -53,7 +53,6 @@ export class StreamAggregation<K, V, A> implements Processor<K, V, K, Change<A>>
 
 // Gives rows the key of their group. An update takes the old value out of its group and puts the new one into its own.
 
-
 /** What a program in JavaScript leaves out counts as `null`. */
 type Selected<K, V> = { readonly key?: K | null; readonly value?: V | null };
 
@@ -110,7 +109,6 @@ export class TableSelection<K, V, K2, V2> implements Processor<K, Change<V>, K2,
 }
 
 // One row for each group of a table's rows: what leaves the group is taken back, what comes is added.
-
 
 type Update<K, V, A> = (aggregate: A, row: { readonly key: K; readonly value: V }) => A | null;
 

@@ -6,15 +6,15 @@ import type { Change, OperatorContext, Processor, StreamRecord } from "../proces
 import type { Serde } from "../serdes.ts";
 import { canonicalSerde } from "../serdes.ts";
 import type { Rows, StoreDefinition } from "../state/store-definition.ts";
-import type { TableReader, TableView } from "./table-view.ts";
+import type { TableReader, TableView } from "./table.ts";
 
 /** What the right side does with a subscription. */
 const Instruction = {
   end: 0,
-  endAndAnswer: 1,
+  endAndRespond: 1,
   /** Also if there is no such row. */
-  answer: 2,
-  answerIfThere: 3,
+  respond: 2,
+  respondIfPresent: 3,
 } as const;
 
 type Subscription = {
@@ -26,7 +26,7 @@ type Subscription = {
   readonly partition: number;
 };
 
-export type Answer<V> = {
+export type SubscriptionResponse<V> = {
   /** Of the subscription: a row that has changed since does not need this answer any more. */
   readonly hash: Uint8Array | null;
   readonly value: V | null;
@@ -37,7 +37,7 @@ export type Answer<V> = {
 const NO_HASH = 0x80;
 const HASH_BYTES = 16;
 const SUBSCRIPTION_VERSION = 1;
-const ANSWER_VERSION = 0;
+const RESPONSE_VERSION = 0;
 
 export const subscriptionSerde: Serde<Subscription> = {
   serialize({ instruction, hash, leftKey, partition }) {
@@ -65,19 +65,19 @@ export const subscriptionSerde: Serde<Subscription> = {
   },
 };
 
-export function answerSerde<V>(values: Serde<V>): Serde<Answer<V>> {
+export function responseSerde<V>(values: Serde<V>): Serde<SubscriptionResponse<V>> {
   return {
     serialize({ hash, value }) {
       const written = value === null ? undefined : values.serialize(value);
       const at = hash === null ? 1 : 1 + HASH_BYTES;
       const bytes = Buffer.allocUnsafe(at + (written?.byteLength ?? 0));
-      bytes[0] = hash === null ? ANSWER_VERSION | NO_HASH : ANSWER_VERSION;
+      bytes[0] = hash === null ? RESPONSE_VERSION | NO_HASH : RESPONSE_VERSION;
       if (hash !== null) bytes.set(hash, 1);
       if (written !== undefined) bytes.set(written, at);
       return bytes;
     },
     deserialize(bytes) {
-      const version = versionOf(bytes, ANSWER_VERSION, "answer");
+      const version = versionOf(bytes, RESPONSE_VERSION, "answer");
       const at = version & NO_HASH ? 1 : 1 + HASH_BYTES;
       if (bytes.byteLength < at) throw new RangeError("the answer ends within its hash");
       const hasValue = bytes.byteLength > at;
@@ -99,7 +99,6 @@ function versionOf(bytes: Uint8Array, known: number, what: string): number {
 }
 
 // Which rows of the left table wait for which row of the right one, in the order of the left keys' bytes.
-
 
 class SubscriptionStore {
   readonly #rows: Rows;
@@ -154,7 +153,6 @@ function afterAllWith(prefix: Uint8Array): Uint8Array {
 
 // The left side of a foreign-key join: its updates subscribe to rows of the right table, and answers become joined rows.
 
-
 type LeftSide<K, V, KF> = {
   readonly key: Serde<K>;
   readonly value: Serde<V>;
@@ -168,7 +166,12 @@ type LeftSide<K, V, KF> = {
 /** Kafka Streams' own. */
 const SEED = 104_729;
 
-export class Subscriber<K, V, KF> implements Processor<K, Change<V>, KF | null, Subscription> {
+export class SubscriptionSender<K, V, KF> implements Processor<
+  K,
+  Change<V>,
+  KF | null,
+  Subscription
+> {
   readonly #side: LeftSide<K, V, KF>;
   #context!: OperatorContext<KF | null, Subscription>;
   #partition = 0;
@@ -191,17 +194,17 @@ export class Subscriber<K, V, KF> implements Processor<K, Change<V>, KF | null, 
     const isSame = before !== null && after !== null && this.#isSameKey(before, after);
     if (this.#side.isLeft) {
       if (before !== null && !isSame) this.#send(record, before, Instruction.end);
-      return this.#send(record, after, Instruction.answer);
+      return this.#send(record, after, Instruction.respond);
     }
     if (after === null) {
-      if (before !== null) this.#send(record, before, Instruction.endAndAnswer);
+      if (before !== null) this.#send(record, before, Instruction.endAndRespond);
       if (newValue !== null) this.#context.drop("it has no foreign key");
       return;
     }
-    if (before === null || isSame) return this.#send(record, after, Instruction.answerIfThere);
+    if (before === null || isSame) return this.#send(record, after, Instruction.respondIfPresent);
     this.#send(record, before, Instruction.end);
     // If the new partner is not there, what was joined with the old one has to go.
-    this.#send(record, after, Instruction.answer);
+    this.#send(record, after, Instruction.respond);
   }
 
   #foreignKey(key: K, value: V | null): KF | null {
@@ -237,7 +240,12 @@ type ResolverOptions<K, V, VF, VOut> = {
 };
 
 /** An answer for a value that the row does not have any more is left alone: another one is on its way. */
-export class Resolver<K, V, VF, VOut> implements Processor<K, Answer<VF>, K, VOut | null> {
+export class ResponseJoin<K, V, VF, VOut> implements Processor<
+  K,
+  SubscriptionResponse<VF>,
+  K,
+  VOut | null
+> {
   readonly #options: ResolverOptions<K, V, VF, VOut>;
   #context!: OperatorContext<K, VOut | null>;
   #left!: TableReader<K, V>;
@@ -251,28 +259,32 @@ export class Resolver<K, V, VF, VOut> implements Processor<K, Answer<VF>, K, VOu
     this.#left = this.#options.left.open(context);
   }
 
-  process({ key, value: answer, timestamp, headers }: StreamRecord<K, Answer<VF>>): void {
+  process({
+    key,
+    value: response,
+    timestamp,
+    headers,
+  }: StreamRecord<K, SubscriptionResponse<VF>>): void {
     const { value: serde, join } = this.#options;
     const value = this.#left.get(key)?.value ?? null;
     const isHashedBy = (each: Serde<V>): boolean => {
       const hash = hashOf(value, each);
-      if (hash === null || answer.hash === null) return hash === answer.hash;
-      return Buffer.compare(hash, answer.hash) === 0;
+      if (hash === null || response.hash === null) return hash === response.hash;
+      return Buffer.compare(hash, response.hash) === 0;
     };
     // A subscription that Kafka Streams has written has the hash of the text in the store.
     const canonical = canonicalSerde(serde);
     if (!isHashedBy(canonical) && (canonical === serde || !isHashedBy(serde))) return;
-    this.#context.forward({ key, value: join(value, answer.value, key), timestamp, headers });
+    this.#context.forward({ key, value: join(value, response.value, key), timestamp, headers });
   }
 }
 
 // The right side of a foreign-key join: it keeps the subscriptions of left rows, and answers them now and whenever a row
 // changes.
 
-
 type Subscribed<KF> = StreamRecord<KF | null, Subscription>;
 
-export class SubscriptionKeeper<KF> implements Processor<
+export class SubscriptionReceiver<KF> implements Processor<
   KF | null,
   Subscription,
   KF | null,
@@ -297,7 +309,7 @@ export class SubscriptionKeeper<KF> implements Processor<
     const { key, value: subscription, timestamp } = record;
     const { instruction } = subscription;
     if (key !== null) {
-      const isOver = instruction === Instruction.end || instruction === Instruction.endAndAnswer;
+      const isOver = instruction === Instruction.end || instruction === Instruction.endAndRespond;
       const written = this.#key.serialize(key);
       if (isOver) this.#store.delete(written, subscription, timestamp);
       else this.#store.put(written, subscription, timestamp);
@@ -307,21 +319,21 @@ export class SubscriptionKeeper<KF> implements Processor<
 }
 
 /** Answers a subscription with what its row is now. */
-export class FirstAnswer<KF, VF> implements Processor<
+export class SubscriptionJoin<KF, VF> implements Processor<
   KF | null,
   Subscription,
   Uint8Array,
-  Answer<VF>
+  SubscriptionResponse<VF>
 > {
   readonly #view: TableView<KF, VF>;
-  #context!: OperatorContext<Uint8Array, Answer<VF>>;
+  #context!: OperatorContext<Uint8Array, SubscriptionResponse<VF>>;
   #right!: TableReader<KF, VF>;
 
   constructor(view: TableView<KF, VF>) {
     this.#view = view;
   }
 
-  init(context: OperatorContext<Uint8Array, Answer<VF>>): void {
+  init(context: OperatorContext<Uint8Array, SubscriptionResponse<VF>>): void {
     this.#context = context;
     this.#right = this.#view.open(context);
   }
@@ -330,8 +342,8 @@ export class FirstAnswer<KF, VF> implements Processor<
     const { instruction, hash, leftKey, partition } = subscription;
     if (instruction === Instruction.end) return;
     const row = key === null ? undefined : this.#right.get(key);
-    if (row === undefined && instruction === Instruction.answerIfThere) return;
-    const isOver = row === undefined || instruction === Instruction.endAndAnswer;
+    if (row === undefined && instruction === Instruction.respondIfPresent) return;
+    const isOver = row === undefined || instruction === Instruction.endAndRespond;
     this.#context.forward({
       key: leftKey,
       value: { hash, value: isOver ? null : row.value, partition },
@@ -342,10 +354,15 @@ export class FirstAnswer<KF, VF> implements Processor<
 }
 
 /** Tells all subscribers of a row that it has changed. */
-export class LaterAnswers<KF, VF> implements Processor<KF, Change<VF>, Uint8Array, Answer<VF>> {
+export class ForeignTableJoin<KF, VF> implements Processor<
+  KF,
+  Change<VF>,
+  Uint8Array,
+  SubscriptionResponse<VF>
+> {
   readonly #definition: StoreDefinition<SubscriptionStore>;
   readonly #key: Serde<KF>;
-  #context!: OperatorContext<Uint8Array, Answer<VF>>;
+  #context!: OperatorContext<Uint8Array, SubscriptionResponse<VF>>;
   #store!: SubscriptionStore;
 
   constructor(definition: StoreDefinition<SubscriptionStore>, key: Serde<KF>) {
@@ -353,7 +370,7 @@ export class LaterAnswers<KF, VF> implements Processor<KF, Change<VF>, Uint8Arra
     this.#key = key;
   }
 
-  init(context: OperatorContext<Uint8Array, Answer<VF>>): void {
+  init(context: OperatorContext<Uint8Array, SubscriptionResponse<VF>>): void {
     this.#context = context;
     this.#store = context.store(this.#definition);
   }

@@ -1,11 +1,10 @@
 // Puts rows into the store of a table, and tells those behind it what has changed.
 
 import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
-import type { KeyValueStore } from "../state/key-value-store.ts";
+import type { KeyValueStore, TimedValue } from "../state/key-value-store.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
-import type { VersionedStoreDefinition } from "../state/versioned-store.ts";
+import type { VersionedStore, VersionedStoreDefinition } from "../state/versioned-store.ts";
 import { isVersioned } from "../state/versioned-store.ts";
-import type { TableReader, TableView } from "./table-view.ts";
 
 interface TableWriter<K, V> {
   /** `null` deletes. */
@@ -52,7 +51,6 @@ function versionWriter<K, V>(
 
 // Where tables begin: each record is an update of the row with its key.
 
-
 export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
   readonly #store: StoreDefinition<KeyValueStore<K, V>> | undefined;
   #context!: OperatorContext<K, Change<V>>;
@@ -78,7 +76,6 @@ export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
 
 // A table that is made row by row of another one: filtered, mapped, transformed.
 
-
 /** `null` for no row, on both sides. */
 export type RowMapper<K, V, V2> = (key: K, value: V | null) => V2 | null;
 
@@ -86,7 +83,7 @@ type TableMappingOptions<K, V, V2> = {
   readonly open: (context: OperatorContext) => RowMapper<K, V, V2>;
   /** Where its rows are kept, if they are. */
   readonly store: StoreDefinition<KeyValueStore<K, V2>> | undefined;
-  readonly tellsOldValues: boolean;
+  readonly sendsOldValues: boolean;
   /** An update that neither had a row before nor has one now goes no further. */
   readonly skipsAbsent: boolean;
 };
@@ -113,8 +110,8 @@ export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change
     if (this.#writer !== undefined) {
       return this.#writer.write({ key, value: newValue, timestamp, headers });
     }
-    const { tellsOldValues, skipsAbsent } = this.#options;
-    const oldValue = tellsOldValues ? this.#map(key, change.oldValue) : null;
+    const { sendsOldValues, skipsAbsent } = this.#options;
+    const oldValue = sendsOldValues ? this.#map(key, change.oldValue) : null;
     if (skipsAbsent && newValue === null && oldValue === null) return;
     const value: Change<V2> = change.isOutOfOrder
       ? { newValue, oldValue, isOutOfOrder: true }
@@ -126,25 +123,24 @@ export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change
 // One side of a join of two tables: each of its updates looks up the other side's row of the same key. The other side has
 // such an operator, too.
 
-
 type TableJoinOptions<K, V, V2, VOut> = {
   readonly other: TableView<K, V2>;
   /** `null`: there is no joined row. */
   readonly join: (own: V | null, other: V2 | null, key: K) => VOut | null;
   /** Without a row on the other side there is nothing to say. */
   readonly needsOther: boolean;
-  readonly tellsOldValues: () => boolean;
+  readonly sendsOldValues: () => boolean;
 };
 
 export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Change<VOut>> {
   readonly #options: TableJoinOptions<K, V, V2, VOut>;
-  readonly #tellsOldValues: boolean;
+  readonly #sendsOldValues: boolean;
   #context!: OperatorContext<K, Change<VOut>>;
   #other!: TableReader<K, V2>;
 
   constructor(options: TableJoinOptions<K, V, V2, VOut>) {
     this.#options = options;
-    this.#tellsOldValues = options.tellsOldValues();
+    this.#sendsOldValues = options.sendsOldValues();
   }
 
   init(context: OperatorContext<K, Change<VOut>>): void {
@@ -156,14 +152,109 @@ export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Cha
     if (change.isOutOfOrder) return this.#context.drop("the table has a later value of its key");
     const { join, needsOther } = this.#options;
     // Not what the other side has by now: updates that wait in its cache come later, and need to know what they change.
-    const row = this.#other.told(key);
+    const row = this.#other.getForwarded(key);
     const other = row === undefined ? null : row.value;
     if (other === null && (needsOther || (change.newValue === null && change.oldValue === null))) {
       return;
     }
     const newValue = join(change.newValue, other, key);
-    const oldValue = this.#tellsOldValues ? join(change.oldValue, other, key) : null;
+    const oldValue = this.#sendsOldValues ? join(change.oldValue, other, key) : null;
     const latestMs = row === undefined ? timestamp : Math.max(timestamp, row.timestamp);
     this.#context.forward({ key, value: { newValue, oldValue }, timestamp: latestMs, headers });
   }
+}
+
+// How operators look up rows of a table that an operator before them keeps.
+
+export interface TableReader<K, V> {
+  get(key: K): TimedValue<V> | undefined;
+  /** As the table's updates have told it so far: with a cache some of them wait for the next commit. */
+  getForwarded(key: K): TimedValue<V> | undefined;
+  /** Only of versioned tables: what was valid at that time. */
+  getAsOf?(key: K, timestamp: number): TimedValue<V> | undefined;
+}
+
+export type TableView<K, V> = {
+  /** Names of those that it reads. */
+  readonly stores: readonly string[];
+  readonly open: (context: OperatorContext) => TableReader<K, V>;
+};
+
+/** What is kept by key, whatever the key is: windows have stores of their own. */
+export type KeptByKey<K, V> = Pick<KeyValueStore<K, V>, "get">;
+
+export function viewOfStore<K, V>(definition: StoreDefinition<KeptByKey<K, V>>): TableView<K, V> {
+  return {
+    stores: [definition.name],
+    open(context) {
+      if (isVersioned(definition)) return readerOfVersions(context.store(definition));
+      const store = context.store(definition);
+      const updates = (context as OperatorContext<K>).updatesOf<V>(definition);
+      const get = (key: K): TimedValue<V> | undefined => store.get(key);
+      if (updates?.pending === undefined) return { get, getForwarded: get };
+      return {
+        get,
+        getForwarded(key) {
+          const change = updates.pending!(key);
+          if (change === undefined) return store.get(key);
+          // The update that waits comes with the later timestamp of both.
+          return change.oldValue === null ? undefined : { value: change.oldValue, timestamp: -1 };
+        },
+      };
+    },
+  };
+}
+
+function readerOfVersions<K, V>(store: VersionedStore<K, V>): TableReader<K, V> {
+  const get = (key: K): TimedValue<V> | undefined => store.get(key);
+  return { get, getForwarded: get, getAsOf: (key, timestamp) => store.getAsOf(key, timestamp) };
+}
+
+/** Each row becomes another one, or none. */
+export function mappedView<K, V, V2>(
+  view: TableView<K, V>,
+  openMapper: (context: OperatorContext) => (key: K, value: V) => V2 | null,
+): TableView<K, V2> {
+  return {
+    stores: view.stores,
+    open(context) {
+      const reader = view.open(context);
+      const mapper = openMapper(context);
+      const map = (key: K, row: TimedValue<V> | undefined): TimedValue<V2> | undefined => {
+        const value = row === undefined ? null : mapper(key, row.value);
+        return value === null ? undefined : { value, timestamp: row!.timestamp };
+      };
+      return {
+        get: (key) => map(key, reader.get(key)),
+        getForwarded: (key) => map(key, reader.getForwarded(key)),
+        ...(reader.getAsOf && {
+          getAsOf: (key, timestamp) => map(key, reader.getAsOf!(key, timestamp)),
+        }),
+      };
+    },
+  };
+}
+
+/** What two tables have of a key, put together. */
+export function joinedView<K, V1, V2, V>(
+  left: TableView<K, V1>,
+  right: TableView<K, V2>,
+  join: (left: V1 | null, right: V2 | null, key: K) => V | null,
+): TableView<K, V> {
+  type Rows = readonly [TimedValue<V1> | undefined, TimedValue<V2> | undefined];
+  const joined = (key: K, [one, other]: Rows): TimedValue<V> | undefined => {
+    const value = join(one?.value ?? null, other?.value ?? null, key);
+    const timestamp = Math.max(one?.timestamp ?? -1, other?.timestamp ?? -1);
+    return value === null ? undefined : { value, timestamp };
+  };
+  return {
+    stores: [...new Set([...left.stores, ...right.stores])],
+    open(context) {
+      const [one, other] = [left.open(context), right.open(context)];
+      return {
+        get: (key) => joined(key, [one.get(key), other.get(key)]),
+        getForwarded: (key) => joined(key, [one.getForwarded(key), other.getForwarded(key)]),
+      };
+    },
+  };
 }

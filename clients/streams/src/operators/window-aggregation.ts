@@ -51,7 +51,6 @@ function firstStart({ sizeMs, advanceMs }: TimeWindows, timestamp: number): numb
 
 // Aggregates of sessions: a record joins all sessions of its key that are near enough, and makes them one.
 
-
 /** What two sessions come to that turn out to be one. */
 export type Merge<K, A> = (earlier: A, later: A, key: K) => A | null;
 
@@ -123,11 +122,10 @@ export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
 // One window ends at each record; another begins right after a record if later ones fall into it. So a record changes
 // the windows around it, and can make three new ones: after the record before it, up to itself, and after itself.
 
-
 type Window<K, A> = StoredRow<Windowed<K>, A>;
 
 /** What the windows around a record tell of its neighbours. */
-type Around<K, A> = {
+type NearbyWindows<K, A> = {
   readonly starts: ReadonlySet<number>;
   /** The timestamp of the record before it, if that is known. */
   readonly previousMs: number | undefined;
@@ -185,7 +183,7 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
   }
 
   /** Adds the record to the windows that it lies in, the newest first. */
-  #changeAround(record: StreamRecord<K, V>): Around<K, A> | undefined {
+  #changeAround(record: StreamRecord<K, V>): NearbyWindows<K, A> | undefined {
     const { key, timestamp } = record;
     const fromMs = Math.max(0, timestamp - 2 * this.#differenceMs);
     const range = { fromMs, toMs: timestamp + 1, isDescending: true };

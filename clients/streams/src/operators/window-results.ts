@@ -47,7 +47,7 @@ export class WindowResults<K, A> {
     this.#updates = context.updates(table.emit === "update", table.store);
     if (table.emit === "close") this.#final = new FinalResults(context, this.store, table);
     const closedMs =
-      this.#final?.lookedMs ?? keepClosedTime(context, table, () => this.#passedMs) ?? -1;
+      this.#final?.emittedUntilMs ?? keepClosedTime(context, table, () => this.#passedMs) ?? -1;
     if (closedMs >= 0) this.#passedMs = closedMs;
     this.#streamTimeMs = Math.max(this.store.recordTimeMs, closedMs);
     context.waitForTime({
@@ -66,7 +66,7 @@ export class WindowResults<K, A> {
 
   #advance(timestamp: number, headers: StreamRecord["headers"], isNow?: boolean): void {
     if (timestamp > this.#streamTimeMs) this.#streamTimeMs = timestamp;
-    if (this.#final?.look(this.#streamTimeMs, isNow) !== true) return;
+    if (this.#final?.hasClosed(this.#streamTimeMs, isNow) !== true) return;
     for (const { key, value, timestamp: own } of this.#final.closed()) {
       this.#send(key, { newValue: value, oldValue: null }, own, headers);
     }
@@ -78,7 +78,7 @@ export class WindowResults<K, A> {
     if (lateMs < 0) return true;
     this.#context.drop("it is late: its window is closed");
     if (this.#table.onLate !== undefined) {
-      tellOfLate(this.#context, { record, window, lateMs }, (late) => this.#table.onLate?.(late));
+      reportLate(this.#context, { record, window, lateMs }, (late) => this.#table.onLate?.(late));
     }
     return false;
   }
@@ -110,7 +110,6 @@ export class WindowResults<K, A> {
 
 // Records that come too late for a window, and whoever wants to hear of them.
 
-
 export type LateRecord<K = unknown, V = unknown> = {
   readonly record: StreamRecord<K, V>;
   /** The one that it has missed. A record may miss several, and be in time for others. */
@@ -136,30 +135,29 @@ function dateOf(timeMs: number): string {
   return Number.isNaN(date.getTime()) ? String(timeMs) : date.toISOString();
 }
 
-function tellOfLate(
-  context: Pick<OperatorContext, "place" | "keepDeadLetter">,
+function reportLate(
+  context: Pick<OperatorContext, "place" | "sendDeadLetter">,
   { record, window, lateMs }: Pick<LateRecord, "record" | "window" | "lateMs">,
   onLate: (late: LateRecord) => void,
 ): void {
   const { start, end } = window;
   const times = `from ${dateOf(start)} to ${dateOf(end)}`;
   const reason = `it came ${lateMs} ms after its window ${times} was closed`;
-  let isAtHand = true;
+  let isInCallback = true;
   const toDeadLetter = (): void => {
-    if (!isAtHand) throw new Error("toDeadLetter() was called after onLate had returned");
+    if (!isInCallback) throw new Error("toDeadLetter() was called after onLate had returned");
     const error = new Error(reason);
     error.name = "LateRecord";
-    context.keepDeadLetter(error);
+    context.sendDeadLetter(error);
   };
   onLate({ record, window: { start, end }, lateMs, reason, place: context.place, toDeadLetter });
-  isAtHand = false;
+  isInCallback = false;
 }
 
 // Which windows have not been closed yet, for those who want one result for each: in the order in which they close, then
 // of their starts, then of their keys' bytes. It is made anew from the store when a task starts.
 
-
-type Open<K> = { readonly key: Windowed<K>; readonly closesMs: number; readonly id: string };
+type OpenWindow<K> = { readonly key: Windowed<K>; readonly closesMs: number; readonly id: string };
 
 export type ClosesAt = (window: { readonly start: number; readonly end: number }) => number;
 
@@ -167,11 +165,11 @@ class FinalResults<K, A> {
   readonly #store: WindowStore<K, A>;
   readonly #table: WindowTable<K, A>;
   readonly #context: Pick<OperatorContext, "emitIntervalMs" | "wallTimeMs">;
-  readonly #open = new OrderedHeap<Open<K>>(isBefore);
+  readonly #open = new OrderedHeap<OpenWindow<K>>(isBefore);
   /** Windows that close up to this stream time have had their result. */
-  lookedMs: number;
+  emittedUntilMs: number;
   /** What the clock showed then. */
-  #lookedAtMs = -Infinity;
+  #checkedAtMs = -Infinity;
 
   constructor(
     context: Pick<OperatorContext, "emitIntervalMs" | "wallTimeMs" | "keepTime">,
@@ -181,8 +179,9 @@ class FinalResults<K, A> {
     this.#context = context;
     this.#store = store;
     this.#table = table;
-    this.lookedMs = keepClosedTime(context, table, () => this.lookedMs) ?? store.recordTimeMs;
-    for (const { key } of store.all()) if (table.closesAt(key) > this.lookedMs) this.add(key);
+    this.emittedUntilMs =
+      keepClosedTime(context, table, () => this.emittedUntilMs) ?? store.recordTimeMs;
+    for (const { key } of store.all()) if (table.closesAt(key) > this.emittedUntilMs) this.add(key);
   }
 
   /** A window that has just been made. */
@@ -197,31 +196,31 @@ class FinalResults<K, A> {
   }
 
   /** True: `closed` has some. `isNow`: whenever it was last looked. */
-  look(streamTimeMs: number, isNow = this.#context.emitIntervalMs === 0): boolean {
+  hasClosed(streamTimeMs: number, isNow = this.#context.emitIntervalMs === 0): boolean {
     const next = this.#open.peek();
-    if (!isNow && !this.#isTimeToLook(next, streamTimeMs)) return false;
-    if (streamTimeMs > this.lookedMs) this.lookedMs = streamTimeMs;
-    return next !== undefined && next.closesMs <= this.lookedMs;
+    if (!isNow && !this.#isCheckDue(next, streamTimeMs)) return false;
+    if (streamTimeMs > this.emittedUntilMs) this.emittedUntilMs = streamTimeMs;
+    return next !== undefined && next.closesMs <= this.emittedUntilMs;
   }
 
   /** Not before the interval is over, unless the store is about to forget a window. */
-  #isTimeToLook(next: Open<K> | undefined, streamTimeMs: number): boolean {
+  #isCheckDue(next: OpenWindow<K> | undefined, streamTimeMs: number): boolean {
     const { wallTimeMs, emitIntervalMs } = this.#context;
     const { isSession, retentionMs } = this.#table;
     const keptMs = next && (isSession ? next.key.end : next.key.start) + retentionMs;
-    const isForgotten = keptMs !== undefined && keptMs <= streamTimeMs;
+    const isExpiring = keptMs !== undefined && keptMs <= streamTimeMs;
     // A clock may be set back.
-    if (Math.abs(wallTimeMs - this.#lookedAtMs) < emitIntervalMs && !isForgotten) return false;
-    this.#lookedAtMs = wallTimeMs;
+    if (Math.abs(wallTimeMs - this.#checkedAtMs) < emitIntervalMs && !isExpiring) return false;
+    this.#checkedAtMs = wallTimeMs;
     return true;
   }
 
   /** Takes out those that were closed at the last look. One that was deleted meanwhile is left out. */
   *closed() {
-    let last: Open<K> | undefined;
+    let last: OpenWindow<K> | undefined;
     for (;;) {
       const next = this.#open.peek();
-      if (next === undefined || next.closesMs > this.lookedMs) return;
+      if (next === undefined || next.closesMs > this.emittedUntilMs) return;
       this.#open.pop();
       // One that was deleted and made again has been added twice.
       const isSame = last !== undefined && !isBefore(last, next);
@@ -232,7 +231,7 @@ class FinalResults<K, A> {
   }
 }
 
-function isBefore(a: Open<unknown>, b: Open<unknown>): boolean {
+function isBefore(a: OpenWindow<unknown>, b: OpenWindow<unknown>): boolean {
   if (a.closesMs !== b.closesMs) return a.closesMs < b.closesMs;
   return a.key.start === b.key.start ? a.id < b.id : a.key.start < b.key.start;
 }
@@ -240,7 +239,6 @@ function isBefore(a: Open<unknown>, b: Open<unknown>): boolean {
 // Up to which stream time windows have been closed, kept for the next life of a task: a late record must not open them again,
 // and those behind it are still owed a result. Kafka Streams keeps the same under the same name, as the latest end of such a
 // window.
-
 
 /** `timeOf`: undefined for nothing to keep. Returns what was kept: -1 for a new task, `undefined` where nothing was. */
 function keepClosedTime<K, A>(

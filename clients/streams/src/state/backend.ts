@@ -4,15 +4,18 @@
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { success } from "../../../../protocol/src/base/outcome.ts";
-import type { KeptValue } from "./encoding.ts";
-import { keptValue, storedValue } from "./encoding.ts";
+import type { CompactValue } from "./encoding.ts";
+import { compactValue, storedValue } from "./encoding.ts";
 import type { TextRange } from "./sorted-map.ts";
 import { SortedMap } from "./sorted-map.ts";
+
+/** Sorts after every key, because keys have one character per byte. */
+export const EVERYTHING = "\u0100";
 
 export type StoredValue = { readonly value: Uint8Array; readonly timestamp: number };
 
 /** `null`: the row is deleted. */
-export type Written = { readonly value: Uint8Array | null; readonly timestamp: number };
+export type RowWrite = { readonly value: Uint8Array | null; readonly timestamp: number };
 
 /** The rows of one store, as of the last commit. */
 export interface StoredRows {
@@ -24,8 +27,8 @@ export interface StoredRows {
 export type StoreChanges = {
   readonly store: string;
   /** Rows with lesser keys go, before others are written. */
-  readonly goneBelow: string;
-  readonly written: Iterable<readonly [key: string, written: Written]>;
+  readonly deletedBelow: string;
+  readonly written: Iterable<readonly [key: string, written: RowWrite]>;
 };
 
 export type StateBatch = {
@@ -34,7 +37,7 @@ export type StateBatch = {
   readonly header: string;
 };
 
-export interface StateBackEnd {
+export interface StateBackend {
   /** Of the last commit; undefined: there was none yet. */
   readonly header: string | undefined;
   /** For how long nothing had been written when it was opened; left out: for a moment. */
@@ -62,7 +65,7 @@ export interface StateDirectory {
   readonly processId?: string;
   /** Other threads have state there, too. */
   readonly isShared?: boolean;
-  open(taskId: string): StateBackEnd;
+  open(taskId: string): StateBackend;
   /** Those with state there, open or not. */
   taskIds(): string[];
   /** Its state is gone for good. It must not be open. */
@@ -72,9 +75,8 @@ export interface StateDirectory {
 
 // State that ends with its process.
 
-
 class MemoryTable implements StoredRows {
-  readonly rows = new SortedMap<KeptValue>();
+  readonly rows = new SortedMap<CompactValue>();
 
   get(key: string): StoredValue | undefined {
     const kept = this.rows.get(key);
@@ -86,7 +88,7 @@ class MemoryTable implements StoredRows {
   }
 }
 
-export class MemoryBackEnd implements StateBackEnd {
+export class MemoryBackend implements StateBackend {
   readonly #tables = new Map<string, MemoryTable>();
   header: string | undefined;
 
@@ -97,12 +99,13 @@ export class MemoryBackEnd implements StateBackEnd {
   }
 
   commit({ stores, header }: StateBatch): Outcome<void> {
-    for (const { store, goneBelow, written } of stores) {
+    for (const { store, deletedBelow, written } of stores) {
       const { rows } = this.rowsOf(store);
-      if (goneBelow !== "") for (const [key] of rows.range({ to: goneBelow })) rows.delete(key);
+      if (deletedBelow !== "")
+        for (const [key] of rows.range({ to: deletedBelow })) rows.delete(key);
       for (const [key, { value, timestamp }] of written) {
         if (value === null) rows.delete(key);
-        else rows.set(key, keptValue(value, timestamp));
+        else rows.set(key, compactValue(value, timestamp));
       }
     }
     this.header = header;
@@ -118,11 +121,11 @@ export class MemoryBackEnd implements StateBackEnd {
 
 /** It outlives what is opened there: a task that comes back to this process finds its state. */
 export class MemoryStateDirectory implements StateDirectory {
-  readonly #tasks = new Map<string, MemoryBackEnd>();
+  readonly #tasks = new Map<string, MemoryBackend>();
 
-  open(taskId: string): StateBackEnd {
+  open(taskId: string): StateBackend {
     let task = this.#tasks.get(taskId);
-    if (task === undefined) this.#tasks.set(taskId, (task = new MemoryBackEnd()));
+    if (task === undefined) this.#tasks.set(taskId, (task = new MemoryBackend()));
     return task;
   }
 

@@ -4,10 +4,19 @@
 import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
 import type { Change, RecordPlace, StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
-import { CountedReader, CountedWriter, readTime, readUint32, textOf, TIME_BYTES, writeTime, writeUint32 } from "./encoding.ts";
+import {
+  LengthPrefixedReader,
+  LengthPrefixedWriter,
+  readTime,
+  readUint32,
+  textOf,
+  TIME_BYTES,
+  writeTime,
+  writeUint32,
+} from "./encoding.ts";
 import type { KeyLayout, Row, Rows, StoreDefinition } from "./store-definition.ts";
 
-type HeldUpdate = {
+type BufferedUpdate = {
   readonly timestamp: number;
   readonly place: RecordPlace | undefined;
   readonly headers: StreamRecord["headers"];
@@ -26,10 +35,13 @@ const SAME = -2;
 /** Behind the rest, where Kafka Streams no longer looks: the value has been sent. */
 const SENT = Uint8Array.of(1);
 
-function writtenUpdate(update: HeldUpdate): Uint8Array {
+function encodeUpdate(update: BufferedUpdate): Uint8Array {
   const { timestamp, place, headers, sentValue, oldValue, newValue, timeMs } = update;
   const { topic = "", partition = -1, offset = -1 } = place ?? {};
-  const writer = new CountedWriter().int64(timestamp).int64(offset).counted(Buffer.from(topic));
+  const writer = new LengthPrefixedWriter()
+    .int64(timestamp)
+    .int64(offset)
+    .counted(Buffer.from(topic));
   writer.int32(partition).headers(headers).counted(sentValue);
   const isSame =
     oldValue !== null && sentValue !== null && Buffer.compare(oldValue, sentValue) === 0;
@@ -39,8 +51,8 @@ function writtenUpdate(update: HeldUpdate): Uint8Array {
   return (update.wasSent ? writer.raw(SENT) : writer).done();
 }
 
-function readUpdate(row: Uint8Array): HeldUpdate {
-  const reader = new CountedReader(row);
+function decodeUpdate(row: Uint8Array): BufferedUpdate {
+  const reader = new LengthPrefixedReader(row);
   const [timestamp, offset] = [reader.int64(), reader.int64()];
   const place = {
     topic: Buffer.from(reader.bytes() ?? []).toString(),
@@ -67,13 +79,12 @@ function timestampOfUpdate(row: Uint8Array): number {
  */
 function withMark(row: Uint8Array, writtenMs: number): Uint8Array {
   if (timestampOfUpdate(row) !== writtenMs) return row;
-  const { sentValue, wasSent } = readUpdate(row);
+  const { sentValue, wasSent } = decodeUpdate(row);
   return sentValue === null || wasSent ? row : Buffer.concat([row, SENT]);
 }
 
 // The latest update of each key that is held back, in the order in which they may go on. The order is in memory, and made
 // anew from the rows when a task starts.
-
 
 type Update<K, V> = StreamRecord<K, Change<V>>;
 
@@ -122,12 +133,12 @@ export function suppressionStore<K, V>(
   };
 }
 
-type Turn = { readonly timeMs: number; readonly id: string; readonly key: Uint8Array };
+type QueueEntry = { readonly timeMs: number; readonly id: string; readonly key: Uint8Array };
 
 class SuppressedRows<K, V> implements SuppressionStore<K, V> {
   readonly #rows: Rows;
   readonly #serdes: Serdes<K, V>;
-  readonly #turns = new OrderedHeap<Turn>((a, b) =>
+  readonly #queue = new OrderedHeap<QueueEntry>((a, b) =>
     a.timeMs === b.timeMs ? a.id < b.id : a.timeMs < b.timeMs,
   );
   byteLength = 0;
@@ -135,15 +146,15 @@ class SuppressedRows<K, V> implements SuppressionStore<K, V> {
   constructor(rows: Rows, serdes: Serdes<K, V>) {
     this.#rows = rows;
     this.#serdes = serdes;
-    for (const row of rows.range({})) this.#add(row.key, readUpdate(row.value).timeMs, row);
+    for (const row of rows.range({})) this.#add(row.key, decodeUpdate(row.value).timeMs, row);
   }
 
   get size(): number {
-    return this.#turns.size;
+    return this.#queue.size;
   }
 
   get firstMs(): number | undefined {
-    return this.#turns.peek()?.timeMs;
+    return this.#queue.peek()?.timeMs;
   }
 
   get recordTimeMs(): number {
@@ -159,12 +170,12 @@ class SuppressedRows<K, V> implements SuppressionStore<K, V> {
     const { timestamp, headers } = update;
     const key = this.#serdes.key.serialize(update.key);
     const before = this.#rows.get(key);
-    const held = before && readUpdate(before.value);
+    const held = before && decodeUpdate(before.value);
     const wasThere = held !== undefined || update.value.oldValue !== null;
     const oldValue = this.#bytesOf(wasThere ? update.value.oldValue : (initial?.() ?? null));
     const newValue = this.#bytesOf(update.value.newValue);
     const { sentValue, wasSent } = held ?? { sentValue: oldValue, wasSent: wasThere };
-    const value = writtenUpdate({
+    const value = encodeUpdate({
       ...{ timestamp, place, headers, sentValue, wasSent, oldValue, newValue },
       timeMs: held?.timeMs ?? timeMs,
     });
@@ -174,29 +185,29 @@ class SuppressedRows<K, V> implements SuppressionStore<K, V> {
   }
 
   takeFirst(): Update<K, V> | undefined {
-    const turn = this.#turns.pop();
-    if (turn === undefined) return undefined;
-    const row = this.#rows.get(turn.key)!;
+    const entry = this.#queue.pop();
+    if (entry === undefined) return undefined;
+    const row = this.#rows.get(entry.key)!;
     this.byteLength -= sizeOf(row);
-    this.#rows.put(turn.key, null, this.#rows.latestMs);
-    const held = readUpdate(row.value);
+    this.#rows.put(entry.key, null, this.#rows.latestMs);
+    const held = decodeUpdate(row.value);
     const { timestamp, headers } = held;
     // Those behind it have never heard of the values in between.
     const change = { newValue: this.#valueOf(held.newValue), oldValue: this.#sentValueOf(held) };
-    return { key: this.#serdes.key.deserialize(turn.key), value: change, timestamp, headers };
+    return { key: this.#serdes.key.deserialize(entry.key), value: change, timestamp, headers };
   }
 
   sentValueOf(key: K): { readonly value: V | null } | undefined {
     const row = this.#rows.get(this.#serdes.key.serialize(key));
-    return row && { value: this.#sentValueOf(readUpdate(row.value)) };
+    return row && { value: this.#sentValueOf(decodeUpdate(row.value)) };
   }
 
-  #sentValueOf({ sentValue, wasSent }: HeldUpdate): V | null {
+  #sentValueOf({ sentValue, wasSent }: BufferedUpdate): V | null {
     return wasSent ? this.#valueOf(sentValue) : null;
   }
 
   #add(key: Uint8Array, timeMs: number, row: Pick<Row, "key" | "value">): void {
-    this.#turns.push({ timeMs, id: textOf(key), key });
+    this.#queue.push({ timeMs, id: textOf(key), key });
     this.byteLength += sizeOf(row);
   }
 
@@ -215,7 +226,6 @@ function sizeOf({ key, value }: Pick<Row, "key" | "value">): number {
 
 // Records of a stream that wait, in the order of their timestamps. Rows as Kafka Streams has them in the changelogs of such
 // buffers.
-
 
 export interface RecordBuffer<K, V> {
   /** The latest timestamp of a record that has been here; -1 before the first. */
@@ -282,7 +292,7 @@ class BufferedRecords<K, V> implements RecordBuffer<K, V> {
     writeTime(rowKey, 1, timestamp);
     rowKey.set(written, KEY_AT);
     writeUint32(rowKey, rowKey.byteLength - NUMBER_BYTES, this.#count);
-    this.#rows.put(rowKey, writtenUpdate(held), timestamp);
+    this.#rows.put(rowKey, encodeUpdate(held), timestamp);
     this.firstMs = Math.min(this.firstMs, timestamp);
   }
 
@@ -303,7 +313,7 @@ class BufferedRecords<K, V> implements RecordBuffer<K, V> {
   }
 
   #read({ key, value }: Row): StreamRecord<K, V> {
-    const { timestamp, headers, newValue } = readUpdate(value);
+    const { timestamp, headers, newValue } = decodeUpdate(value);
     const written = key.subarray(KEY_AT, key.byteLength - NUMBER_BYTES);
     return {
       key: this.#serdes.key.deserialize(written),

@@ -14,23 +14,22 @@ export function bytesOf(text: string): Uint8Array {
 // Values that stay in memory for long. A small buffer is several times as large as what is in it, or keeps a slab alive
 // that it shares with others; a text of one character a byte is neither.
 
-
 const TEXT_BYTES_MAX = 256;
 const ENTRY_BYTES = 120;
 
-export type KeptValue = { readonly value: string | Uint8Array; readonly timestamp: number };
+export type CompactValue = { readonly value: string | Uint8Array; readonly timestamp: number };
 
-export function keptValue(value: Uint8Array, timestamp: number): KeptValue {
+export function compactValue(value: Uint8Array, timestamp: number): CompactValue {
   const isShort = value.byteLength <= TEXT_BYTES_MAX;
   return { value: isShort ? textOf(value) : new Uint8Array(value), timestamp };
 }
 
-export function storedValue({ value, timestamp }: KeptValue): StoredValue {
+export function storedValue({ value, timestamp }: CompactValue): StoredValue {
   return { value: typeof value === "string" ? bytesOf(value) : value, timestamp };
 }
 
 /** With its key, about. */
-export function keptBytes(key: string, { value }: KeptValue): number {
+export function compactBytes(key: string, { value }: CompactValue): number {
   return ENTRY_BYTES + key.length + value.length;
 }
 
@@ -64,12 +63,11 @@ export function readUint32(from: Uint8Array, at: number): number {
 // Bytes and texts one after the other, each behind its length as an int32; -1 stands for `null`. Kafka Streams writes the
 // rows of some of its stores like this.
 
-
 type Bytes = Uint8Array | null;
 
 const INT32_BYTES = 4;
 
-export class CountedWriter {
+export class LengthPrefixedWriter {
   readonly #parts: Uint8Array[] = [];
 
   int32(value: number): this {
@@ -104,7 +102,7 @@ export class CountedWriter {
   }
 }
 
-export class CountedReader {
+export class LengthPrefixedReader {
   readonly #bytes: Buffer;
   #at = 0;
 

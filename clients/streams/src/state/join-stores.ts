@@ -4,7 +4,16 @@
 import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
 import type { RecordHeader, StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
-import { CountedReader, CountedWriter, readTime, readUint32, textOf, TIME_BYTES, writeTime, writeUint32 } from "./encoding.ts";
+import {
+  LengthPrefixedReader,
+  LengthPrefixedWriter,
+  readTime,
+  readUint32,
+  textOf,
+  TIME_BYTES,
+  writeTime,
+  writeUint32,
+} from "./encoding.ts";
 import type { TimedValue } from "./key-value-store.ts";
 import type { TimeRange } from "./segmented-rows.ts";
 import { KeysInSegments, SegmentedRows } from "./segmented-rows.ts";
@@ -64,7 +73,7 @@ class JoinRows<K, V> implements JoinStore<K, V> {
   add(key: K, value: V | null, timestamp: number): void {
     if (value === null) return;
     const keyBytes = this.#key.serialize(key);
-    if (timestamp <= this.#restoredMs) this.#goOnBehind(keyBytes, timestamp);
+    if (timestamp <= this.#restoredMs) this.#resumeSequence(keyBytes, timestamp);
     this.#sequence = (this.#sequence + 1) % 2 ** 31;
     const rowKey = this.#keys.rowKeyOf(keyBytes, timestamp);
     writeUint32(rowKey, this.#keys.restOf(rowKey), this.#sequence);
@@ -72,7 +81,7 @@ class JoinRows<K, V> implements JoinStore<K, V> {
   }
 
   /** Records of before a restart came before those of after it. */
-  #goOnBehind(keyBytes: Uint8Array, timestamp: number): void {
+  #resumeSequence(keyBytes: Uint8Array, timestamp: number): void {
     const range = { fromMs: timestamp, toMs: timestamp, isDescending: true };
     for (const { key } of this.#rows.ofKey(keyBytes, range)) {
       this.#sequence = Math.max(this.#sequence, readUint32(key, this.#keys.restOf(key)));
@@ -96,14 +105,14 @@ class JoinRows<K, V> implements JoinStore<K, V> {
 // Records of a left or outer join that have found no partner yet, in the order of their times. It also keeps the join's
 // stream time, which both sides move.
 
-
 export type Side = "left" | "right";
 type Unmatched<K, V> = StreamRecord<K, V> & { readonly side: Side };
 
 export interface UnmatchedStore<K, L, R> {
   readonly streamTimeMs: number;
   /** All records of each side. Each side's operator sets the store that it has: that of its partners. */
-  readonly joinStores: Partial<Record<Side, JoinStore<K, unknown>>>;
+  setJoinStore(side: Side, store: JoinStore<K, unknown>): void;
+  joinStoreOf(side: Side): JoinStore<K, unknown>;
   advance(timestamp: number): void;
   /** The time of the first one that waits; Infinity: none does. */
   firstMs(side: Side): number;
@@ -137,9 +146,9 @@ const LIST = Uint8Array.of(1);
 const SIDES = ["right", "left"] as const;
 
 /** `id` compares as the row's key does. */
-type Waiting = { readonly id: string; readonly rowKey: Uint8Array };
+type QueuedRow = { readonly id: string; readonly rowKey: Uint8Array };
 
-const newHeap = (): OrderedHeap<Waiting> => new OrderedHeap((a, b) => a.id < b.id);
+const newHeap = (): OrderedHeap<QueuedRow> => new OrderedHeap((a, b) => a.id < b.id);
 
 type Entry = { readonly value: Uint8Array; readonly headers: readonly RecordHeader[] };
 
@@ -148,7 +157,7 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
   readonly #serdes: UnmatchedStoreOptions<K, L, R>;
   /** In the order of their rows, those of each side for themselves: one may have to wait longer than the other. */
   readonly #waiting = { left: newHeap(), right: newHeap() };
-  readonly joinStores = {};
+  readonly #joinStores: Partial<Record<Side, JoinStore<K, unknown>>> = {};
   streamTimeMs: number;
 
   constructor(rows: Rows, serdes: UnmatchedStoreOptions<K, L, R>) {
@@ -156,6 +165,14 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
     this.#serdes = serdes;
     this.streamTimeMs = rows.latestMs;
     for (const { key } of rows.range({})) this.#wait(key);
+  }
+
+  setJoinStore(side: Side, store: JoinStore<K, unknown>): void {
+    this.#joinStores[side] = store;
+  }
+
+  joinStoreOf(side: Side): JoinStore<K, unknown> {
+    return this.#joinStores[side]!;
   }
 
   advance(timestamp: number): void {
@@ -177,8 +194,8 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
     if (before === undefined) this.#wait(rowKey);
     const serde = this.#serdes[side] as Serde<L | R>;
     const entry = { value: serde.serialize(value), headers };
-    const entries = [...(before === undefined ? [] : readEntries(before.value)), entry];
-    this.#rows.put(rowKey, writtenEntries(side, entries), timestamp);
+    const entries = [...(before === undefined ? [] : decodeEntries(before.value)), entry];
+    this.#rows.put(rowKey, encodeEntries(side, entries), timestamp);
   }
 
   remove(side: Side, key: K, timestamp: number): void {
@@ -196,13 +213,13 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
       const serde = this.#serdes[side] as Serde<L | R>;
       const key = this.#serdes.key.deserialize(row.key.subarray(TIME_BYTES + 1));
       const timestamp = readTime(row.key, 0);
-      for (const { value, headers } of readEntries(row.value)) {
+      for (const { value, headers } of decodeEntries(row.value)) {
         yield { side, key, value: serde.deserialize(value), timestamp, headers };
       }
     }
   }
 
-  *#takeFrom(waiting: OrderedHeap<Waiting>, beforeMs: number): Iterable<Row> {
+  *#takeFrom(waiting: OrderedHeap<QueuedRow>, beforeMs: number): Iterable<Row> {
     for (let next = waiting.peek(); next !== undefined; next = waiting.peek()) {
       if (readTime(next.rowKey, 0) >= beforeMs) return;
       waiting.pop();
@@ -230,8 +247,8 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
 }
 
 /** Headers follow the entries, where Kafka Streams, which does not keep them, no longer looks. */
-function writtenEntries(side: Side, entries: readonly Entry[]): Uint8Array {
-  const writer = new CountedWriter().raw(LIST).int32(entries.length);
+function encodeEntries(side: Side, entries: readonly Entry[]): Uint8Array {
+  const writer = new LengthPrefixedWriter().raw(LIST).int32(entries.length);
   const sideByte = Uint8Array.of(SIDES.indexOf(side));
   for (const { value } of entries) writer.counted(Buffer.concat([sideByte, value]));
   const hasHeaders = entries.some(({ headers }) => headers.length > 0);
@@ -239,8 +256,8 @@ function writtenEntries(side: Side, entries: readonly Entry[]): Uint8Array {
   return writer.done();
 }
 
-function readEntries(row: Uint8Array): Entry[] {
-  const reader = new CountedReader(row.subarray(LIST.byteLength));
+function decodeEntries(row: Uint8Array): Entry[] {
+  const reader = new LengthPrefixedReader(row.subarray(LIST.byteLength));
   const values = Array.from({ length: reader.int32() }, () => reader.bytes()!.subarray(1));
   return values.map((value) => ({ value, headers: reader.isAtEnd ? [] : reader.headers() }));
 }

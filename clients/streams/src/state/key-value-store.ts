@@ -1,11 +1,12 @@
 // Values by key, each with the timestamp of the record that it came from.
 
-import type { Room } from "../cache-room.ts";
-import { entryBytes } from "../cache-room.ts";
+import type { CacheBudget } from "./cache-budget.ts";
+import { entryBytes } from "./cache-budget.ts";
 import { checkStore } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { canonicalSerde } from "../serdes.ts";
-import type { Row, RowCounts, Rows, StoreDefinition } from "./store-definition.ts";
+import type { Row, Rows, StoreDefinition } from "./store-definition.ts";
+import { RowCounts } from "./store-definition.ts";
 
 export type TimedValue<V> = { readonly value: V; readonly timestamp: number };
 export type StoredRow<K, V> = TimedValue<V> & { readonly key: K };
@@ -53,47 +54,48 @@ class KeyValueRows<K, V> implements KeyValueStore<K, V> {
   readonly #key: Serde<K>;
   readonly #value: Serde<V>;
   readonly #counts: RowCounts;
-  readonly #held: HeldValues<K, V> | undefined;
+  readonly #cache: ValueCache<K, V> | undefined;
 
   constructor(rows: Rows, key: Serde<K>, value: Serde<V>) {
     this.#rows = rows;
-    this.#counts = rows.counts ?? { gets: 0, puts: 0 };
+    this.#counts = rows.counts ?? new RowCounts();
     this.#key = key;
     this.#value = value;
-    const { valueRoom } = rows;
-    if (key.isPlain === undefined || value.isPlain === undefined || valueRoom === undefined) return;
-    const write = (each: HeldValue<K, V>): void => {
+    const { valueBudget } = rows;
+    if (key.isPlain === undefined || value.isPlain === undefined || valueBudget === undefined)
+      return;
+    const write = (each: CachedValue<K, V>): void => {
       this.#write(each.key, each.value, each.timestamp);
     };
-    this.#held = new HeldValues(valueRoom, this.#counts, write);
-    rows.holdBack?.(this.#held);
+    this.#cache = new ValueCache(valueBudget, this.#counts, write);
+    rows.holdBack?.(this.#cache);
   }
 
   get(key: K): TimedValue<V> | undefined {
-    const held = this.#held?.get(key);
-    if (held !== undefined) {
-      this.#counts.gets += 1;
-      const { value, timestamp } = held;
+    const cached = this.#cache?.get(key);
+    if (cached !== undefined) {
+      this.#counts.countGet();
+      const { value, timestamp } = cached;
       return value === null ? undefined : { value, timestamp };
     }
     const row = this.#rows.get(this.#key.serialize(key));
     const value = row === undefined ? null : this.#value.deserialize(row.value);
     const timestamp = row?.timestamp ?? -1;
-    if (this.#canHold(key, value)) this.#held?.keep(key, value, timestamp);
+    if (this.#canCache(key, value)) this.#cache?.keep(key, value, timestamp);
     return value === null ? undefined : { value, timestamp };
   }
 
   put(key: K, value: V | null, timestamp: number): void {
-    if (this.#held === undefined) return this.#write(key, value, timestamp);
-    if (this.#canHold(key, value)) return this.#held.put(key, value, timestamp);
-    this.#held.flush();
+    if (this.#cache === undefined) return this.#write(key, value, timestamp);
+    if (this.#canCache(key, value)) return this.#cache.put(key, value, timestamp);
+    this.#cache.flush();
     // Others may have the bytes of a key that is not plain.
-    if (this.#key.isPlain?.(key) === true) this.#held.delete(key);
-    else this.#held.clear();
+    if (this.#key.isPlain?.(key) === true) this.#cache.delete(key);
+    else this.#cache.clear();
     this.#write(key, value, timestamp);
   }
 
-  #canHold(key: K, value: V | null): boolean {
+  #canCache(key: K, value: V | null): boolean {
     if (isLong(key) || isLong(value) || this.#key.isPlain?.(key) !== true) return false;
     return value === null || this.#value.isPlain?.(value) === true;
   }
@@ -106,10 +108,10 @@ class KeyValueRows<K, V> implements KeyValueStore<K, V> {
   *range({ from, to, isDescending = false }: KeyRange<K> = {}): Iterable<StoredRow<K, V>> {
     const range = {
       ...(from !== undefined && { from: this.#key.serialize(from) }),
-      ...(to !== undefined && { to: behind(this.#key.serialize(to)) }),
+      ...(to !== undefined && { to: successorOf(this.#key.serialize(to)) }),
       isDescending,
     };
-    this.#held?.flush();
+    this.#cache?.flush();
     for (const row of this.#rows.range(range)) yield this.#read(row);
   }
 
@@ -128,7 +130,7 @@ function isLong(value: unknown): boolean {
 }
 
 /** The least key that comes after this one. */
-export function behind(key: Uint8Array): Uint8Array {
+export function successorOf(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.byteLength + 1);
   next.set(key);
   return next;
@@ -137,13 +139,12 @@ export function behind(key: Uint8Array): Uint8Array {
 // Values that a store keeps as they are for a while: they become bytes once for each commit, not for each record. Two
 // halves, as in recent-rows.ts.
 
-
 /** None of them is long. */
 const VALUE_BYTES = entryBytes(0);
 /** Where other stores take all the room, too. */
-const HALF_MIN = 1_000;
+const GENERATION_SIZE_MIN = 1_000;
 
-export type HeldValue<K, V> = {
+export type CachedValue<K, V> = {
   readonly key: K;
   /** `null`: there is no such row. */
   value: V | null;
@@ -151,32 +152,32 @@ export type HeldValue<K, V> = {
   isWritten: boolean;
 };
 
-export class HeldValues<K, V> {
-  readonly #write: (held: HeldValue<K, V>) => void;
+export class ValueCache<K, V> {
+  readonly #write: (cached: CachedValue<K, V>) => void;
   /** For the younger halves of all stores. */
-  readonly #room: Room;
+  readonly #budget: CacheBudget;
   readonly #counts: RowCounts;
-  #young = new Map<K, HeldValue<K, V>>();
-  #old = new Map<K, HeldValue<K, V>>();
-  #unwritten: HeldValue<K, V>[] = [];
+  #young = new Map<K, CachedValue<K, V>>();
+  #old = new Map<K, CachedValue<K, V>>();
+  #unwritten: CachedValue<K, V>[] = [];
   /** Most values are written right after they were read. */
-  #last: HeldValue<K, V> | undefined;
+  #last: CachedValue<K, V> | undefined;
 
-  constructor(room: Room, counts: RowCounts, write: (held: HeldValue<K, V>) => void) {
-    this.#room = room;
+  constructor(budget: CacheBudget, counts: RowCounts, write: (cached: CachedValue<K, V>) => void) {
+    this.#budget = budget;
     this.#counts = counts;
     this.#write = write;
   }
 
-  get(key: K): HeldValue<K, V> | undefined {
-    let held = this.#young.get(key);
-    if (held === undefined) {
-      held = this.#old.get(key);
-      if (held === undefined) return undefined;
-      this.#add(held);
+  get(key: K): CachedValue<K, V> | undefined {
+    let cached = this.#young.get(key);
+    if (cached === undefined) {
+      cached = this.#old.get(key);
+      if (cached === undefined) return undefined;
+      this.#add(cached);
     }
-    this.#last = held;
-    return held;
+    this.#last = cached;
+    return cached;
   }
 
   /** What was read. */
@@ -185,31 +186,31 @@ export class HeldValues<K, V> {
   }
 
   put(key: K, value: V | null, timestamp: number): void {
-    let held = this.#last?.key === key ? this.#last : this.get(key);
-    if (held === undefined) {
-      held = { key, value, timestamp, isWritten: true };
-      this.#add(held);
+    let cached = this.#last?.key === key ? this.#last : this.get(key);
+    if (cached === undefined) {
+      cached = { key, value, timestamp, isWritten: true };
+      this.#add(cached);
     } else {
-      held.value = value;
-      held.timestamp = timestamp;
+      cached.value = value;
+      cached.timestamp = timestamp;
     }
-    if (!held.isWritten) {
+    if (!cached.isWritten) {
       // The others are counted as they are written.
-      this.#counts.puts += 1;
+      this.#counts.countPut();
       return;
     }
-    held.isWritten = false;
-    this.#unwritten.push(held);
+    cached.isWritten = false;
+    this.#unwritten.push(cached);
   }
 
   /** One that the younger half does not have. */
-  #add(held: HeldValue<K, V>): void {
-    this.#young.set(held.key, held);
-    this.#last = held;
-    this.#room.bytes += VALUE_BYTES;
-    if (!this.#room.isOver || this.#young.size < HALF_MIN) return;
+  #add(cached: CachedValue<K, V>): void {
+    this.#young.set(cached.key, cached);
+    this.#last = cached;
+    this.#budget.add(VALUE_BYTES);
+    if (!this.#budget.isOver || this.#young.size < GENERATION_SIZE_MIN) return;
     this.flush();
-    this.#room.bytes -= this.#young.size * VALUE_BYTES;
+    this.#budget.release(this.#young.size * VALUE_BYTES);
     this.#old = this.#young;
     this.#young = new Map();
   }
@@ -217,21 +218,21 @@ export class HeldValues<K, V> {
   flush(): void {
     const unwritten = this.#unwritten;
     this.#unwritten = [];
-    for (const held of unwritten) {
-      held.isWritten = true;
-      this.#write(held);
+    for (const cached of unwritten) {
+      cached.isWritten = true;
+      this.#write(cached);
     }
   }
 
   delete(key: K): void {
-    if (this.#young.delete(key)) this.#room.bytes -= VALUE_BYTES;
+    if (this.#young.delete(key)) this.#budget.release(VALUE_BYTES);
     this.#old.delete(key);
     this.#last = undefined;
   }
 
   /** Somebody else has changed the rows. */
   clear(): void {
-    this.#room.bytes -= this.#young.size * VALUE_BYTES;
+    this.#budget.release(this.#young.size * VALUE_BYTES);
     this.#young = new Map();
     this.#old = new Map();
     this.#unwritten = [];

@@ -1,7 +1,8 @@
 // A store as a topology names it. Each task opens one of its own over the rows that it is given.
 
-import type { Room } from "../cache-room.ts";
+import type { CacheBudget } from "./cache-budget.ts";
 import type { RecordHeader } from "../processor.ts";
+import { StreamsError } from "../streams-error.ts";
 
 /** The topic that a store can be restored from, named `<application id>-<store>-changelog`. */
 type Changelog = {
@@ -30,7 +31,7 @@ export type KeyLayout = {
   rowTimestamp?(changelogValue: Uint8Array | null): number;
 };
 
-type StoreSurroundings = {
+type StoreContext = {
   readonly rows: Rows;
   /** Of the task. */
   readonly streamTimeMs: () => number;
@@ -42,12 +43,11 @@ export interface StoreDefinition<S = unknown> {
   readonly changelog?: Changelog | undefined;
   /** Left out: rows and changelog have the same keys. */
   readonly layout?: KeyLayout;
-  open(surroundings: StoreSurroundings): S;
+  open(environment: StoreContext): S;
 }
 
 // What all stores are made of: rows in the order of their keys' bytes, each with the timestamp of its value. A store's
 // changelog topic has the same keys, values and timestamps.
-
 
 export type Row = {
   readonly key: Uint8Array;
@@ -64,7 +64,26 @@ export type RowRange = {
 };
 
 /** How often a store was asked for rows, and told of one. */
-export type RowCounts = { gets: number; puts: number };
+export class RowCounts {
+  #gets = 0;
+  #puts = 0;
+
+  get gets(): number {
+    return this.#gets;
+  }
+
+  get puts(): number {
+    return this.#puts;
+  }
+
+  countGet(): void {
+    this.#gets += 1;
+  }
+
+  countPut(): void {
+    this.#puts += 1;
+  }
+}
 
 /** Rows may be written while a range is being read: it shows what was there when it began. */
 export interface Rows {
@@ -81,13 +100,12 @@ export interface Rows {
   /** For those who look from outside: stores write what they hold back. */
   settle?(): void;
   /** For values that the store keeps as they are; undefined: writes must not wait in it. */
-  readonly valueRoom?: Room | undefined;
+  readonly valueBudget?: CacheBudget | undefined;
   /** Whom to tell when writes must not wait in the store any longer, and when what it remembers is void. */
   holdBack?(events: { flush(): void; clear(): void }): void;
 }
 
 // A store's rows as records of its changelog, and back.
-
 
 export type ChangelogRecord = {
   readonly key: Uint8Array;
@@ -117,5 +135,35 @@ export function rowOf({ layout }: StoreDefinition, record: ChangelogRecord): Cha
     key: layout.rowKey(key, timestamp),
     value: layout.rowValue === undefined ? value : layout.rowValue(value, timestamp),
     timestamp: layout.rowTimestamp === undefined ? timestamp : layout.rowTimestamp(value),
+  };
+}
+
+// Stores as those see them who ask from outside of the topology: they may look and not touch.
+
+export function openReadOnly<S>(
+  definition: StoreDefinition<S>,
+  rows: Rows,
+  streamTimeMs: number,
+): S {
+  rows.settle?.();
+  return definition.open({
+    rows: readOnly(rows, definition.name),
+    streamTimeMs: () => streamTimeMs,
+  });
+}
+
+function readOnly(rows: Rows, store: string): Rows {
+  const refuse = (): never => {
+    throw new StreamsError(`${store} can be read here, and not written: that is for processors`);
+  };
+  return {
+    get: (key) => rows.get(key),
+    range: (range) => rows.range(range),
+    put: refuse,
+    // What is too old may be forgotten later.
+    forget: () => {},
+    get latestMs() {
+      return rows.latestMs;
+    },
   };
 }

@@ -2,44 +2,45 @@
 // saved yet, over what the back end has.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
-import type { Room } from "../cache-room.ts";
-import type { StateBackEnd, StoreChanges, StoredRows, Written } from "./backend.ts";
-import type { ChangelogRecord, Row, RowCounts, RowRange, Rows, StoreDefinition } from "./store-definition.ts";
-import { changelogRecordOf, rowOf } from "./store-definition.ts";
+import type { CacheBudget } from "./cache-budget.ts";
+import type { RowWrite, StateBackend, StoreChanges, StoredRows } from "./backend.ts";
+import { EVERYTHING } from "./backend.ts";
 import { bytesOf, textOf } from "./encoding.ts";
-import type { Entry, Tally } from "./write-buffer.ts";
-import { EVERYTHING, overlaid, Overlay, storedIn } from "./write-buffer.ts";
+import type { TextRange } from "./sorted-map.ts";
+import { SortedMap } from "./sorted-map.ts";
+import type { ChangelogRecord, Row, RowRange, Rows, StoreDefinition } from "./store-definition.ts";
+import { changelogRecordOf, RowCounts, rowOf } from "./store-definition.ts";
 
-const MISSING: Written = { value: null, timestamp: -1 };
+const MISSING: RowWrite = { value: null, timestamp: -1 };
 /** Bytes that were cut out of a larger buffer than this are copied, or a small row keeps a fetched batch alive. */
 const SHARED_BYTES_MAX = 65_536;
 
-export type StoreEvents = {
+type StoreEvents = {
   /** For its changelog. */
   changed(store: string, record: ChangelogRecord): void;
   /** After each write: more waits in memory. */
   grown(): void;
 };
 
-type Holding = { flush(): void; clear(): void };
+type StoreCache = { flush(): void; clear(): void };
 
-export type StoreRowsOptions = {
+type StoreRowsOptions = {
   /** Undefined: each write is sent at once. */
-  readonly valueRoom: Room | undefined;
+  readonly valueBudget: CacheBudget | undefined;
   readonly latestMs: number;
-  readonly tally: Tally;
+  readonly byteCounter: ByteCounter;
 };
 
 export class StoreRows implements Rows {
   readonly definition: StoreDefinition;
   readonly #stored: StoredRows;
   readonly #events: StoreEvents;
-  readonly valueRoom: Room | undefined;
-  #own: Overlay;
-  #committed: Overlay;
+  readonly valueBudget: CacheBudget | undefined;
+  #uncommitted: WriteBuffer;
+  #committed: WriteBuffer;
   #isFlushed = true;
-  readonly #holding: Holding[] = [];
-  readonly counts: RowCounts = { gets: 0, puts: 0 };
+  readonly #caches: StoreCache[] = [];
+  readonly counts = new RowCounts();
   /** Records of its changelog that were read. */
   restoredCount = 0;
   latestMs: number;
@@ -48,16 +49,16 @@ export class StoreRows implements Rows {
 
   constructor(
     definition: StoreDefinition,
-    backEnd: StateBackEnd,
+    backend: StateBackend,
     events: StoreEvents,
-    { valueRoom, latestMs, tally }: StoreRowsOptions,
+    { valueBudget, latestMs, byteCounter }: StoreRowsOptions,
   ) {
-    this.#own = new Overlay(tally);
-    this.#committed = new Overlay(tally);
+    this.#uncommitted = new WriteBuffer(byteCounter);
+    this.#committed = new WriteBuffer(byteCounter);
     this.definition = definition;
-    this.#stored = backEnd.rowsOf(definition.name);
+    this.#stored = backend.rowsOf(definition.name);
     this.#events = events;
-    this.valueRoom = valueRoom;
+    this.valueBudget = valueBudget;
     this.latestMs = latestMs;
     this.committedMs = latestMs;
   }
@@ -65,15 +66,15 @@ export class StoreRows implements Rows {
   // ------------------------------------------------------------ for processors
 
   get(key: Uint8Array): Row | undefined {
-    this.counts.gets += 1;
+    this.counts.countGet();
     const name = textOf(key);
-    const written = this.#own.get(name) ?? this.#committed.get(name);
+    const written = this.#uncommitted.get(name) ?? this.#committed.get(name);
     const { value, timestamp } = written ?? this.#stored.get(name) ?? MISSING;
     return value === null ? undefined : { key, value, timestamp };
   }
 
   *range(range: RowRange): Iterable<Row> {
-    this.counts.gets += 1;
+    this.counts.countGet();
     yield* this.#rowsIn(range);
   }
 
@@ -85,8 +86,8 @@ export class StoreRows implements Rows {
   *#rowsIn({ from, to, isDescending = false }: RowRange): Iterable<Row> {
     const range = { from: from && textOf(from), to: to && textOf(to), isDescending };
     let entries: Iterable<Entry> = storedIn(this.#stored, range);
-    for (const overlay of [this.#committed, this.#own]) {
-      if (!overlay.isEmpty) entries = overlaid(overlay, entries, range);
+    for (const buffer of [this.#committed, this.#uncommitted]) {
+      if (!buffer.isEmpty) entries = withBufferedWrites(buffer, entries, range);
     }
     for (const [key, { value, timestamp }] of entries) {
       if (value !== null) yield { key: bytesOf(key), value, timestamp };
@@ -94,30 +95,34 @@ export class StoreRows implements Rows {
   }
 
   put(key: Uint8Array, given: Uint8Array | null, timestamp: number): void {
-    this.counts.puts += 1;
+    this.counts.countPut();
     const value = given === null ? null : owned(given);
-    this.#own.put(textOf(key), { value, timestamp, isSent: this.valueRoom === undefined });
+    this.#uncommitted.put(textOf(key), {
+      value,
+      timestamp,
+      isSent: this.valueBudget === undefined,
+    });
     if (timestamp > this.latestMs) this.latestMs = timestamp;
-    if (this.valueRoom === undefined) this.#send(key, value, timestamp);
+    if (this.valueBudget === undefined) this.#send(key, value, timestamp);
     else this.#isFlushed = false;
     this.#events.grown();
   }
 
   forget(range: RowRange): void {
     if (range.from === undefined) {
-      return this.#own.forgetBelow(range.to === undefined ? EVERYTHING : textOf(range.to));
+      return this.#uncommitted.forgetBelow(range.to === undefined ? EVERYTHING : textOf(range.to));
     }
     for (const { key } of this.range(range)) {
-      this.#own.put(textOf(key), { value: null, timestamp: -1, isSent: true });
+      this.#uncommitted.put(textOf(key), { value: null, timestamp: -1, isSent: true });
     }
   }
 
-  holdBack(events: Holding): void {
-    this.#holding.push(events);
+  holdBack(events: StoreCache): void {
+    this.#caches.push(events);
   }
 
   settle(): void {
-    for (const holding of this.#holding) holding.flush();
+    for (const cache of this.#caches) cache.flush();
   }
 
   // ------------------------------------------------------------ for the task's state
@@ -127,7 +132,7 @@ export class StoreRows implements Rows {
     this.settle();
     if (this.#isFlushed) return;
     this.#isFlushed = true;
-    for (const [key, write] of this.#own.unsent()) {
+    for (const [key, write] of this.#uncommitted.unsent()) {
       write.isSent = true;
       this.#send(bytesOf(key), write.value, write.timestamp);
     }
@@ -140,7 +145,7 @@ export class StoreRows implements Rows {
 
   /** From the changelog, where it comes after all that is committed here. Values stay the parts of a fetch that they are. */
   restore(records: readonly ChangelogRecord[]): void {
-    for (const holding of this.#holding) holding.clear();
+    for (const cache of this.#caches) cache.clear();
     this.restoredCount += records.length;
     for (const record of records) {
       const { key, value, timestamp } = rowOf(this.definition, record);
@@ -152,9 +157,10 @@ export class StoreRows implements Rows {
 
   commit(): void {
     assert(this.#isFlushed, `${this.definition.name} has writes that its changelog lacks`);
-    if (this.#committed.isEmpty) [this.#own, this.#committed] = [this.#committed, this.#own];
-    else this.#committed.absorb(this.#own);
-    this.#own.clear();
+    if (this.#committed.isEmpty)
+      [this.#uncommitted, this.#committed] = [this.#committed, this.#uncommitted];
+    else this.#committed.absorb(this.#uncommitted);
+    this.#uncommitted.clear();
     this.committedMs = this.latestMs;
   }
 
@@ -172,8 +178,8 @@ export class StoreRows implements Rows {
   }
 
   discard(): void {
-    for (const holding of this.#holding) holding.clear();
-    this.#own.clear();
+    for (const cache of this.#caches) cache.clear();
+    this.#uncommitted.clear();
     this.#isFlushed = true;
     this.latestMs = this.committedMs;
   }
@@ -190,4 +196,129 @@ function owned(value: Uint8Array): Uint8Array {
   const { byteLength } = value.buffer;
   const isSmallPart = byteLength > SHARED_BYTES_MAX && value.byteLength < byteLength / 2;
   return isSmallPart ? new Uint8Array(value) : value;
+}
+
+// Writes to a store that the back end does not have yet, over what lies below: the latest of each key, and up to which
+// key everything is gone.
+
+/** A write that has not left for the changelog still has to. */
+type Write = RowWrite & { isSent: boolean };
+
+/** What an entry costs beside its bytes, about. */
+const ENTRY_BYTES = 200;
+
+const GONE: RowWrite = { value: null, timestamp: -1 };
+
+/** Bytes that wait in memory, in all overlays of a task. */
+export type ByteCounter = { bytes: number };
+
+class WriteBuffer {
+  readonly #byteCounter: ByteCounter;
+  #writes = new SortedMap<Write>();
+  /** Of the rows that lie below, those before this key are gone. */
+  deletedBelow = "";
+  bytes = 0;
+
+  constructor(byteCounter: ByteCounter) {
+    this.#byteCounter = byteCounter;
+  }
+
+  get isEmpty(): boolean {
+    return this.#writes.size === 0 && this.deletedBelow === "";
+  }
+
+  /** Undefined: what lies below counts. */
+  get(key: string): RowWrite | undefined {
+    const write = this.#writes.get(key);
+    return write ?? (key < this.deletedBelow ? GONE : undefined);
+  }
+
+  put(key: string, write: Write): void {
+    const before = this.#writes.get(key);
+    const bytes = write.value?.byteLength ?? 0;
+    if (before === undefined) this.#grow(ENTRY_BYTES + key.length + bytes);
+    else this.#grow(bytes - (before.value?.byteLength ?? 0));
+    this.#writes.set(key, write);
+  }
+
+  forgetBelow(to: string): void {
+    for (const [key, { value }] of this.#writes.range({ to })) {
+      this.#writes.delete(key);
+      this.#grow(-ENTRY_BYTES - key.length - (value?.byteLength ?? 0));
+    }
+    if (to > this.deletedBelow) this.deletedBelow = to;
+  }
+
+  #grow(bytes: number): void {
+    this.bytes += bytes;
+    this.#byteCounter.bytes += bytes;
+  }
+
+  writesIn(range: TextRange): [string, Write][] {
+    return this.#writes.range(range);
+  }
+
+  unsent(): [string, Write][] {
+    return [...this.#writes].filter(([, { isSent }]) => !isSent);
+  }
+
+  /** What was written above it. */
+  absorb(upper: WriteBuffer): void {
+    if (upper.deletedBelow !== "") this.forgetBelow(upper.deletedBelow);
+    for (const [key, write] of upper.#writes) this.put(key, write);
+  }
+
+  clear(): void {
+    this.#writes = new SortedMap();
+    this.deletedBelow = "";
+    this.#grow(-this.bytes);
+  }
+
+  changesOf(store: string): StoreChanges {
+    return { store, deletedBelow: this.deletedBelow, written: this.#writes };
+  }
+}
+
+// Ranges that are read through overlays: what was written there takes the place of what lies below.
+
+type Entry = readonly [key: string, written: RowWrite];
+
+const FIRST_PAGE_ROWS = 32;
+const PAGE_ROWS = 512;
+
+/** Page by page, so that a large store can be read while it is being written to. */
+function* storedIn(rows: StoredRows, range: TextRange): Iterable<Entry> {
+  let rest = range;
+  let countMax = FIRST_PAGE_ROWS;
+  for (;;) {
+    const page = rows.range(rest, countMax);
+    yield* page;
+    const last = page.at(-1);
+    if (last === undefined || page.length < countMax) return;
+    rest = range.isDescending ? { ...rest, to: last[0] } : { ...rest, from: `${last[0]}\0` };
+    countMax = PAGE_ROWS;
+  }
+}
+
+/** As it is now, whatever is written while it is read. Deleted rows are entries, too. */
+function* withBufferedWrites(
+  buffer: WriteBuffer,
+  lower: Iterable<Entry>,
+  range: TextRange,
+): Iterable<Entry> {
+  const { deletedBelow } = buffer;
+  const writes = buffer.writesIn(range);
+  let at = 0;
+  for (const entry of lower) {
+    const [key] = entry;
+    let isReplaced = false;
+    for (let write = writes[at]; write !== undefined; write = writes[at]) {
+      if (range.isDescending ? write[0] < key : write[0] > key) break;
+      isReplaced = write[0] === key;
+      yield write;
+      at += 1;
+    }
+    if (!isReplaced && key >= deletedBelow) yield entry;
+  }
+  for (; at < writes.length; at++) yield writes[at]!;
 }

@@ -1,13 +1,12 @@
 // Values by key with their past: what was valid at a moment can be looked up for as long as the history goes back. Each
 // version is a row of its own, deletes too.
 
-import { checkStore } from "../check-options.ts";
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
+import type { Duration } from "../check-options.ts";
+import { checkStore, millisecondsOf } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { canonicalSerde } from "../serdes.ts";
 import type { KeyRange, KeyValueStore, StoredRow, TimedValue } from "./key-value-store.ts";
-import { behind } from "./key-value-store.ts";
+import { successorOf } from "./key-value-store.ts";
 import type { Row, Rows, StoreDefinition } from "./store-definition.ts";
 
 /** `value` is `null` where the row was deleted. */
@@ -114,7 +113,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
   *range({ from, to, isDescending = false }: KeyRange<K> = {}): Iterable<StoredRow<K, V>> {
     const range = {
       ...(from !== undefined && { from: versionKey(this.#key.serialize(from), 0) }),
-      ...(to !== undefined && { to: versionKey(behind(this.#key.serialize(to)), 0) }),
+      ...(to !== undefined && { to: versionKey(successorOf(this.#key.serialize(to)), 0) }),
       isDescending,
     };
     // Ascending, the newest version of a key is its last one; descending, its first.
@@ -136,7 +135,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
 
   #newestUntil(key: Uint8Array, timestamp: number): Version<V> | undefined {
     const from = versionKey(key, 0);
-    const to = behind(versionKey(key, timestamp));
+    const to = successorOf(versionKey(key, timestamp));
     for (const row of this.#rows.range({ from, to, isDescending: true })) return this.#read(row);
     return undefined;
   }
@@ -161,7 +160,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
     const isAtEnd = count <= SWEEP_ROWS;
     if (isAtEnd && last !== undefined && isOver(last, undefined, beginMs)) old.push(last);
     this.#sweepFrom = isAtEnd ? undefined : last?.key;
-    for (const { key } of old) this.#rows.forget({ from: key, to: behind(key) });
+    for (const { key } of old) this.#rows.forget({ from: key, to: successorOf(key) });
   }
 }
 

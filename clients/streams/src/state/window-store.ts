@@ -1,8 +1,7 @@
 // Values by key and window, for as long as windows are of interest. A session store is the same for sessions.
 
-import type { Duration } from "../duration.ts";
-import { millisecondsOf } from "../duration.ts";
-import { checkStore } from "../check-options.ts";
+import type { Duration } from "../check-options.ts";
+import { checkStore, millisecondsOf } from "../check-options.ts";
 import type { Serde } from "../serdes.ts";
 import { canonicalSerde } from "../serdes.ts";
 import { TIME_BYTES, readTime, writeTime } from "./encoding.ts";

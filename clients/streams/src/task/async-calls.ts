@@ -2,7 +2,7 @@
 // other. What comes of them is taken when the task is at work, never in between, so a commit finds nothing half done.
 
 import type { RecordPlace } from "../processor.ts";
-import type { SourceRecord } from "./surroundings.ts";
+import type { SourceRecord } from "./environment.ts";
 
 export type CallOptions = {
   /** So many at once. */
@@ -51,13 +51,13 @@ export class AsyncCalls {
   }
 
   /** Calls whose end has not been taken. */
-  get underWay(): number {
+  get inFlight(): number {
     return this.#waiting + this.#running.size + this.#ended.length;
   }
 
   /** More records would only wait. */
   get isFull(): boolean {
-    return this.underWay >= this.#options.concurrency * 2;
+    return this.inFlight >= this.#options.concurrency * 2;
   }
 
   add(call: AsyncCall): void {

@@ -4,7 +4,7 @@
 import type { Rule } from "../../../node/src/api/given-options.ts";
 import type { RecordHeader } from "../processor.ts";
 import { StreamsError } from "../streams-error.ts";
-import type { Failure, OutgoingStreamRecord, TaskSurroundings } from "./surroundings.ts";
+import type { Failure, OutgoingStreamRecord, TaskEnvironment } from "./environment.ts";
 
 export type Verdict = "continue" | "fail";
 
@@ -30,7 +30,7 @@ export function errorPolicy(
   send: (record: OutgoingStreamRecord) => void,
   /** For the letter of a record that stops the application: what was sent before it may be given up. */
   sendLast = send,
-): Required<Pick<TaskSurroundings, "failed" | "keepDeadLetter">> {
+): Required<Pick<TaskEnvironment, "failed" | "sendDeadLetter">> {
   const keep = (topic: string, failure: Failure, verdict: Verdict): void => {
     const letter = deadLetter(topic, failure);
     if (letter === undefined) return;
@@ -43,7 +43,7 @@ export function errorPolicy(
       if (deadLetterTopic !== undefined) keep(deadLetterTopic, failure, verdict);
       return verdict;
     },
-    keepDeadLetter(failure) {
+    sendDeadLetter(failure) {
       if (deadLetterTopic !== undefined) return keep(deadLetterTopic, failure, "continue");
       throw new StreamsError(
         `${failure.operator} has a dead letter and nowhere to keep it: name a topic, as { deadLetterTopic }`,
@@ -57,7 +57,7 @@ function deadLetter(topic: string, failure: Failure): OutgoingStreamRecord | und
   const { source, place, reason } = failure;
   if (source === undefined || place === undefined) return undefined;
   const isError = reason instanceof Error;
-  const told = {
+  const values = {
     exception: isError ? reason.name : typeof reason,
     message: isError ? reason.message : String(reason),
     stacktrace: (isError ? reason.stack : undefined) ?? "",
@@ -65,7 +65,7 @@ function deadLetter(topic: string, failure: Failure): OutgoingStreamRecord | und
     partition: String(place.partition),
     offset: String(place.offset),
   };
-  const headers = Object.entries(told).map(([name, value]): RecordHeader => ({
+  const headers = Object.entries(values).map(([name, value]): RecordHeader => ({
     key: `${PREFIX}${name}`,
     value: Buffer.from(value),
   }));

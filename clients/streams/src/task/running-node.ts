@@ -1,14 +1,25 @@
 // An operator at work in a task: it gets records, keeps to its processor, and hands on what comes of them.
 
 import { aNumberFrom, checkEntry, oneOf } from "../../../node/src/api/given-options.ts";
-import type { CallRequest, OperatorContext, Processor, PunctuationTime, Punctuator, RecordPlace, Schedule, StreamRecord, Updates, Waiting } from "../processor.ts";
+import type {
+  CallRequest,
+  OperatorContext,
+  Processor,
+  PunctuationTime,
+  Punctuator,
+  RecordPlace,
+  Schedule,
+  StreamRecord,
+  Updates,
+  TimeListener,
+} from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { RepartitionTopic, SinkNode } from "../topology/nodes.ts";
-import type { Failure, TaskSurroundings } from "./surroundings.ts";
+import type { Failure, TaskEnvironment } from "./environment.ts";
 
 /** The task that the operator works in. */
-export interface Host {
-  readonly surroundings: TaskSurroundings;
+export interface NodeHost {
+  readonly environment: TaskEnvironment;
   readonly place: RecordPlace | undefined;
   readonly streamTimeMs: number;
   /** Returns when the record is to be dropped, and throws when the application has to stop. */
@@ -21,8 +32,8 @@ export interface Host {
   updatesOf<K, V>(store: StoreDefinition): Updates<K, V> | undefined;
   call(node: RunningNode, request: CallRequest): void;
   keepTime(name: string, timeOf: () => number | undefined): number | undefined;
-  waitForTime(operator: string, waiting: Waiting): void;
-  keepDeadLetter(reason: Error, operator: string): void;
+  waitForTime(operator: string, listener: TimeListener): void;
+  sendDeadLetter(reason: Error, operator: string): void;
   /** The name that a store is kept under. */
   storeNameOf(name: string): string;
   /** One that every instance has whole. */
@@ -43,7 +54,7 @@ const scheduleRules = {
 
 export class RunningNode implements OperatorContext {
   readonly name: string;
-  readonly #host: Host;
+  readonly #host: NodeHost;
   readonly #processor: Processor;
   readonly #stores: ReadonlyMap<string, unknown>;
   readonly #failureKind: Failure["kind"];
@@ -53,7 +64,7 @@ export class RunningNode implements OperatorContext {
 
   constructor(
     name: string,
-    host: Host,
+    host: NodeHost,
     processor: Processor,
     stores: ReadonlyMap<string, unknown>,
     failureKind: Failure["kind"] = "processing",
@@ -127,7 +138,7 @@ export class RunningNode implements OperatorContext {
     return this.#host.schedule(time, startMs, everyMs, this.#guarded(punctuator));
   }
 
-  waitForTime({ dueMs, pass }: Waiting): void {
+  waitForTime({ dueMs, pass }: TimeListener): void {
     this.#host.waitForTime(this.name, { dueMs, pass: this.#guarded(pass) });
   }
 
@@ -150,27 +161,27 @@ export class RunningNode implements OperatorContext {
   }
 
   get emitIntervalMs(): number {
-    return this.#host.surroundings.emitIntervalMs ?? 0;
+    return this.#host.environment.emitIntervalMs ?? 0;
   }
 
   drop(reason: string): void {
-    this.#host.surroundings.dropped(reason, this.name, this.place);
+    this.#host.environment.dropped(reason, this.name, this.place);
   }
 
-  keepDeadLetter(reason: Error): void {
-    this.#host.keepDeadLetter(reason, this.name);
+  sendDeadLetter(reason: Error): void {
+    this.#host.sendDeadLetter(reason, this.name);
   }
 
   commit(): void {
-    this.#host.surroundings.commitWanted();
+    this.#host.environment.commitWanted();
   }
 
   get applicationId(): string {
-    return this.#host.surroundings.applicationId;
+    return this.#host.environment.applicationId;
   }
 
   get taskId(): string {
-    return this.#host.surroundings.taskId;
+    return this.#host.environment.taskId;
   }
 
   get place(): RecordPlace | undefined {
@@ -182,34 +193,33 @@ export class RunningNode implements OperatorContext {
   }
 
   get wallTimeMs(): number {
-    return this.#host.surroundings.wallTimeMs();
+    return this.#host.environment.wallTimeMs();
   }
 }
 
 // The end of a topology: records become bytes again and leave for their topics.
 
-
 export class SinkProcessor implements Processor {
   readonly #node: SinkNode;
-  readonly #surroundings: TaskSurroundings;
+  readonly #environment: TaskEnvironment;
   /** With the application's id in front if it is one of its own. */
   readonly #topic: string | undefined;
 
   constructor(
     node: SinkNode,
     ownTopics: ReadonlyMap<string, RepartitionTopic>,
-    surroundings: TaskSurroundings,
+    environment: TaskEnvironment,
   ) {
     this.#node = node;
-    this.#surroundings = surroundings;
+    this.#environment = environment;
     const { topic } = node;
     if (typeof topic !== "string") return;
-    this.#topic = ownTopics.has(topic) ? `${surroundings.applicationId}-${topic}` : topic;
+    this.#topic = ownTopics.has(topic) ? `${environment.applicationId}-${topic}` : topic;
   }
 
   process(record: StreamRecord): void {
     const { key: keySerde, value: valueSerde, partitionOf, topic: topicOf } = this.#node;
-    const { collector } = this.#surroundings;
+    const { collector } = this.#environment;
     const topic = this.#topic ?? (typeof topicOf === "string" ? topicOf : topicOf(record));
     const { key, value, timestamp, headers } = record;
     const bytes = key === null ? null : keySerde.serialize(key);

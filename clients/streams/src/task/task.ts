@@ -3,23 +3,32 @@
 // and the simulator run the same code.
 
 import { MinHeap } from "../../../../protocol/src/base/heap.ts";
-import type { CallRequest, Change, PunctuationTime, Punctuator, RecordPlace, StreamRecord, Updates, Waiting } from "../processor.ts";
+import type {
+  CallRequest,
+  Change,
+  PunctuationTime,
+  Punctuator,
+  RecordPlace,
+  StreamRecord,
+  TimeListener,
+  Updates,
+} from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { StreamsError } from "../streams-error.ts";
 import type { SourceNode } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
 import { AsyncCalls } from "./async-calls.ts";
-import { CachedUpdates } from "./cached-updates.ts";
-import { PartitionQueue } from "./partition-queue.ts";
-import type { Host } from "./running-node.ts";
+import { RecordCache } from "./record-cache.ts";
+import { RecordQueue } from "./record-queue.ts";
+import type { NodeHost } from "./running-node.ts";
 import { RunningNode, SinkProcessor } from "./running-node.ts";
-import type { Failure, SourceRecord, TaskSurroundings } from "./surroundings.ts";
+import type { Failure, SourceRecord, TaskEnvironment } from "./environment.ts";
 
-const WAY_OUT =
+const SKIP_HINT =
   '. To skip such records, set onFailure: "continue"; to keep them, set deadLetterTopic too';
 
-export class Task implements Host {
-  readonly surroundings: TaskSurroundings;
+export class Task implements NodeHost {
+  readonly environment: TaskEnvironment;
   /** By name; what processors call their store. */
   readonly stores = new Map<string, unknown>();
   /** The latest timestamp that was processed. */
@@ -29,21 +38,21 @@ export class Task implements Host {
   place: RecordPlace | undefined;
   readonly #topology: Topology;
   readonly #nodes = new Map<string, RunningNode>();
-  readonly #queues = new Map<string, PartitionQueue>();
+  readonly #queues = new Map<string, RecordQueue>();
   readonly #caches: { flush(): void; clear(): void }[] = [];
   readonly #cachesByStore = new Map<string, unknown>();
   readonly #calls = new Map<RunningNode, AsyncCalls>();
   readonly #byStreamTime = new Punctuations();
   readonly #byWallTime = new Punctuations();
   readonly #keptTimes = new Map<string, () => number | undefined>();
-  readonly #waiting = new WaitingOperators();
+  readonly #timeListeners = new TimeListeners();
   #source: SourceRecord | undefined;
 
   /** `nodes`: those of its subtopology. */
-  constructor(topology: Topology, nodes: readonly string[], surroundings: TaskSurroundings) {
+  constructor(topology: Topology, nodes: readonly string[], environment: TaskEnvironment) {
     this.#topology = topology;
-    this.surroundings = surroundings;
-    this.streamTimeMs = surroundings.streamTimeMs ?? -1;
+    this.environment = environment;
+    this.streamTimeMs = environment.streamTimeMs ?? -1;
     for (const name of nodes) this.#addNode(name);
     for (const node of this.#nodes.values()) node.init();
   }
@@ -58,7 +67,7 @@ export class Task implements Host {
       definition.kind === "processor"
         ? definition.create()
         : definition.kind === "sink"
-          ? new SinkProcessor(definition, this.#topology.repartitionTopics, this.surroundings)
+          ? new SinkProcessor(definition, this.#topology.repartitionTopics, this.environment)
           : passOn();
     const kind = definition.kind === "sink" ? "production" : "processing";
     const node = new RunningNode(name, this, processor, stores, kind);
@@ -70,7 +79,7 @@ export class Task implements Host {
   #openStore(name: string): unknown {
     if (!this.stores.has(name)) {
       const definition = this.#topology.stores.get(name)!;
-      const rows = this.surroundings.rowsOf(definition);
+      const rows = this.environment.rowsOf(definition);
       this.stores.set(name, definition.open({ rows, streamTimeMs: () => this.streamTimeMs }));
     }
     return this.stores.get(name);
@@ -79,8 +88,8 @@ export class Task implements Host {
   // ------------------------------------------------------------ records
 
   /** `topic`: without the application's id if it is one of its own. */
-  addPartition(topic: string, partition: number, node = this.#sourceOf(topic)): PartitionQueue {
-    const queue = new PartitionQueue(topic, partition, node, {
+  addPartition(topic: string, partition: number, node = this.#sourceOf(topic)): RecordQueue {
+    const queue = new RecordQueue(topic, partition, node, {
       failed: (reason, place, source) => {
         this.place = place;
         this.#source = source;
@@ -92,7 +101,7 @@ export class Task implements Host {
           this.#source = undefined;
         }
       },
-      dropped: (reason, place) => this.surroundings.dropped(reason, node.name, place),
+      dropped: (reason, place) => this.environment.dropped(reason, node.name, place),
     });
     this.#queues.set(`${topic}-${partition}`, queue);
     return queue;
@@ -103,10 +112,10 @@ export class Task implements Host {
       const node = this.#topology.nodes.get(name)!;
       if (node.kind === "source" && node.topics.includes(topic)) return node;
     }
-    throw new RangeError(`no operator of the task ${this.surroundings.taskId} reads ${topic}`);
+    throw new RangeError(`no operator of the task ${this.environment.taskId} reads ${topic}`);
   }
 
-  get queues(): Iterable<PartitionQueue> {
+  get queues(): Iterable<RecordQueue> {
     return this.#queues.values();
   }
 
@@ -117,7 +126,7 @@ export class Task implements Host {
 
   /** The record with the least timestamp at the head of a queue. False: there is none. */
   processNext(): boolean {
-    let next: PartitionQueue | undefined;
+    let next: RecordQueue | undefined;
     let leastMs = Infinity;
     for (const queue of this.#queues.values()) {
       const timestamp = queue.head?.record.timestamp ?? Infinity;
@@ -148,7 +157,7 @@ export class Task implements Host {
     call: Punctuator,
   ): () => void {
     if (time === "stream") return this.#byStreamTime.add(startMs ?? 0, everyMs, call);
-    const firstMs = startMs ?? this.surroundings.wallTimeMs() + everyMs;
+    const firstMs = startMs ?? this.environment.wallTimeMs() + everyMs;
     return this.#byWallTime.add(firstMs, everyMs, call);
   }
 
@@ -157,7 +166,7 @@ export class Task implements Host {
   }
 
   punctuateWallTime(): boolean {
-    return this.#byWallTime.run(this.surroundings.wallTimeMs());
+    return this.#byWallTime.run(this.environment.wallTimeMs());
   }
 
   /** When somebody next wants to be called; Infinity: nobody does. */
@@ -165,19 +174,19 @@ export class Task implements Host {
     return this.#byWallTime.nextMs;
   }
 
-  waitForTime(operator: string, waiting: Waiting): void {
-    this.#waiting.add(operator, waiting);
+  waitForTime(operator: string, listener: TimeListener): void {
+    this.#timeListeners.add(operator, listener);
   }
 
   /** The stream time at which something next happens by itself; Infinity: nothing does. */
   get dueMs(): number {
-    return Math.min(this.#waiting.dueMs, this.#byStreamTime.nextMs);
+    return Math.min(this.#timeListeners.dueMs, this.#byStreamTime.nextMs);
   }
 
   /** Stream time goes on to here without a record. `operators`: only for these. */
   passTime(streamTimeMs: number, operators?: ReadonlySet<string>): void {
     this.streamTimeMs = Math.max(this.streamTimeMs, streamTimeMs);
-    this.#waiting.pass(this.streamTimeMs, () => this.flush(), operators);
+    this.#timeListeners.pass(this.streamTimeMs, () => this.flush(), operators);
     this.punctuateStreamTime();
   }
 
@@ -194,9 +203,9 @@ export class Task implements Host {
     store: StoreDefinition | undefined,
   ): Updates<K, V> {
     const forward = (update: StreamRecord<K, Change<V>>): void => node.forward(update);
-    const room = this.surroundings.cache?.results;
-    if (!isCached || room === undefined) return { forward };
-    const updates = new CachedUpdates<K, V>(forward, room);
+    const budget = this.environment.cache?.results;
+    if (!isCached || budget === undefined) return { forward };
+    const updates = new RecordCache<K, V>(forward, budget);
     this.#caches.push(updates);
     if (store !== undefined) this.#cachesByStore.set(store.name, updates);
     return updates;
@@ -212,7 +221,7 @@ export class Task implements Host {
   call(node: RunningNode, { concurrency, timeoutMs, ...call }: CallRequest): void {
     let calls = this.#calls.get(node);
     if (calls === undefined) {
-      const { wallTimeMs, monotonicMs = wallTimeMs, callEnded } = this.surroundings;
+      const { wallTimeMs, monotonicMs = wallTimeMs, callEnded } = this.environment;
       calls = new AsyncCalls({ concurrency, timeoutMs }, monotonicMs, () => callEnded?.());
       this.#calls.set(node, calls);
     }
@@ -220,14 +229,14 @@ export class Task implements Host {
   }
 
   /** Of records that were taken, and have not come to their end. */
-  get callsUnderWay(): number {
+  get callsInFlight(): number {
     let count = 0;
-    for (const calls of this.#calls.values()) count += calls.underWay;
+    for (const calls of this.#calls.values()) count += calls.inFlight;
     return count;
   }
 
   /** Records have to wait until some calls have ended. */
-  get isHeldUp(): boolean {
+  get isBlocked(): boolean {
     for (const calls of this.#calls.values()) if (calls.isFull) return true;
     return false;
   }
@@ -251,7 +260,7 @@ export class Task implements Host {
 
   keepTime(name: string, timeOf: () => number | undefined): number | undefined {
     this.#keptTimes.set(name, timeOf);
-    const { keptTimes } = this.surroundings;
+    const { keptTimes } = this.environment;
     return keptTimes === undefined ? -1 : keptTimes.get(name);
   }
 
@@ -270,7 +279,7 @@ export class Task implements Host {
   }
 
   globalStore(name: string): unknown {
-    return this.surroundings.globalStores?.get(name);
+    return this.environment.globalStores?.get(name);
   }
 
   close(): void {
@@ -281,28 +290,30 @@ export class Task implements Host {
 
   // ------------------------------------------------------------ what goes wrong
 
-  keepDeadLetter(reason: Error, operator: string): void {
+  sendDeadLetter(reason: Error, operator: string): void {
     const { place } = this;
     const source = this.#source;
-    this.surroundings.keepDeadLetter?.({ reason, kind: "processing", operator, place, source });
+    this.environment.sendDeadLetter?.({ reason, kind: "processing", operator, place, source });
   }
 
   failed(kind: Failure["kind"], reason: unknown, operator: string): void {
     // One that an operator further on has met, and that was judged there.
     if (reason instanceof StreamsError) throw reason;
     const { place } = this;
-    const verdict = this.surroundings.failed({
+    const verdict = this.environment.failed({
       reason,
       kind,
       operator,
       place,
       source: this.#source,
     });
-    if (verdict === "continue") return this.surroundings.dropped("it failed", operator, place);
+    if (verdict === "continue") return this.environment.dropped("it failed", operator, place);
     const where = place && ` with the record ${place.topic}-${place.partition}@${place.offset}`;
-    const told = reason instanceof Error ? reason.message : String(reason);
-    const wayOut = place === undefined ? "" : WAY_OUT;
-    throw new StreamsError(`${operator} failed${where ?? ""}: ${told}${wayOut}`, { cause: reason });
+    const message = reason instanceof Error ? reason.message : String(reason);
+    const hint = place === undefined ? "" : SKIP_HINT;
+    throw new StreamsError(`${operator} failed${where ?? ""}: ${message}${hint}`, {
+      cause: reason,
+    });
   }
 }
 
@@ -317,7 +328,6 @@ function passOn(): { init(context: RunningNode): void; process(record: StreamRec
 }
 
 // Calls that are due as time goes on. After a jump there is one call, not one for each interval that was skipped.
-
 
 type Due = { readonly everyMs: number; readonly call: Punctuator; isEnded: boolean };
 
@@ -359,27 +369,59 @@ class Punctuations {
 
 // The operators of a task that hold something back until time has gone on, in the order in which records reach them.
 
+type NamedTimeListener = TimeListener & { readonly operator: string };
 
-type WaitingOperator = Waiting & { readonly operator: string };
+class TimeListeners {
+  readonly #timeListeners: NamedTimeListener[] = [];
 
-class WaitingOperators {
-  readonly #waiting: WaitingOperator[] = [];
-
-  add(operator: string, { dueMs, pass }: Waiting): void {
-    this.#waiting.push({ operator, dueMs, pass });
+  add(operator: string, { dueMs, pass }: TimeListener): void {
+    this.#timeListeners.push({ operator, dueMs, pass });
   }
 
   /** The stream time at which the first of them has something; Infinity: none has. */
   get dueMs(): number {
-    return this.#waiting.reduce((least, { dueMs }) => Math.min(least, dueMs()), Infinity);
+    return this.#timeListeners.reduce((least, { dueMs }) => Math.min(least, dueMs()), Infinity);
   }
 
   /** `settle`: what earlier ones have sent reaches the next one first. */
   pass(streamTimeMs: number, settle: () => void, operators: ReadonlySet<string> | undefined): void {
-    for (const { operator, pass } of this.#waiting) {
+    for (const { operator, pass } of this.#timeListeners) {
       if (operators?.has(operator) === false) continue;
       settle();
       pass(streamTimeMs);
     }
+  }
+}
+
+// What time it is for a task that nothing comes for. Once its input has been silent for so long, time goes on with the
+// clock from where the last record has left it. So it stays that much behind the clock, and a record that was held up for
+// less is not late.
+
+export class Silence {
+  readonly #task: Task;
+  readonly #afterMs: number;
+  readonly #nowMs: () => number;
+  #sinceMs = 0;
+  #streamTimeMs = -1;
+
+  constructor(task: Task, afterMs: number, nowMs: () => number) {
+    this.#task = task;
+    this.#afterMs = afterMs;
+    this.#nowMs = nowMs;
+    this.end();
+  }
+
+  /** Something has come. */
+  end(): void {
+    this.#sinceMs = this.#nowMs();
+    this.#streamTimeMs = this.#task.streamTimeMs;
+  }
+
+  /** The stream time by now, if something is due by then. */
+  get dueTimeMs(): number | undefined {
+    const silentMs = this.#nowMs() - this.#sinceMs - this.#afterMs;
+    if (silentMs < 0 || this.#streamTimeMs < 0) return undefined;
+    const timeMs = this.#streamTimeMs + Math.floor(silentMs);
+    return this.#task.dueMs <= timeMs ? timeMs : undefined;
   }
 }

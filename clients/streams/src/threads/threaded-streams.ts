@@ -30,7 +30,7 @@ type ThreadPorts = {
   reach(port: MessagePort): StreamThread;
 };
 
-type Running = {
+type RunningThread = {
   readonly worker: Worker;
   readonly control: StreamThread;
   readonly ended: Promise<Error | undefined>;
@@ -43,8 +43,8 @@ export class StreamThreads {
   readonly #options: StreamsOptions;
   readonly #count: number;
   readonly #ports: ThreadPorts;
-  readonly #judge: NonNullable<ThreadedOptions["onUncaughtError"]>;
-  readonly #running = new Map<number, Running>();
+  readonly #onUncaughtError: NonNullable<ThreadedOptions["onUncaughtError"]>;
+  readonly #running = new Map<number, RunningThread>();
   readonly #finished = Promise.withResolvers<void>();
   #process: ReturnType<ThreadPorts["takeProcess"]> | undefined;
   #closing: Promise<void> | undefined;
@@ -73,7 +73,7 @@ export class StreamThreads {
     this.#task = { module: module.href, options: others };
     this.#options = others;
     this.#count = threads;
-    this.#judge = onUncaughtError;
+    this.#onUncaughtError = onUncaughtError;
     this.#ports = ports;
     this.#finished.promise.catch(() => {});
   }
@@ -107,10 +107,10 @@ export class StreamThreads {
     await Promise.race([running.control.start().catch(() => over), over]);
   }
 
-  async #hasEnded(thread: number, running: Running, error: Error | undefined): Promise<void> {
+  async #hasEnded(thread: number, running: RunningThread, error: Error | undefined): Promise<void> {
     if (this.#running.get(thread) === running) this.#running.delete(thread);
     if (error === undefined || this.#closing !== undefined) return;
-    if (this.#judge(error) === "replace-thread") return this.#begin(thread);
+    if (this.#onUncaughtError(error) === "replace-thread") return this.#begin(thread);
     this.#error ??= error;
     await this.close();
   }
@@ -132,7 +132,7 @@ export class StreamThreads {
   /** Asks thread by thread what the module exports as `questions[name]`, until there is an answer. */
   async ask(name: string, ...parameters: readonly unknown[]): Promise<unknown> {
     for (const running of this.#running.values()) {
-      const answer = await answerOf(running, (thread) => thread.ask(name, parameters));
+      const answer = await replyOf(running, (thread) => thread.ask(name, parameters));
       if (answer !== undefined) return answer;
     }
     return undefined;
@@ -180,14 +180,14 @@ export class StreamThreads {
   /** Without those that end meanwhile. */
   async #askAll<T>(ask: (thread: StreamThread) => Promise<T>): Promise<T[]> {
     const threads = [...this.#running.values()];
-    const answers = await Promise.all(threads.map((running) => answerOf(running, ask)));
-    return answers.filter((answer) => answer !== undefined);
+    const replies = await Promise.all(threads.map((running) => replyOf(running, ask)));
+    return replies.filter((answer) => answer !== undefined);
   }
 }
 
 /** Undefined: the thread has ended, and will not answer. */
-async function answerOf<T>(
-  { control, ended }: Running,
+async function replyOf<T>(
+  { control, ended }: RunningThread,
   ask: (thread: StreamThread) => Promise<T>,
 ): Promise<T | undefined> {
   return await Promise.race([ask(control), ended.then(() => undefined)]);
@@ -204,7 +204,7 @@ function functionIn(name: string, value: unknown): string | undefined {
   return key === undefined ? undefined : `${name}.${key}`;
 }
 
-function startThread(ports: ThreadPorts, task: ThreadTask): Running {
+function startThread(ports: ThreadPorts, task: ThreadTask): RunningThread {
   const { port1, port2 } = new MessageChannel();
   const worker = new Worker(ports.entry, {
     name: `streams-${task.thread}`,
@@ -228,7 +228,6 @@ function startThread(ports: ThreadPorts, task: ThreadTask): Running {
 // What the thread that started an application and its worker threads say to one another.
 //
 // Runs on: main thread, worker threads.
-
 
 /** What a worker thread is started with. */
 export type ThreadTask = {

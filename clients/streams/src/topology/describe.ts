@@ -10,19 +10,19 @@ export function describeTopology(topology: Topology): string {
 }
 
 function describePart(topology: Topology, { id, nodes, isGlobal }: Subtopology): string {
-  const surroundings = new Neighbours(nodes.map((name) => topology.nodes.get(name)!));
+  const neighbors = new Neighbors(nodes.map((name) => topology.nodes.get(name)!));
   const note = isGlobal ? " for global store (will not generate tasks)" : "";
-  const lines = surroundings.inOrder(nodes).flatMap((name) => {
+  const lines = neighbors.inOrder(nodes).flatMap((name) => {
     const node = topology.nodes.get(name)!;
-    const { before, after } = surroundings.of(name);
+    const { before, after } = neighbors.of(name);
     return [
       `    ${headline(node)}`,
       ...(node.kind === "sink"
         ? []
-        : [`      --> ${surroundings.inOrder(after).join(", ") || "none"}`]),
+        : [`      --> ${neighbors.inOrder(after).join(", ") || "none"}`]),
       ...(node.kind === "source"
         ? []
-        : [`      <-- ${surroundings.inOrder(before).join(", ") || "none"}`]),
+        : [`      <-- ${neighbors.inOrder(before).join(", ") || "none"}`]),
     ];
   });
   return `Sub-topology: ${id}${note}\n${lines.join("\n")}\n${isGlobal ? "" : "\n"}`;
@@ -42,7 +42,7 @@ function headline(node: TopologyNode): string {
 }
 
 /** Who comes before and after whom. Nodes with the most behind them are told first, then by name. */
-class Neighbours {
+class Neighbors {
   readonly #after = new Map<string, string[]>();
   readonly #before = new Map<string, readonly string[]>();
   readonly #sizes = new Map<string, number>();
@@ -75,7 +75,6 @@ class Neighbours {
 
 // A topology as a Mermaid flowchart, for documentation: GitHub, GitLab and many editors draw it. Topics are rounded, stores
 // are cylinders; sources and sinks are only the arrows from and to their topics.
-
 
 export function mermaidOf(topology: Topology): string {
   const chart = new Chart(topology);
@@ -118,7 +117,7 @@ class Chart {
       return;
     }
     const id = this.#idOf(`node ${node.name}`);
-    this.#parts.push(`    ${id}["${told(node.name)}"]`);
+    this.#parts.push(`    ${id}["${escaped(node.name)}"]`);
     for (const each of before) this.#arrows.push(`${each} --> ${id}`);
     for (const store of node.stores) this.#arrows.push(`${id} -.- ${this.#store(store)}`);
   }
@@ -139,7 +138,7 @@ class Chart {
   #topic(name: string): string {
     const isNew = !this.#ids.has(`topic ${name}`);
     const id = this.#idOf(`topic ${name}`);
-    if (isNew) this.#topics.push(`${id}(["${told(name)}"])`);
+    if (isNew) this.#topics.push(`${id}(["${escaped(name)}"])`);
     return id;
   }
 
@@ -147,7 +146,7 @@ class Chart {
   #store(name: string): string {
     const isNew = !this.#ids.has(`store ${name}`);
     const id = this.#idOf(`store ${name}`);
-    if (isNew) this.#parts.push(`    ${id}[("${told(name)}")]`);
+    if (isNew) this.#parts.push(`    ${id}[("${escaped(name)}")]`);
     return id;
   }
 
@@ -161,6 +160,6 @@ class Chart {
 }
 
 /** Mermaid has no other way to write a quotation mark in a quoted label. */
-function told(name: string): string {
+function escaped(name: string): string {
   return name.replaceAll('"', "#quot;");
 }

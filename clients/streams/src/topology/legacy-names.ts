@@ -16,21 +16,7 @@ export function withLegacyNames(topology: Topology): Topology | undefined {
   const storeOf = (name: string): string => (globals.has(name) ? name : legacy(name));
   const topicOf = (name: string): string =>
     topology.repartitionTopics.has(name) ? legacy(name) : name;
-  const copy = topology.copy((node) => renamed(node, storeOf, topicOf));
-  copy.stores.clear();
-  for (const [name, store] of topology.stores) {
-    const kept = storeOf(name);
-    copy.stores.set(kept, kept === name ? store : { ...store, name: kept });
-    copy.storeAliases.set(name, kept);
-  }
-  copy.repartitionTopics.clear();
-  for (const [name, topic] of topology.repartitionTopics) {
-    copy.repartitionTopics.set(legacy(name), { ...topic, name: legacy(name) });
-  }
-  copy.sourceChangelogs.clear();
-  for (const [store, topic] of topology.sourceChangelogs) {
-    copy.sourceChangelogs.set(storeOf(store), topic);
-  }
+  const copy = topology.copyRenamed((node) => renamed(node, storeOf, topicOf), storeOf, legacy);
   const sizeOf = (each: Topology): number => each.stores.size + each.repartitionTopics.size;
   return sizeOf(copy) === sizeOf(topology) ? copy : undefined;
 }

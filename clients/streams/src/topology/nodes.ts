@@ -72,7 +72,6 @@ export type GlobalStore = {
 
 // The parts of a topology that share nothing but topics. A task runs one of them for one partition number.
 
-
 export type Subtopology = {
   readonly id: number;
   /** In the order in which they were added. */
@@ -82,23 +81,23 @@ export type Subtopology = {
 
 /** Numbered in the order of their first nodes, those of global stores too. */
 export function subtopologiesOf(topology: Topology): Subtopology[] {
-  const rooms = new Rooms();
+  const sets = new UnionFind();
   for (const node of topology.nodes.values()) {
-    rooms.roomOf(node.name);
+    sets.find(node.name);
     if (node.kind === "source") continue;
-    for (const parent of node.parents) rooms.join(node.name, parent);
+    for (const parent of node.parents) sets.join(node.name, parent);
   }
   const globals = new Set(topology.globalStores.map(({ store }) => store.name));
   for (const [store, users] of usersOfStores(topology)) {
     if (globals.has(store)) continue;
-    for (const user of users) rooms.join(users[0]!, user);
+    for (const user of users) sets.join(users[0]!, user);
   }
-  const globalRooms = new Set(topology.globalStores.map(({ source }) => rooms.roomOf(source)));
-  const inOrder = new Set([...topology.nodes.keys()].map((name) => rooms.roomOf(name)));
-  return [...inOrder].map((room, id) => ({
+  const globalRoots = new Set(topology.globalStores.map(({ source }) => sets.find(source)));
+  const inOrder = new Set([...topology.nodes.keys()].map((name) => sets.find(name)));
+  return [...inOrder].map((root, id) => ({
     id,
-    nodes: [...topology.nodes.keys()].filter((name) => rooms.roomOf(name) === room),
-    isGlobal: globalRooms.has(room),
+    nodes: [...topology.nodes.keys()].filter((name) => sets.find(name) === root),
+    isGlobal: globalRoots.has(root),
   }));
 }
 
@@ -112,18 +111,18 @@ function usersOfStores(topology: Topology): Map<string, string[]> {
 }
 
 /** Who is joined to whom, by way of whomever. */
-class Rooms {
+class UnionFind {
   readonly #next = new Map<string, string>();
 
-  roomOf(name: string): string {
-    let room = name;
-    for (let next = this.#next.get(room); next !== undefined; next = this.#next.get(room))
-      room = next;
-    return room;
+  find(name: string): string {
+    let root = name;
+    for (let next = this.#next.get(root); next !== undefined; next = this.#next.get(root))
+      root = next;
+    return root;
   }
 
   join(one: string, other: string): void {
-    const [from, to] = [this.roomOf(one), this.roomOf(other)];
+    const [from, to] = [this.find(one), this.find(other)];
     if (from !== to) this.#next.set(from, to);
   }
 }

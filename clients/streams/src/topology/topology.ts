@@ -9,7 +9,15 @@
 import { checked, checkSerdes } from "../check-options.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import { describeTopology, mermaidOf } from "./describe.ts";
-import type { GlobalStore, ProcessorNode, RepartitionTopic, SinkNode, SourceNode, Subtopology, TopologyNode } from "./nodes.ts";
+import type {
+  GlobalStore,
+  ProcessorNode,
+  RepartitionTopic,
+  SinkNode,
+  SourceNode,
+  Subtopology,
+  TopologyNode,
+} from "./nodes.ts";
 import { subtopologiesOf } from "./nodes.ts";
 
 /** Who has forgotten to build one is told. */
@@ -22,8 +30,9 @@ function copyEntries<V>(from: ReadonlyMap<string, V>, to: Map<string, V>): void 
   for (const [name, value] of from) to.set(name, value);
 }
 
-type Given<T extends TopologyNode> = Omit<T, "kind" | "name">;
-type GivenProcessor = Omit<Given<ProcessorNode>, "stores"> & Partial<Given<ProcessorNode>>;
+type NodeOptions<T extends TopologyNode> = Omit<T, "kind" | "name">;
+type ProcessorOptions = Omit<NodeOptions<ProcessorNode>, "stores"> &
+  Partial<NodeOptions<ProcessorNode>>;
 
 export class Topology {
   readonly nodes = new Map<string, TopologyNode>();
@@ -44,7 +53,7 @@ export class Topology {
   /** In a copy with legacy names: the key in `stores` for each name that processors ask for. */
   readonly storeAliases = new Map<string, string>();
 
-  addSource(name: string, source: Given<SourceNode>): void {
+  addSource(name: string, source: NodeOptions<SourceNode>): void {
     const where = `addSource("${name}")`;
     const { key, value } = checked(where, source, ["topics", "timestampOf", "offsetReset"]);
     checkSerdes(where, { key, value });
@@ -62,19 +71,19 @@ export class Topology {
     this.#add({ kind: "source", name, ...source });
   }
 
-  addProcessor(name: string, processor: GivenProcessor): void {
+  addProcessor(name: string, processor: ProcessorOptions): void {
     checked(`addProcessor("${name}")`, processor, ["parents", "create"]);
     const { stores = [], ...given } = processor;
-    this.#mustBeThere(name, given.parents);
-    for (const store of stores) this.#mustHaveStore(store, name);
+    this.#checkParents(name, given.parents);
+    for (const store of stores) this.#checkStoreExists(store, name);
     this.#add({ kind: "processor", name, stores, ...given });
   }
 
-  addSink(name: string, sink: Given<SinkNode>): void {
+  addSink(name: string, sink: NodeOptions<SinkNode>): void {
     const where = `addSink("${name}")`;
     const { key, value } = checked(where, sink, ["parents", "partitionOf"]);
     checkSerdes(where, { key, value });
-    this.#mustBeThere(name, sink.parents);
+    this.#checkParents(name, sink.parents);
     this.#add({ kind: "sink", name, ...sink });
   }
 
@@ -96,7 +105,7 @@ export class Topology {
         `there is no processor named ${processor} to use the store ${store.name}`,
       );
     }
-    this.#mustHaveStore(store.name, processor);
+    this.#checkStoreExists(store.name, processor);
     if (node.stores.includes(store.name)) return;
     this.nodes.set(processor, { ...node, stores: [...node.stores, store.name] });
   }
@@ -104,7 +113,7 @@ export class Topology {
   /** Its source and its processor, which fills the store and nothing else, belong to no task. */
   addGlobalStore(
     store: StoreDefinition,
-    source: Given<SourceNode> & { readonly name: string },
+    source: NodeOptions<SourceNode> & { readonly name: string },
     processor: Pick<ProcessorNode, "name" | "create">,
   ): void {
     this.addStore(store);
@@ -135,6 +144,56 @@ export class Topology {
     return copy;
   }
 
+  /** @internal Like `copy`, and renames the stores and repartition topics too. */
+  copyRenamed(
+    replace: (node: TopologyNode) => TopologyNode,
+    storeOf: (name: string) => string,
+    topicOf: (name: string) => string,
+  ): Topology {
+    const copy = this.copy(replace);
+    copy.stores.clear();
+    for (const [name, store] of this.stores) {
+      const renamed = storeOf(name);
+      copy.stores.set(renamed, renamed === name ? store : { ...store, name: renamed });
+      copy.storeAliases.set(name, renamed);
+    }
+    copy.repartitionTopics.clear();
+    for (const [name, topic] of this.repartitionTopics) {
+      copy.repartitionTopics.set(topicOf(name), { ...topic, name: topicOf(name) });
+    }
+    copy.sourceChangelogs.clear();
+    for (const [store, topic] of this.sourceChangelogs) {
+      copy.sourceChangelogs.set(storeOf(store), topic);
+    }
+    return copy;
+  }
+
+  /** @internal */
+  addRepartitionTopic(name: string, partitionCount?: number): void {
+    this.repartitionTopics.set(name, { name, partitionCount });
+  }
+
+  /** @internal Uses a source topic as the store's changelog. */
+  restoreFromSource(store: string, topic: string): void {
+    this.sourceChangelogs.set(store, topic);
+  }
+
+  /** @internal */
+  addCopartitioned(sources: readonly string[]): void {
+    this.copartitioned.push(sources);
+  }
+
+  /** @internal */
+  addMerged(sources: readonly string[]): void {
+    this.merged.push(sources);
+  }
+
+  /** @internal */
+  addLegacyNames(names: ReadonlyMap<string, string>): void {
+    copyEntries(names, this.legacyNames);
+  }
+
+  /** Returns the groups of nodes that share no store and no edge. Each runs as its own tasks. */
   subtopologies(): readonly Subtopology[] {
     return subtopologiesOf(this);
   }
@@ -163,7 +222,7 @@ export class Topology {
     return undefined;
   }
 
-  #mustBeThere(name: string, parents: readonly string[]): void {
+  #checkParents(name: string, parents: readonly string[]): void {
     if (parents.length === 0)
       throw new RangeError(`${name} needs a parent that it gets records from`);
     for (const parent of parents) {
@@ -175,7 +234,7 @@ export class Topology {
     }
   }
 
-  #mustHaveStore(store: string, processor: string): void {
+  #checkStoreExists(store: string, processor: string): void {
     if (this.stores.has(store)) return;
     throw new RangeError(`${processor} uses the store ${store}, which is not there: add it first`);
   }

@@ -9,7 +9,7 @@ import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../../../protocol/src/adapters/random.ts";
 import { Streams, StreamsBuilder, text } from "../../src/index.ts";
 import type { ProcessorContext } from "../../src/index.ts";
-import { StreamsOver } from "../../src/app/streams.ts";
+import { StreamsBase } from "../../src/app/streams.ts";
 import { MemoryStateDirectory } from "../../src/state/backend.ts";
 import { Bench } from "./bench.ts";
 
@@ -56,7 +56,7 @@ test("a paused application is at rest, though a timer of a processor is due", as
     realClock.soon(run);
   };
   const logger = { debug() {}, info() {}, warn() {}, error() {} };
-  const app = new StreamsOver(
+  const app = new StreamsBase(
     builder.build(),
     { ...bench.options, applicationId: "resting" },
     {

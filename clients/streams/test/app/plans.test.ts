@@ -6,7 +6,7 @@ import { internalTopicsOf } from "../../src/app/internal-topics.ts";
 import { keptTimesOf, offsetMetadata, partitionTimeOf } from "../../src/app/active-task.ts";
 import { offsetResets, resolveSettings, transactionTimeoutOf } from "../../src/app/settings.ts";
 import { partitionCountsOf, TaskPlans } from "../../src/app/task-plan.ts";
-import { shareTasks } from "../../src/app/task-assignor.ts";
+import { assignTasks } from "../../src/app/task-assignor.ts";
 import { Streams, StreamsBuilder, text } from "../../src/index.ts";
 
 const serdes = { key: text, value: text };
@@ -68,12 +68,12 @@ describe("tasks", () => {
     owned: new Set(owned),
     states: new Map(Object.entries(states)),
   });
-  const activeOf = (shared: ReturnType<typeof shareTasks>) =>
+  const activeOf = (shared: ReturnType<typeof assignTasks>) =>
     Object.fromEntries([...shared].map(([id, { active }]) => [id, active]));
 
   test("stay where they are, and move no more than is needed", () => {
     const members = [member("a", ["0_0", "0_1", "0_2", "0_3"]), member("b")];
-    assert.deepEqual(activeOf(shareTasks(tasks, members, { standbys: 0, lagMax: 10 })), {
+    assert.deepEqual(activeOf(assignTasks(tasks, members, { standbys: 0, lagMax: 10 })), {
       a: ["0_0", "0_1"],
       b: ["0_2", "0_3"],
     });
@@ -84,7 +84,7 @@ describe("tasks", () => {
     const states = { "0_0": 900, "0_1": 900, "0_2": 900, "0_3": 900 };
     const share = (there: Record<string, number>) => {
       const members = [member("a", owned, states), member("b", [], there)];
-      return shareTasks(tasks, members, { standbys: 0, lagMax: 10 });
+      return assignTasks(tasks, members, { standbys: 0, lagMax: 10 });
     };
     assert.deepEqual(share({}).get("b"), { active: [], standby: [], warmup: ["0_2", "0_3"] });
     assert.deepEqual(share({ "0_2": 895, "0_3": 5 }).get("b"), {
@@ -96,10 +96,10 @@ describe("tasks", () => {
 
   test("go to members that read their topics, while versions of an application take turns", () => {
     const before = { ...member("a", ["0_0"]), able: new Set(["0_0"]) };
-    const shared = shareTasks(tasks, [before, member("b")], { standbys: 1, lagMax: 10 });
+    const shared = assignTasks(tasks, [before, member("b")], { standbys: 1, lagMax: 10 });
     assert.deepEqual(activeOf(shared), { a: ["0_0"], b: ["0_1", "0_2", "0_3"] });
     assert.deepEqual(shared.get("a")!.standby, []);
-    const nobody = shareTasks(tasks, [before], { standbys: 1, lagMax: 10 });
+    const nobody = assignTasks(tasks, [before], { standbys: 1, lagMax: 10 });
     assert.deepEqual(activeOf(nobody), { a: ["0_0"] });
   });
 
@@ -109,7 +109,7 @@ describe("tasks", () => {
       member("b", [], { "0_0": 9, "0_3": 5 }),
       member("c", [], { "0_0": 8 }),
     ];
-    const shared = shareTasks(tasks, members, { standbys: 1, lagMax: 10 });
+    const shared = assignTasks(tasks, members, { standbys: 1, lagMax: 10 });
     assert.ok(shared.get("b")!.active.includes("0_0"));
     assert.ok(shared.get("c")!.standby.includes("0_0"));
     for (const { active, standby } of shared.values()) {

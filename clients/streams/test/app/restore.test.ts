@@ -9,13 +9,13 @@ import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../../../protocol/src/adapters/random.ts";
 import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
 import { bytes, keyValueStore, StreamsBuilder, text } from "../../src/index.ts";
-import { StreamsOver } from "../../src/app/streams.ts";
+import { StreamsBase } from "../../src/app/streams.ts";
 import type { StreamsPorts } from "../../src/app/streams.ts";
 import { Bench } from "./bench.ts";
 
 let node: Gofka;
 let bench: Bench;
-const apps: StreamsOver[] = [];
+const apps: StreamsBase[] = [];
 before(async () => {
   node = await Gofka.start();
   bench = new Bench(node);
@@ -36,7 +36,7 @@ test("a restore waits while the disk is full, and holds no more than it may", as
   const topology = builder.build();
   const nothing = (): void => {};
   const warnings: string[] = [];
-  const open = (directory: SimStateDirectory): StreamsOver => {
+  const open = (directory: SimStateDirectory): StreamsBase => {
     const warn = (told: string): void => void warnings.push(told);
     const logger = { debug: nothing, info: nothing, warn, error: warn };
     const ports: StreamsPorts = {
@@ -44,11 +44,11 @@ test("a restore waits while the disk is full, and holds no more than it may", as
       ...{ logger, openStates: () => directory },
     };
     const options = { ...bench.options, applicationId: "full", commitIntervalMs: 50 };
-    const app = new StreamsOver(topology, options, ports);
+    const app = new StreamsBase(topology, options, ports);
     apps.push(app);
     return app;
   };
-  const figure = (app: StreamsOver, name: string) =>
+  const figure = (app: StreamsBase, name: string) =>
     Number(app.metrics().find((metric) => metric.name === name)?.value ?? 0);
 
   const first = open(new SimStateDirectory());

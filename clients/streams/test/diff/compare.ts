@@ -21,10 +21,10 @@
 
 import type { ExampleNode } from "../examples/example.ts";
 import type { Case, CaseInput } from "./random-case.ts";
-import type { Written } from "./written.ts";
+import type { RowWrite } from "./written.ts";
 
 /** In words; undefined: nowhere. */
-export function differenceOf(one: Case, java: Written, ours: Written): string | undefined {
+export function differenceOf(one: Case, java: RowWrite, ours: RowWrite): string | undefined {
   if (java.error !== undefined && failsWithoutKey(one)) return undefined;
   if (one.topology.some(keepsNothing) || bringsBack(one)) return undefined;
   if (java.error !== undefined || ours.error !== undefined) {
@@ -110,7 +110,7 @@ function alone(line: string): string[] {
 }
 
 /** The lines of Kafka Streams without pairs that we lack because one of their records has gone on alone. */
-function withoutSecondResults(java: Written, ours: Written): string[] {
+function withoutSecondResults(java: RowWrite, ours: RowWrite): string[] {
   const gone: string[] = [];
   return java.lines.map((line, at) => {
     gone.push(...alone(ours.lines[at]!));
@@ -125,7 +125,7 @@ function withoutSecondResults(java: Written, ours: Written): string[] {
 }
 
 /** Each has to come, and no later than it does in Kafka Streams, unless a late partner finds it first or the grace isn't over. */
-function lateness({ topology, inputs }: Case, java: Written, ours: Written): string | undefined {
+function lateness({ topology, inputs }: Case, java: RowWrite, ours: RowWrite): string | undefined {
   const hasGrace = topology.some(({ withinMs, graceMs }) => withinMs !== undefined && graceMs! > 0);
   const waiting: string[] = [];
   const withinGrace: string[] = [];

@@ -8,7 +8,7 @@ import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { classPath } from "../../../../bench/peer/kafka.ts";
 import type { Case } from "./random-case.ts";
-import type { JavaResult, Written } from "./written.ts";
+import type { JavaResult, RowWrite } from "./written.ts";
 import { writtenByJava } from "./written.ts";
 
 const program = join(import.meta.dirname, "KafkaStreams.java");
@@ -34,7 +34,7 @@ export class KafkaStreams implements Disposable {
   }
 
   /** Several at once, so that both sides have something to do. */
-  async *run(cases: readonly Case[]): AsyncIterable<Written> {
+  async *run(cases: readonly Case[]): AsyncIterable<RowWrite> {
     for (const { topology, inputs } of cases) {
       this.#process.stdin!.write(`${JSON.stringify({ topology, inputs })}\n`);
     }
@@ -45,7 +45,7 @@ export class KafkaStreams implements Disposable {
     }
   }
 
-  async runOne(one: Case): Promise<Written> {
+  async runOne(one: Case): Promise<RowWrite> {
     for await (const written of this.run([one])) return written;
     throw new Error("no answer");
   }

@@ -13,7 +13,7 @@ import type { RecordedCase } from "./recorded-cases.ts";
 import { digestOf, writeRecorded } from "./recorded-cases.ts";
 import { shrunk } from "./shrink.ts";
 import { isSteady } from "./steadiness.ts";
-import type { Written } from "./written.ts";
+import type { RowWrite } from "./written.ts";
 import { writtenByUs } from "./written.ts";
 
 const AT_ONCE = 50;
@@ -85,7 +85,7 @@ async function show(given: Case): Promise<void> {
   one.inputs.forEach((_, at) => console.log(`  ${told(one, at, theirs, ours).slice(0, LINE_MAX)}`));
 }
 
-function told({ inputs }: Case, at: number, theirs: Written, ours: Written): string {
+function told({ inputs }: Case, at: number, theirs: RowWrite, ours: RowWrite): string {
   const { topic, key, value, ts } = inputs[at]!;
   const [kafka = "", own = ""] = [theirs.lines[at], ours.lines[at]];
   const came = kafka === own ? kafka || "-" : `\n      Kafka: ${kafka}\n      ours:  ${own}`;

@@ -3,14 +3,14 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Case } from "./random-case.ts";
-import type { Written } from "./written.ts";
+import type { RowWrite } from "./written.ts";
 
 export type RecordedCase = {
   readonly seed: number;
   readonly isOfTables: boolean;
   /** Another one: the seed makes another case by now, and has to be recorded again. */
   readonly case: string;
-  readonly written: Written;
+  readonly written: RowWrite;
 };
 
 const file = new URL("recorded.jsonl", import.meta.url);

@@ -8,17 +8,17 @@
 import { Prng } from "../../../../src/base/prng.ts";
 import { mayLackKeys, waitsForPartners } from "./compare.ts";
 import type { Case } from "./random-case.ts";
-import type { Written } from "./written.ts";
+import type { RowWrite } from "./written.ts";
 import { writtenByUs } from "./written.ts";
 
-export function isSteady(one: Case, before: Written): boolean {
+export function isSteady(one: Case, before: RowWrite): boolean {
   const random = new Prng(one.seed, "restarts");
   const restartsAfter = new Set(one.inputs.keys().filter(() => random.chance(0.2)));
   const hasOneTime =
     one.topology.every(({ op, type }) => op !== "cogroup" || type === undefined) &&
     !(waitsForPartners(one) && mayLackKeys(one));
   const again = writtenByUs(one, { isOptimized: true, ...(hasOneTime && { restartsAfter }) });
-  const comparable = ({ lines }: Written): string =>
+  const comparable = ({ lines }: RowWrite): string =>
     waitsForPartners(one)
       ? lines
           .flatMap((line) => line.split(" "))

@@ -6,7 +6,7 @@ import type { Case } from "./random-case.ts";
 
 type Bytes = Uint8Array | null;
 
-export type Written = {
+export type RowWrite = {
   /** By the index of the input. */
   readonly lines: readonly string[];
   readonly dropped: number;
@@ -27,7 +27,7 @@ export type JavaResult = {
   readonly error?: string;
 };
 
-export function writtenByJava(result: JavaResult, inputCount: number): Written {
+export function writtenByJava(result: JavaResult, inputCount: number): RowWrite {
   const lines = Array.from({ length: inputCount }, (): string[] => []);
   const bytesOf = (hex: string | null): Bytes => (hex === null ? null : Buffer.from(hex, "hex"));
   for (const [after, topic, key, value, ts, headers] of result.outputs ?? []) {
@@ -48,7 +48,7 @@ export type RunOptions = {
   readonly restartsAfter?: ReadonlySet<number>;
 };
 
-export function writtenByUs({ topology, inputs }: Case, options: RunOptions = {}): Written {
+export function writtenByUs({ topology, inputs }: Case, options: RunOptions = {}): RowWrite {
   const { isOptimized = false, restartsAfter } = options;
   const lines: string[] = [];
   let driver: TopologyTestDriver | undefined;

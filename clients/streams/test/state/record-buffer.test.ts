@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { text } from "../../src/index.ts";
-import { MemoryBackEnd } from "../../src/state/backend.ts";
+import { MemoryBackend } from "../../src/state/backend.ts";
 import { recordBuffer } from "../../src/state/buffer-stores.ts";
 import { TaskState } from "../../src/state/task-state.ts";
 
@@ -18,7 +18,7 @@ test("records leave in the order of their timestamps, then of their keys, then a
   const changes: string[] = [];
   const state = new TaskState({
     stores: [definition],
-    backEnd: new MemoryBackEnd(),
+    backend: new MemoryBackend(),
     changed: (_, { key, value }) => {
       changes.push(`${Buffer.from(key).toString("hex")}=${value?.byteLength}`);
     },

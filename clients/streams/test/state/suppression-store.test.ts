@@ -14,7 +14,7 @@ const initial = () => 0;
 function stateIn(directory: SimStateDirectory, changelog: ChangelogRecord[], definition = held) {
   return new TaskState({
     stores: [definition],
-    backEnd: directory.open("0_0"),
+    backend: directory.open("0_0"),
     // An application stamps them as they leave.
     changed: (_, record) => changelog.push({ ...record, timestamp: 5_000 }),
   });

@@ -5,9 +5,9 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../../../src/base/prng.ts";
 import { SimStateDirectory } from "../../../../simulator/src/state-directory.ts";
-import { cacheRoom } from "../../src/cache-room.ts";
+import { cacheBudgets } from "../../src/state/cache-budget.ts";
 import type { ChangelogRecord, StoreDefinition } from "../../src/state/store-definition.ts";
-import { MemoryBackEnd } from "../../src/state/backend.ts";
+import { MemoryBackend } from "../../src/state/backend.ts";
 import type { KeyValueStore } from "../../src/state/key-value-store.ts";
 import { keyValueStore } from "../../src/state/key-value-store.ts";
 import { windowStore } from "../../src/state/window-store.ts";
@@ -59,9 +59,9 @@ class Life {
     this.writes = [];
     this.state = new TaskState({
       stores: definitions,
-      backEnd: this.directory.open("0_0"),
+      backend: this.directory.open("0_0"),
       changed: (store, record) => this.transaction.push({ store, record }),
-      cache: cacheRoom(this.isCached ? 1_000 : 0),
+      cache: cacheBudgets(this.isCached ? 1_000 : 0),
       bytesMax: 4_000,
     });
     for (const definition of definitions) {
@@ -170,13 +170,13 @@ describe("the state of a task", () => {
 
   it("tells the back end of a restore that brings everything, or much", () => {
     const told: string[] = [];
-    class BackEnd extends MemoryBackEnd {
+    class BackEnd extends MemoryBackend {
       override beginRestore = () => void told.push("begin");
       override endRestore = () => void told.push("end");
     }
-    const backEnd = new BackEnd();
+    const backend = new BackEnd();
     const restore = (mebibytes: number): string => {
-      const state = new TaskState({ stores: [counts], backEnd, changed() {} });
+      const state = new TaskState({ stores: [counts], backend, changed() {} });
       const key = Buffer.from("k");
       for (let at = 0; at < mebibytes; at++) {
         state.restore("counts", [{ key, value: new Uint8Array(2 ** 20), timestamp: 0 }], at + 1);
@@ -207,7 +207,7 @@ describe("the state of a task", () => {
     let asked = 0;
     const state = new TaskState({
       stores: [counts],
-      backEnd: new MemoryBackEnd(),
+      backend: new MemoryBackend(),
       changed() {},
       bytesMax: 10_000,
       full: () => (asked += 1),
@@ -226,7 +226,7 @@ describe("the state of a task", () => {
     const given = { stores: [counts], changed() {}, bytesMax: 10_000 };
     const state = new TaskState({
       ...given,
-      backEnd: directory.open("0_0"),
+      backend: directory.open("0_0"),
       warn: (told) => warnings.push(told),
     });
     const rows = state.rowsOf(counts);
@@ -242,14 +242,14 @@ describe("the state of a task", () => {
     state.save();
     assert.ok(state.hasRoom);
     state.close();
-    const again = new TaskState({ ...given, backEnd: directory.open("0_0") });
+    const again = new TaskState({ ...given, backend: directory.open("0_0") });
     assert.equal([...again.rowsOf(counts).range({})].length, again.nextOffsetOf("counts"));
   });
 
   it("names a changelog that has lost records, and goes on where it has only let go of old ones", () => {
     const directory = new SimStateDirectory();
     const open = () => {
-      return new TaskState({ stores: [counts], backEnd: directory.open("0_0"), changed() {} });
+      return new TaskState({ stores: [counts], backend: directory.open("0_0"), changed() {} });
     };
     const first = open();
     assert.equal(first.restoreFrom("counts", { startOffset: 3, endOffset: 9, topicId: "A" }), 3);
@@ -273,9 +273,9 @@ describe("the state of a task", () => {
   it("begins anew where its changelog may have forgotten what was deleted since", () => {
     const directory = new SimStateDirectory();
     const open = (idleHours: number) => {
-      const backEnd = directory.open("0_0");
-      Object.defineProperty(backEnd, "idleMs", { value: idleHours * 3_600_000 });
-      return new TaskState({ stores: [counts], backEnd, changed() {} });
+      const backend = directory.open("0_0");
+      Object.defineProperty(backend, "idleMs", { value: idleHours * 3_600_000 });
+      return new TaskState({ stores: [counts], backend, changed() {} });
     };
     const bounds = (endOffset: number) => ({ startOffset: 0, endOffset });
     const first = open(0);
@@ -301,7 +301,7 @@ describe("the state of a task", () => {
   it("lets go of stores that the topology has no more, and keeps the others", () => {
     const directory = new SimStateDirectory();
     const open = (stores: StoreDefinition[]) => {
-      return new TaskState({ stores, backEnd: directory.open("0_0"), changed() {} });
+      return new TaskState({ stores, backend: directory.open("0_0"), changed() {} });
     };
     const put = (state: TaskState, store: StoreDefinition) =>
       state.rowsOf(store).put(Buffer.from("k"), Buffer.alloc(8), 0);
@@ -325,7 +325,7 @@ describe("the state of a task", () => {
   it("restores rows that lie in another order now, and refuses those of another kind of store", () => {
     const directory = new SimStateDirectory();
     const open = (store: StoreDefinition) => {
-      return new TaskState({ stores: [store], backEnd: directory.open("0_0"), changed() {} });
+      return new TaskState({ stores: [store], backend: directory.open("0_0"), changed() {} });
     };
     const options = { key: text, value: int64, size: 1_000 };
     const short = windowStore("counts", { ...options, retention: 3_600_000 });

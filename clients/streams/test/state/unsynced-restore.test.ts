@@ -6,8 +6,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, beforeEach, mock, test } from "node:test";
-import type { StateBackEnd } from "../../src/state/backend.ts";
-import type { KernelAt } from "../../src/state/disk/sync-mode.ts";
+import type { StateBackend } from "../../src/state/backend.ts";
+import type { BootIdAt } from "../../src/state/disk/sync-mode.ts";
 import { openStateDirectory } from "../../src/state/disk/state-directory.ts";
 
 let path: string;
@@ -19,14 +19,14 @@ afterEach(() => rmSync(path, { recursive: true }));
 const warnings: string[] = [];
 
 function open(from: string, kernel: string | null) {
-  const kernelAt: KernelAt = () => kernel;
+  const kernelAt: BootIdAt = () => kernel;
   const warn = (sentence: string): void => void warnings.push(sentence);
   return openStateDirectory(from, "app", { kernelAt, warn });
 }
 
-function commit(backEnd: StateBackEnd, header: string): void {
+function commit(backend: StateBackend, header: string): void {
   const written = [[header, { value: Buffer.from(header), timestamp: 1 }]] as const;
-  assert.ok(backEnd.commit({ header, stores: [{ store: "s", goneBelow: "", written }] }).ok);
+  assert.ok(backend.commit({ header, stores: [{ store: "s", deletedBelow: "", written }] }).ok);
 }
 
 /** What another process finds when this one ends now, with the kernel or without; and what is said of it. */
@@ -35,9 +35,9 @@ function foundBy(kernel: string | null) {
   const files = readdirSync(path).filter((name) => name.startsWith("0_0"));
   for (const file of files) cpSync(`${path}/${file}`, `${copy}/${file}`);
   const directory = open(copy, kernel);
-  const backEnd = directory.open("0_0");
-  const rows = backEnd.rowsOf("s").range({}, 10);
-  const found = { header: backEnd.header, keys: rows.map(([key]) => key).join() };
+  const backend = directory.open("0_0");
+  const rows = backend.rowsOf("s").range({}, 10);
+  const found = { header: backend.header, keys: rows.map(([key]) => key).join() };
   directory.close();
   rmSync(copy, { recursive: true });
   return { ...found, warnings: warnings.splice(0).join() };
@@ -47,11 +47,11 @@ const isNoted = (): boolean => existsSync(`${path}/0_0.sqlite-restoring`);
 
 test("a restore goes on after a kill, and begins anew after a power cut", () => {
   const directory = open(path, "one");
-  const backEnd = directory.open("0_0");
-  commit(backEnd, "a");
+  const backend = directory.open("0_0");
+  commit(backend, "a");
   assert.deepEqual(foundBy("two"), { header: "a", keys: "a", warnings: "" });
-  backEnd.beginRestore();
-  commit(backEnd, "b");
+  backend.beginRestore();
+  commit(backend, "b");
   assert.deepEqual(foundBy("one"), { header: "b", keys: "a,b", warnings: "" });
   for (const kernel of ["two", null]) {
     const { header, keys, warnings: told } = foundBy(kernel);
@@ -66,15 +66,15 @@ test("a restore goes on after a kill, and begins anew after a power cut", () => 
 
 test("when all is restored, everything is synced, and the file is as safe as ever", async () => {
   const directory = open(path, "one");
-  const backEnd = directory.open("0_0");
-  backEnd.beginRestore();
-  commit(backEnd, "a");
+  const backend = directory.open("0_0");
+  backend.beginRestore();
+  commit(backend, "a");
   assert.ok(isNoted());
-  backEnd.endRestore();
+  backend.endRestore();
   // The task runs already.
-  commit(backEnd, "b");
+  commit(backend, "b");
   while (isNoted()) await turn();
-  commit(backEnd, "c");
+  commit(backend, "c");
   assert.ok(!existsSync(`${path}/0_0.sqlite-journal`));
   assert.deepEqual(foundBy("two"), { header: "c", keys: "a,b,c", warnings: "" });
   directory.close();
@@ -82,10 +82,10 @@ test("when all is restored, everything is synced, and the file is as safe as eve
 
 test("a restore that is left unfinished in good order is kept", () => {
   const directory = open(path, "one");
-  const backEnd = directory.open("0_0");
-  backEnd.beginRestore();
-  commit(backEnd, "a");
-  backEnd.close();
+  const backend = directory.open("0_0");
+  backend.beginRestore();
+  commit(backend, "a");
+  backend.close();
   assert.ok(!isNoted());
   assert.deepEqual(foundBy("two"), { header: "a", keys: "a", warnings: "" });
   directory.close();
@@ -93,9 +93,9 @@ test("a restore that is left unfinished in good order is kept", () => {
 
 test("where nobody can tell a power cut from a kill, everything is synced as ever", () => {
   const directory = open(path, null);
-  const backEnd = directory.open("0_0");
-  backEnd.beginRestore();
-  commit(backEnd, "a");
+  const backend = directory.open("0_0");
+  backend.beginRestore();
+  commit(backend, "a");
   assert.ok(!isNoted());
   assert.ok(existsSync(`${path}/0_0.sqlite-wal`));
   assert.deepEqual(foundBy(null), { header: "a", keys: "a", warnings: "" });
@@ -104,15 +104,15 @@ test("where nobody can tell a power cut from a kill, everything is synced as eve
 
 test("what the kernel could not write is not taken for whole, by nobody", async () => {
   const directory = open(path, "one");
-  const backEnd = directory.open("0_0");
-  backEnd.beginRestore();
-  commit(backEnd, "a");
+  const backend = directory.open("0_0");
+  backend.beginRestore();
+  commit(backend, "a");
   const sync = mock.method(fs, "fsync", (_: number, done: (error: Error) => void) => {
     setImmediate(done, new Error("EIO"));
   });
   syncBuiltinESMExports();
   try {
-    backEnd.endRestore();
+    backend.endRestore();
     await turn();
     await turn();
     assert.equal(sync.mock.callCount(), 1);

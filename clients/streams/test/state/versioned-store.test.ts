@@ -5,9 +5,14 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { bytes, int64, text } from "../../src/index.ts";
 import type { ChangelogRecord, StoreDefinition } from "../../src/state/store-definition.ts";
-import { MemoryBackEnd } from "../../src/state/backend.ts";
+import { MemoryBackend } from "../../src/state/backend.ts";
 import { TaskState } from "../../src/state/task-state.ts";
-import { keyOfVersion, timeOfVersion, versionedStore, versionKey } from "../../src/state/versioned-store.ts";
+import {
+  keyOfVersion,
+  timeOfVersion,
+  versionedStore,
+  versionKey,
+} from "../../src/state/versioned-store.ts";
 
 function opened<S>(
   definition: StoreDefinition<S>,
@@ -15,7 +20,7 @@ function opened<S>(
 ) {
   const state = new TaskState({
     stores: [definition],
-    backEnd: new MemoryBackEnd(),
+    backend: new MemoryBackend(),
     changed: (_, record) => changed(record),
   });
   const rows = state.rowsOf(definition);

@@ -6,22 +6,28 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { Outcome } from "../../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../../protocol/src/base/outcome.ts";
 import { sqliteCodeOf, sqliteCodes } from "../../../../../protocol/src/base/sqlite.ts";
-import type { StateBackEnd, StateBatch, StoreChanges, StoredRows, StoredValue } from "../backend.ts";
-import type { KeptValue } from "../encoding.ts";
-import { bytesOf, keptBytes, keptValue, storedValue, textOf } from "../encoding.ts";
+import type {
+  StateBackend,
+  StateBatch,
+  StoreChanges,
+  StoredRows,
+  StoredValue,
+} from "../backend.ts";
+import type { CompactValue } from "../encoding.ts";
+import { bytesOf, compactBytes, compactValue, storedValue, textOf } from "../encoding.ts";
 import type { TextRange } from "../sorted-map.ts";
-import { EVERYTHING } from "../write-buffer.ts";
-import type { RestoreNote } from "./sync-mode.ts";
+import { EVERYTHING } from "../backend.ts";
+import type { RestoreMarker } from "./sync-mode.ts";
 import { SyncMode } from "./sync-mode.ts";
 
-type SqliteBackEndOptions = {
+type SqliteBackendOptions = {
   /** Left out: the file is synced while it is restored, too. */
-  readonly note?: RestoreNote;
+  readonly marker?: RestoreMarker;
   readonly idleMs?: number | undefined;
   readonly closed?: () => void;
 };
 
-export class SqliteBackEnd implements StateBackEnd {
+export class SqliteBackend implements StateBackend {
   readonly #database: DatabaseSync;
   readonly #recentBytesMax: number;
   readonly #closed: (() => void) | undefined;
@@ -34,14 +40,14 @@ export class SqliteBackEnd implements StateBackEnd {
   constructor(
     database: DatabaseSync,
     recentBytesMax: number,
-    { note, idleMs, closed }: SqliteBackEndOptions = {},
+    { marker, idleMs, closed }: SqliteBackendOptions = {},
   ) {
     this.idleMs = idleMs;
     this.#closed = closed;
     this.#database = database;
     this.#recentBytesMax = recentBytesMax;
     database.exec("PRAGMA locking_mode = EXCLUSIVE");
-    this.#syncMode = new SyncMode(database, note);
+    this.#syncMode = new SyncMode(database, marker);
     database.exec(`
       CREATE TABLE IF NOT EXISTS stores (id INTEGER PRIMARY KEY, name TEXT UNIQUE NOT NULL);
       CREATE TABLE IF NOT EXISTS header (id INTEGER PRIMARY KEY, text TEXT NOT NULL);
@@ -120,15 +126,14 @@ export class SqliteBackEnd implements StateBackEnd {
 
 function faultOf(error: unknown): Outcome<never> {
   const code = sqliteCodeOf(error);
-  const told = error instanceof Error ? error.message : String(error);
+  const message = error instanceof Error ? error.message : String(error);
   if (code === sqliteCodes.full) return failure("ENOSPC", "the disk is full");
-  if (code === sqliteCodes.corrupt) return failure("corrupt", told);
-  if (code !== undefined) return failure("EIO", told);
+  if (code === sqliteCodes.corrupt) return failure("corrupt", message);
+  if (code !== undefined) return failure("EIO", message);
   throw error;
 }
 
 // The rows of one store in its table, with those in memory that were in use lately.
-
 
 const NO_KEY = new Uint8Array(0);
 
@@ -188,9 +193,9 @@ class SqliteRows implements StoredRows {
   }
 
   /** Within a transaction. */
-  write({ goneBelow, written }: StoreChanges): void {
-    if (goneBelow === EVERYTHING) this.#deleteAll.run();
-    else if (goneBelow !== "") this.#deleteBelow.run(bytesOf(goneBelow));
+  write({ deletedBelow, written }: StoreChanges): void {
+    if (deletedBelow === EVERYTHING) this.#deleteAll.run();
+    else if (deletedBelow !== "") this.#deleteBelow.run(bytesOf(deletedBelow));
     const rows = new Map(written);
     // Neighbours lie in one page of the index.
     for (const key of [...rows.keys()].sort()) {
@@ -205,8 +210,8 @@ class SqliteRows implements StoredRows {
   }
 
   /** The transaction has ended well. */
-  written({ goneBelow, written }: StoreChanges): void {
-    if (goneBelow !== "") this.#recent.clear();
+  written({ deletedBelow, written }: StoreChanges): void {
+    if (deletedBelow !== "") this.#recent.clear();
     for (const [key, { value, timestamp }] of written) {
       if (value === null) this.#recent.delete(key);
       else this.#recent.set(key, value, timestamp);
@@ -217,11 +222,10 @@ class SqliteRows implements StoredRows {
 // Rows that were read or written lately, so that a slower store is not asked again. Two halves: what is used moves to the
 // younger one, and when that is full the older one is let go as a whole.
 
-
 class RecentRows {
   readonly #halfBytesMax: number;
-  #young = new Map<string, KeptValue>();
-  #old = new Map<string, KeptValue>();
+  #young = new Map<string, CompactValue>();
+  #old = new Map<string, CompactValue>();
   #youngBytes = 0;
 
   constructor(bytesMax: number) {
@@ -238,7 +242,7 @@ class RecentRows {
   }
 
   set(key: string, value: Uint8Array, timestamp: number): void {
-    this.#add(key, keptValue(value, timestamp));
+    this.#add(key, compactValue(value, timestamp));
   }
 
   delete(key: string): void {
@@ -252,8 +256,8 @@ class RecentRows {
     this.#youngBytes = 0;
   }
 
-  #add(key: string, kept: KeptValue): void {
-    if (!this.#young.has(key)) this.#youngBytes += keptBytes(key, kept);
+  #add(key: string, kept: CompactValue): void {
+    if (!this.#young.has(key)) this.#youngBytes += compactBytes(key, kept);
     this.#young.set(key, kept);
     if (this.#youngBytes <= this.#halfBytesMax) return;
     this.#old = this.#young;

@@ -7,9 +7,9 @@ import { loadSqlite, sqliteCodeOf, sqliteCodes } from "../../../../../protocol/s
 import { wallMs } from "../../../../../protocol/src/base/timers.ts";
 import { StreamsError } from "../../streams-error.ts";
 import type { StateDirectory } from "../backend.ts";
-import type { KernelAt } from "./sync-mode.ts";
-import { NOTE_SUFFIX, RestoreNote } from "./sync-mode.ts";
-import { SqliteBackEnd } from "./sqlite-backend.ts";
+import type { BootIdAt } from "./sync-mode.ts";
+import { MARKER_SUFFIX, RestoreMarker } from "./sync-mode.ts";
+import { SqliteBackend } from "./sqlite-backend.ts";
 
 const OWNER_FILE = "application.sqlite";
 const SUFFIX = ".sqlite";
@@ -21,9 +21,9 @@ export type StateDirectoryOptions = {
   /** Rows of each store that are kept in memory beside those that wait for a commit. */
   readonly recentBytesMax?: number;
   /** A file was damaged, and is begun anew. */
-  readonly warn?: (sentence: string) => void;
+  readonly warn?: (message: string) => void;
   /** Left out: nobody can tell. */
-  readonly kernelAt?: KernelAt;
+  readonly kernelAt?: BootIdAt;
 };
 
 /** An application has kept its state there. */
@@ -57,7 +57,7 @@ class DiskStateDirectory implements StateDirectory {
   readonly #release: () => void;
   readonly processId: string;
   readonly isShared: boolean;
-  readonly #open = new Set<SqliteBackEnd>();
+  readonly #open = new Set<SqliteBackend>();
 
   constructor(
     path: string,
@@ -71,45 +71,45 @@ class DiskStateDirectory implements StateDirectory {
     this.#release = release;
   }
 
-  open(taskId: string): SqliteBackEnd {
+  open(taskId: string): SqliteBackend {
     const file = this.#fileOf(taskId);
     // What was beside a file that has gone is of no use, and may do harm.
     if (!fs.existsSync(file)) this.remove(taskId);
-    const note = new RestoreNote(file, this.#options.kernelAt ?? (() => null));
-    if (note.isOfAnotherKernel) {
-      this.#beginAnew(taskId, "was being restored when the machine or its disk failed");
+    const marker = new RestoreMarker(file, this.#options.kernelAt ?? (() => null));
+    if (marker.isFromEarlierBoot) {
+      this.#wipe(taskId, "was being restored when the machine or its disk failed");
     }
     try {
-      return this.#openFile(file, note);
+      return this.#openFile(file, marker);
     } catch (error) {
       const code = sqliteCodeOf(error);
       if (code === sqliteCodes.busy) {
         throw new StreamsError(`${file} is in use: the task ${taskId} runs in another thread`);
       }
       if (code !== sqliteCodes.corrupt && code !== sqliteCodes.notADatabase) throw error;
-      this.#beginAnew(taskId, "is damaged");
-      return this.#openFile(file, note);
+      this.#wipe(taskId, "is damaged");
+      return this.#openFile(file, marker);
     }
   }
 
-  #beginAnew(taskId: string, trouble: string): void {
+  #wipe(taskId: string, problem: string): void {
     this.#options.warn?.(
-      `${this.#fileOf(taskId)} ${trouble}: it is removed, and the stores of the task ${taskId} are restored from their changelogs`,
+      `${this.#fileOf(taskId)} ${problem}: it is removed, and the stores of the task ${taskId} are restored from their changelogs`,
     );
     this.remove(taskId);
   }
 
-  #openFile(file: string, note: RestoreNote): SqliteBackEnd {
+  #openFile(file: string, marker: RestoreMarker): SqliteBackend {
     const idleMs = idleMsOf(file);
     const database = openDatabase(file);
     try {
       const { recentBytesMax = DEFAULT_RECENT_BYTES_MAX } = this.#options;
-      const closed = (): boolean => this.#open.delete(backEnd);
-      const backEnd: SqliteBackEnd = new SqliteBackEnd(database, recentBytesMax, {
-        ...{ note, idleMs, closed },
+      const closed = (): boolean => this.#open.delete(backend);
+      const backend: SqliteBackend = new SqliteBackend(database, recentBytesMax, {
+        ...{ marker, idleMs, closed },
       });
-      this.#open.add(backEnd);
-      return backEnd;
+      this.#open.add(backend);
+      return backend;
     } catch (error) {
       database.close();
       throw error;
@@ -123,14 +123,14 @@ class DiskStateDirectory implements StateDirectory {
 
   remove(taskId: string): void {
     // The note goes last: without it, what is left would be taken for whole.
-    for (const suffix of ["", "-wal", "-shm", "-journal", NOTE_SUFFIX]) {
+    for (const suffix of ["", "-wal", "-shm", "-journal", MARKER_SUFFIX]) {
       fs.rmSync(`${this.#fileOf(taskId)}${suffix}`, { force: true });
     }
   }
 
   close(): void {
     // A task that could not begin has left its own open.
-    for (const backEnd of this.#open) backEnd.close();
+    for (const backend of this.#open) backend.close();
     this.#release();
   }
 

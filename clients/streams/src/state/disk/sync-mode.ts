@@ -21,31 +21,31 @@ const UNSYNCED = `
 
 export class SyncMode {
   readonly #database: DatabaseSync;
-  readonly #note: RestoreNote | undefined;
+  readonly #marker: RestoreMarker | undefined;
   /** Closed after the database: the first descriptor of a file that is closed takes all locks with it. */
   #descriptor: number | undefined;
   #isUnsynced = false;
   #isEnding = false;
   #isSyncing = false;
-  #isSpoilt = false;
+  #hasSyncFailed = false;
   #commits = 0;
 
   /** Without a note everything is synced. Throws where the file is damaged. */
-  constructor(database: DatabaseSync, note: RestoreNote | undefined) {
+  constructor(database: DatabaseSync, marker: RestoreMarker | undefined) {
     this.#database = database;
-    this.#note = note;
-    this.#isUnsynced = note?.isThere === true;
+    this.#marker = marker;
+    this.#isUnsynced = marker?.exists === true;
     database.exec(this.#isUnsynced ? UNSYNCED : SYNCED);
     // A restore whose process was killed goes on.
-    if (note !== undefined && this.#isUnsynced) this.#descriptor = fs.openSync(note.file, "r");
+    if (marker !== undefined && this.#isUnsynced) this.#descriptor = fs.openSync(marker.file, "r");
   }
 
   /** Much is going to be written. */
   relax(): void {
     this.#isEnding = false;
-    if (this.#isUnsynced || this.#note === undefined) return;
-    this.#descriptor ??= fs.openSync(this.#note.file, "r");
-    if (!this.#note.write()) return;
+    if (this.#isUnsynced || this.#marker === undefined) return;
+    this.#descriptor ??= fs.openSync(this.#marker.file, "r");
+    if (!this.#marker.write()) return;
     this.#isUnsynced = true;
     try {
       this.#database.exec(UNSYNCED);
@@ -57,35 +57,35 @@ export class SyncMode {
   committed(): void {
     if (!this.#isUnsynced) return;
     this.#commits += 1;
-    if (this.#commits % COMMITS_PER_SYNC === 0) this.#syncBeside();
+    if (this.#commits % COMMITS_PER_SYNC === 0) this.#syncInBackground();
   }
 
   /** As soon as everything is on disk; nobody waits for that. */
   tighten(): void {
     if (!this.#isUnsynced || this.#isEnding) return;
     this.#isEnding = true;
-    this.#syncBeside();
+    this.#syncInBackground();
   }
 
-  #syncBeside(): void {
+  #syncInBackground(): void {
     const descriptor = this.#descriptor;
     if (this.#isSyncing || descriptor === undefined) return;
     this.#isSyncing = true;
     const isLast = this.#isEnding;
     fs.fsync(descriptor, (error) => {
       this.#isSyncing = false;
-      if (error !== null) this.#spoil();
+      if (error !== null) this.#invalidate();
       if (this.#descriptor === undefined) fs.closeSync(descriptor);
       else if (isLast && this.#isEnding) this.#syncAll();
-      else if (this.#isEnding) this.#syncBeside();
+      else if (this.#isEnding) this.#syncInBackground();
     });
   }
 
   /** A failure leaves the note, and so a file that is restored again after a power cut. */
   #syncAll(): void {
-    const note = this.#note;
-    if (!this.#isUnsynced || this.#isSpoilt || this.#descriptor === undefined) return;
-    if (note === undefined) return;
+    const marker = this.#marker;
+    if (!this.#isUnsynced || this.#hasSyncFailed || this.#descriptor === undefined) return;
+    if (marker === undefined) return;
     try {
       // The first for a log that may be left: what is in it must be in the file, and nowhere else.
       this.#database.exec(`${UNSYNCED} ${SYNCED}`);
@@ -94,19 +94,19 @@ export class SyncMode {
     }
     try {
       // Emptied, but that may not be on disk: it would be taken for what a crash has left.
-      fs.rmSync(`${note.file}-journal`, { force: true });
+      fs.rmSync(`${marker.file}-journal`, { force: true });
       fs.fsyncSync(this.#descriptor);
-      note.remove();
+      marker.remove();
       this.#isUnsynced = false;
     } catch {
-      this.#spoil();
+      this.#invalidate();
     }
   }
 
-  #spoil(): void {
-    this.#isSpoilt = true;
+  #invalidate(): void {
+    this.#hasSyncFailed = true;
     try {
-      this.#note?.spoil();
+      this.#marker?.invalidate();
     } catch {
       // The disk takes nothing any more.
     }
@@ -125,31 +125,30 @@ export class SyncMode {
 // A note beside a task's file: the file is written without waiting for the disk, since all of it can be restored again. After
 // a power cut such a file may lack writes anywhere, and still look whole. After a kill the kernel has all that was written.
 
-
 /** Which run of the kernel holds what is not synced there; null: nobody can tell. */
-export type KernelAt = (path: string) => string | null;
+export type BootIdAt = (path: string) => string | null;
 
-export const NOTE_SUFFIX = "-restoring";
+export const MARKER_SUFFIX = "-restoring";
 
-export class RestoreNote {
+export class RestoreMarker {
   /** Of the task. */
   readonly file: string;
   readonly #path: string;
-  readonly #kernelAt: KernelAt;
+  readonly #kernelAt: BootIdAt;
 
-  constructor(file: string, kernelAt: KernelAt) {
+  constructor(file: string, kernelAt: BootIdAt) {
     this.file = file;
-    this.#path = `${file}${NOTE_SUFFIX}`;
+    this.#path = `${file}${MARKER_SUFFIX}`;
     this.#kernelAt = kernelAt;
   }
 
-  get isThere(): boolean {
+  get exists(): boolean {
     return fs.existsSync(this.#path);
   }
 
   /** The file, which is there, may lack what that kernel had not written yet. */
-  get isOfAnotherKernel(): boolean {
-    if (!this.isThere) return false;
+  get isFromEarlierBoot(): boolean {
+    if (!this.exists) return false;
     const noted = fs.readFileSync(this.#path, "latin1");
     return noted !== this.#kernelAt(this.file);
   }
@@ -177,7 +176,7 @@ export class RestoreNote {
   }
 
   /** The kernel could not write some of the file, and has forgotten it. */
-  spoil(): void {
+  invalidate(): void {
     fs.writeFileSync(this.#path, "not on disk", { flush: true });
   }
 

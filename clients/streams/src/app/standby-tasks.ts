@@ -2,25 +2,25 @@
 // little left to read.
 
 import type { TaskState } from "../state/task-state.ts";
-import type { LogReader } from "./log-reader.ts";
+import type { ChangelogReader } from "./changelog-reader.ts";
 import type { Metric } from "./metrics.ts";
 import { storeMetrics } from "./metrics.ts";
-import { stateSumOf, StoreReading } from "./store-reading.ts";
+import { stateSumOf, StateUpdater } from "./state-updater.ts";
 import type { TaskPlans } from "./task-plan.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 
 export type StandbyEvents = {
-  warn(sentence: string): void;
+  warn(message: string): void;
   /** A task that is to come here can come. */
   warm(): void;
 };
 
-type Standby = { readonly state: TaskState; readonly reading: StoreReading };
+type Standby = { readonly state: TaskState; readonly updater: StateUpdater };
 
-export class Standbys {
+export class StandbyTasks {
   readonly #plans: TaskPlans;
-  readonly #world: TaskWorld;
-  readonly #reader: LogReader;
+  readonly #services: TaskServices;
+  readonly #reader: ChangelogReader;
   readonly #events: StandbyEvents;
   readonly #following = new Map<string, Standby>();
   #wanted: readonly string[] = [];
@@ -28,9 +28,14 @@ export class Standbys {
   /** They are to run here as soon as their state is here. */
   #warmups = new Set<string>();
 
-  constructor(plans: TaskPlans, world: TaskWorld, reader: LogReader, events: StandbyEvents) {
+  constructor(
+    plans: TaskPlans,
+    services: TaskServices,
+    reader: ChangelogReader,
+    events: StandbyEvents,
+  ) {
     this.#plans = plans;
-    this.#world = world;
+    this.#services = services;
     this.#reader = reader;
     this.#events = events;
   }
@@ -67,13 +72,13 @@ export class Standbys {
     for (const id of this.#wanted) {
       const plan = this.#plans.named(id);
       if (plan === undefined || this.#following.has(id) || isRunning(id)) continue;
-      const state = this.#world.openState(plan, () => {});
-      const reading = new StoreReading(plan, state, this.#world, this.#reader);
-      this.#following.set(id, { state, reading });
-      const isThere = (): void => {
+      const state = this.#services.openState(plan, () => {});
+      const updater = new StateUpdater(plan, state, this.#services, this.#reader);
+      this.#following.set(id, { state, updater });
+      const caughtUp = (): void => {
         if (this.#warmups.delete(id)) this.#events.warm();
       };
-      reading.follow(isThere, (reason) => {
+      updater.follow(caughtUp, (reason) => {
         this.#events.warn(`the task ${id} has no standby here any more: ${String(reason)}`);
         this.release(id);
       });
@@ -85,7 +90,7 @@ export class Standbys {
     const standby = this.#following.get(id);
     if (standby === undefined) return;
     this.#following.delete(id);
-    standby.reading.stop();
+    standby.updater.stop();
     standby.state.close();
   }
 

@@ -5,18 +5,18 @@ import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
 import type { ChangelogRecord } from "../state/store-definition.ts";
 import type { TaskState } from "../state/task-state.ts";
-import type { TaskSurroundings } from "../task/surroundings.ts";
+import type { TaskEnvironment } from "../task/environment.ts";
 import type { Topology } from "../topology/topology.ts";
-import type { LiveTask } from "./active-task.ts";
-import type { LogReader } from "./log-reader.ts";
-import type { RecordSender } from "./record-collector.ts";
+import type { ActiveTask } from "./active-task.ts";
+import type { ChangelogReader } from "./changelog-reader.ts";
+import type { RecordCollector } from "./record-collector.ts";
 import type { TaskPlan, TaskPlans } from "./task-plan.ts";
 
-export type TaskWorld = {
+export type TaskServices = {
   readonly topology: Topology;
   readonly applicationId: string;
-  readonly sender: RecordSender;
-  readonly changelogs: LogReader;
+  readonly collector: RecordCollector;
+  readonly changelogs: ChangelogReader;
   readonly bufferedRecordsMax: number;
   readonly maxTaskIdleMs: number;
   /** Time goes on with the clock when a task gets nothing for so long; Infinity: never. */
@@ -33,11 +33,11 @@ export type TaskWorld = {
     done: (outcome: Outcome<ReadonlyMap<string, OffsetToCommit>>) => void,
   ): void;
   later(delayMs: number, run: () => void): void;
-  warn(sentence: string): void;
+  warn(message: string): void;
   /** `changed` hears of every row that is put. */
   openState(plan: TaskPlan, changed: (store: string, record: ChangelogRecord) => void): TaskState;
   /** As the topics are now. */
   plansNow(): TaskPlans;
   topicIdOf(topic: string): string | undefined;
-  surroundingsOf(task: LiveTask, state: TaskState): TaskSurroundings;
+  environmentOf(task: ActiveTask, state: TaskState): TaskEnvironment;
 };

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Application, ApplicationEvents } from "../../src/app/application.ts";
-import { LastingApplication } from "../../src/app/lasting-application.ts";
+import { RestartingApplication } from "../../src/app/restarting-application.ts";
 import type { ErrorPolicy } from "../../src/app/settings.ts";
 
 /** With an application that does nothing, and a clock that stands still. */
@@ -25,7 +25,7 @@ function lasting(policy: ErrorPolicy) {
     return nothing as unknown as Application;
   };
   const events = { running() {}, warn() {}, failed: (reason: unknown) => failures.push(reason) };
-  const application = new LastingApplication(make, policy, clock, events);
+  const application = new RestartingApplication(make, policy, clock, events);
   return { application, timers, made, failures };
 }
 

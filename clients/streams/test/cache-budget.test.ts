@@ -3,21 +3,22 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../../src/base/prng.ts";
-import { Room } from "../src/cache-room.ts";
-import type { HeldValue } from "../src/state/key-value-store.ts";
-import { HeldValues } from "../src/state/key-value-store.ts";
-import { CachedUpdates } from "../src/task/cached-updates.ts";
+import { CacheBudget } from "../src/state/cache-budget.ts";
+import type { CachedValue } from "../src/state/key-value-store.ts";
+import { ValueCache } from "../src/state/key-value-store.ts";
+import { RowCounts } from "../src/state/store-definition.ts";
+import { RecordCache } from "../src/task/record-cache.ts";
 
 describe("caches in a room", () => {
   it("keep values that are written, however often old ones make room", () => {
     const prng = new Prng(1, "held values");
-    const room = new Room(150_000);
+    const room = new CacheBudget(150_000);
     const all = new Map<number, number>();
     const stores = Array.from({ length: 2 }, () => {
       const rows = new Map<number, number | null>();
-      const counts = { gets: 0, puts: 0 };
-      const write = (held: HeldValue<number, number>) => rows.set(held.key, held.value);
-      const held = new HeldValues(room, counts, write);
+      const counts = new RowCounts();
+      const write = (held: CachedValue<number, number>) => rows.set(held.key, held.value);
+      const held = new ValueCache(room, counts, write);
       return { rows, held };
     });
     for (let turn = 0; turn < 50_000; turn++) {
@@ -37,8 +38,8 @@ describe("caches in a room", () => {
 
   it("send on the results that were updated longest ago, and then the rest", () => {
     const sent: string[] = [];
-    const room = new Room(8 * 100);
-    const updates = new CachedUpdates<string, number>(({ key, value }) => {
+    const room = new CacheBudget(8 * 100);
+    const updates = new RecordCache<string, number>(({ key, value }) => {
       sent.push(`${key} ${value.oldValue} ${value.newValue}`);
     }, room);
     const update = (key: string, oldValue: number | null, newValue: number): void => {
@@ -58,7 +59,7 @@ describe("caches in a room", () => {
 
   it("hold fewer values when those are large", () => {
     let sent = 0;
-    const updates = new CachedUpdates<number, string>(() => (sent += 1), new Room(100_000));
+    const updates = new RecordCache<number, string>(() => (sent += 1), new CacheBudget(100_000));
     const value = { oldValue: null, newValue: "a".repeat(10_000) };
     for (let key = 0; key < 20; key++) updates.forward({ key, value, timestamp: 0, headers: [] });
     assert.ok(sent >= 10, `${sent} have made room`);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Gofka } from "../../../../src/library/index.ts";
-import { LogReader } from "../../src/app/log-reader.ts";
+import { ChangelogReader } from "../../src/app/changelog-reader.ts";
 import { Bench } from "./bench.ts";
 
 let node: Gofka;
@@ -20,7 +20,7 @@ after(async () => {
 test("a reader has caught up when the transactions have ended that were open", async () => {
   const topic = await bench.topic(1);
   await bench.write(topic, [{ value: "first" }]);
-  const reader = new LogReader(bench.client.cluster, { readCommitted: true });
+  const reader = new ChangelogReader(bench.client.cluster, { readCommitted: true });
   const producer = bench.client.transactionalProducer({ transactionalId: "slow" });
   const read: string[] = [];
   let isCaughtUp = false;
@@ -59,7 +59,7 @@ test("a log of many fetches is read in order, and on from where somebody has sto
     topic,
     Array.from({ length: 40 }, () => ({ value })),
   );
-  const reader = new LogReader(bench.client.cluster, { readCommitted: false });
+  const reader = new ChangelogReader(bench.client.cluster, { readCommitted: false });
   const offsets: number[] = [];
   const readFrom = (from: number, max: number): Promise<void> => {
     const { promise, resolve, reject } = Promise.withResolvers<void>();

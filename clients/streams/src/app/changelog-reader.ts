@@ -23,22 +23,22 @@ import type { TopicPartition } from "../../../node/src/group/topic-partition.ts"
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { StreamsError } from "../streams-error.ts";
 
-export type LogEvents = {
+export type ChangelogEvents = {
   /** Where the log begins and ends; answers where to read on. It may throw. */
   found(startOffset: number, endOffset: number): number;
   records(records: readonly FetchedRecord[], nextOffset: number): void;
   /** All has been read that was there when reading began. */
   caughtUp(): void;
   /** Some of what was read is not in the log any more: what came of it has to go, before `found` is asked again. */
-  cut?(): void;
+  truncated?(): void;
   failed(reason: unknown): void;
 };
 
 /** `until`: nothing from there on is read; left out: all is. */
-export type LogPlace = TopicPartition & { readonly until?: number };
+export type ChangelogRange = TopicPartition & { readonly until?: number };
 
-type Reading = Required<LogPlace> & {
-  readonly events: LogEvents;
+type Cursor = Required<ChangelogRange> & {
+  readonly events: ChangelogEvents;
   endOffset: number;
   isCaughtUp: boolean;
   /** Behind what was handed on. */
@@ -49,7 +49,7 @@ type Reading = Required<LogPlace> & {
 
 /** Whole batches, and where the log goes on behind them. */
 type Chunk = {
-  readonly reading: Reading;
+  readonly cursor: Cursor;
   readonly fetched: Fetched;
   readonly nextOffset: number;
   readonly damaged: boolean;
@@ -62,79 +62,87 @@ const PIECE_BYTES = 65_536;
 const EARLIEST = -2;
 const LATEST = -1;
 
-export class LogReader {
+export class ChangelogReader {
   readonly #cluster: Cluster;
   readonly #admin: Admin;
   readonly #fetcher: Fetcher;
-  readonly #readings = new Map<string, Reading>();
+  readonly #cursors = new Map<string, Cursor>();
   /** What was fetched, while the next is on its way. */
-  #waiting: Chunk[] = [];
+  #prefetched: Chunk[] = [];
 
   constructor(cluster: Cluster, { readCommitted }: { readonly readCommitted: boolean }) {
     this.#cluster = cluster;
     this.#admin = new Admin(cluster);
     const options = { readCommitted, maxBytes: FETCHED_BYTES_MAX };
     this.#fetcher = new Fetcher(cluster, options, (fetched) => this.#take(fetched), {
-      lastEpochOf: (topic, partition) => this.#readingOf(topic, partition)?.leaderEpoch ?? -1,
-      cut: (topic, partition, end) => this.#cut(this.#readingOf(topic, partition), end),
+      lastEpochOf: (topic, partition) => this.#cursorOf(topic, partition)?.leaderEpoch ?? -1,
+      cut: (topic, partition, end) => this.#truncated(this.#cursorOf(topic, partition), end),
     });
   }
 
   /** Returns what ends it. */
-  read({ topic, partition, until = Infinity }: LogPlace, events: LogEvents): () => void {
+  read(
+    { topic, partition, until = Infinity }: ChangelogRange,
+    events: ChangelogEvents,
+  ): () => void {
     const place = { topic, partition, until };
     const beginning = { endOffset: 0, isCaughtUp: false, nextOffset: 0, leaderEpoch: -1 };
-    const reading: Reading = { ...place, events, ...beginning };
-    const key = keyOf(reading);
-    this.#readings.set(key, reading);
-    this.#begin(reading);
+    const cursor: Cursor = { ...place, events, ...beginning };
+    const key = keyOf(cursor);
+    this.#cursors.set(key, cursor);
+    this.#start(cursor);
     return () => {
-      if (this.#readings.get(key) !== reading) return;
-      this.#readings.delete(key);
+      if (this.#cursors.get(key) !== cursor) return;
+      this.#cursors.delete(key);
       this.#fetcher.unassign(topic, partition);
     };
   }
 
   close(): void {
-    this.#waiting = [];
-    this.#readings.clear();
+    this.#prefetched = [];
+    this.#cursors.clear();
     this.#fetcher.close();
   }
 
-  #isWanted(reading: Reading): boolean {
-    return this.#readings.get(keyOf(reading)) === reading && !this.#cluster.isClosed;
+  #isWanted(cursor: Cursor): boolean {
+    return this.#cursors.get(keyOf(cursor)) === cursor && !this.#cluster.isClosed;
   }
 
-  #readingOf(topic: string, partition: number): Reading | undefined {
-    return this.#readings.get(keyOf({ topic, partition }));
+  #cursorOf(topic: string, partition: number): Cursor | undefined {
+    return this.#cursors.get(keyOf({ topic, partition }));
   }
 
-  #begin(reading: Reading): void {
-    reading.leaderEpoch = -1;
-    this.#ask(reading, LATEST, 1, (endOffset) => {
-      this.#ask(reading, EARLIEST, 1, (startOffset) => {
-        this.#attempt(reading, () => {
-          reading.endOffset = Math.min(endOffset, reading.until);
-          const from = reading.events.found(startOffset, endOffset);
-          reading.nextOffset = from;
-          this.#maybeCaughtUp(reading, from);
-          if (!this.#isWanted(reading)) return;
-          this.#fetcher.assign(reading.topic, reading.partition, from);
+  #start(cursor: Cursor): void {
+    cursor.leaderEpoch = -1;
+    this.#listOffset(cursor, LATEST, 1, (endOffset) => {
+      this.#listOffset(cursor, EARLIEST, 1, (startOffset) => {
+        this.#attempt(cursor, () => {
+          cursor.endOffset = Math.min(endOffset, cursor.until);
+          const from = cursor.events.found(startOffset, endOffset);
+          cursor.nextOffset = from;
+          this.#maybeCaughtUp(cursor, from);
+          if (!this.#isWanted(cursor)) return;
+          this.#fetcher.assign(cursor.topic, cursor.partition, from);
         });
       });
     });
   }
 
   /** Until there is an answer. */
-  #ask(reading: Reading, timestamp: number, attempt: number, done: (offset: number) => void): void {
-    const { topic, partition } = reading;
+  #listOffset(
+    cursor: Cursor,
+    timestamp: number,
+    attempt: number,
+    done: (offset: number) => void,
+  ): void {
+    const { topic, partition } = cursor;
     this.#admin.listOffset(topic, partition, timestamp, (outcome) => {
-      if (!this.#isWanted(reading)) return;
+      if (!this.#isWanted(cursor)) return;
       if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE)
         return done(outcome.value.offset);
       this.#cluster.refresh([topic], () => {
         this.#cluster.backOff(attempt, () => {
-          if (this.#isWanted(reading)) this.#ask(reading, timestamp, attempt + 1, done);
+          if (this.#isWanted(cursor)) this.#listOffset(cursor, timestamp, attempt + 1, done);
         });
       });
     });
@@ -142,103 +150,102 @@ export class LogReader {
 
   /** Where to go on. */
   #take(fetched: Fetched): number | undefined {
-    this.#takeWaiting();
+    this.#deliverPrefetched();
     const { topic, index, fetchOffset, errorCode } = fetched;
-    const reading = this.#readingOf(topic, index);
-    if (reading === undefined) return undefined;
-    if (errorCode !== ErrorCode.NONE) return this.#takeError(reading, fetched);
+    const cursor = this.#cursorOf(topic, index);
+    if (cursor === undefined) return undefined;
+    if (errorCode !== ErrorCode.NONE) return this.#takeError(cursor, fetched);
     const { nextOffset, damaged, leaderEpoch } = checkFetched(fetched.records, fetchOffset);
-    if (leaderEpoch >= 0) reading.leaderEpoch = leaderEpoch;
-    const chunk = { reading, fetched, nextOffset, damaged };
-    if (nextOffset < reading.endOffset && !damaged) {
+    if (leaderEpoch >= 0) cursor.leaderEpoch = leaderEpoch;
+    const chunk = { cursor, fetched, nextOffset, damaged };
+    if (nextOffset < cursor.endOffset && !damaged) {
       // The broker has more already: it is asked first, and answers while this is worked on.
-      this.#waiting.push(chunk);
-      if (this.#waiting.length === 1) this.#cluster.ports.clock.soon(() => this.#takeWaiting());
+      this.#prefetched.push(chunk);
+      if (this.#prefetched.length === 1)
+        this.#cluster.ports.clock.soon(() => this.#deliverPrefetched());
       return nextOffset;
     }
-    this.#hand(chunk);
-    return this.#isWanted(reading) && nextOffset < reading.until ? nextOffset : undefined;
+    this.#deliver(chunk);
+    return this.#isWanted(cursor) && nextOffset < cursor.until ? nextOffset : undefined;
   }
 
-  #takeWaiting(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const chunk of waiting) if (this.#isWanted(chunk.reading)) this.#hand(chunk);
+  #deliverPrefetched(): void {
+    const waiting = this.#prefetched;
+    this.#prefetched = [];
+    for (const chunk of waiting) if (this.#isWanted(chunk.cursor)) this.#deliver(chunk);
   }
 
-  #hand({ reading, fetched, damaged }: Chunk): void {
+  #deliver({ cursor, fetched, damaged }: Chunk): void {
     const aborted = new AbortedTransactions(fetched.aborted);
     let nextOffset = fetched.fetchOffset;
-    this.#attempt(reading, () => {
+    this.#attempt(cursor, () => {
       for (const piece of piecesOf(inItsOwnBuffer(fetched.records))) {
         const read = readFetched(piece, nextOffset, aborted, !damaged);
         ({ nextOffset } = read);
-        const { until, events } = reading;
+        const { until, events } = cursor;
         const isBeyond = nextOffset > until;
         const records = isBeyond
           ? read.records.filter(({ offset }) => offset < until)
           : read.records;
-        reading.nextOffset = nextOffset;
+        cursor.nextOffset = nextOffset;
         events.records(records, Math.min(nextOffset, until));
         if (read.damaged) {
-          throw new StreamsError(
-            `${keyOf(reading)} cannot be read at ${nextOffset}: it is damaged`,
-          );
+          throw new StreamsError(`${keyOf(cursor)} cannot be read at ${nextOffset}: it is damaged`);
         }
-        if (!this.#isWanted(reading)) break;
+        if (!this.#isWanted(cursor)) break;
       }
-      this.#maybeCaughtUp(reading, nextOffset);
+      this.#maybeCaughtUp(cursor, nextOffset);
     });
   }
 
   /** A new leader's log leaves what was fetched at `end`; undefined: nobody knows where. */
-  #cut(reading: Reading | undefined, end: LogEnd | undefined): void {
-    if (reading === undefined) return;
-    this.#waiting = this.#waiting.filter((chunk) => chunk.reading !== reading);
-    const { topic, partition, nextOffset } = reading;
+  #truncated(cursor: Cursor | undefined, end: LogEnd | undefined): void {
+    if (cursor === undefined) return;
+    this.#prefetched = this.#prefetched.filter((chunk) => chunk.cursor !== cursor);
+    const { topic, partition, nextOffset } = cursor;
     // What was fetched ahead is fetched again: nobody has seen it.
     if (end !== undefined && nextOffset <= end.offset) {
-      reading.leaderEpoch = -1;
+      cursor.leaderEpoch = -1;
       return this.#fetcher.assign(topic, partition, nextOffset);
     }
-    const about = `a new leader of ${keyOf(reading)} lacks records that were read up to offset ${nextOffset}`;
+    const about = `a new leader of ${keyOf(cursor)} lacks records that were read up to offset ${nextOffset}`;
     this.#cluster.options.warn?.(`${about}: the log is read anew`);
-    reading.isCaughtUp = false;
-    reading.events.cut?.();
-    this.#begin(reading);
+    cursor.isCaughtUp = false;
+    cursor.events.truncated?.();
+    this.#start(cursor);
   }
 
-  #takeError(reading: Reading, { errorCode, fetchOffset }: Fetched): number | undefined {
+  #takeError(cursor: Cursor, { errorCode, fetchOffset }: Fetched): number | undefined {
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       // Records were deleted, or a leader has lost some: whoever reads it decides anew.
-      reading.isCaughtUp = false;
-      this.#begin(reading);
+      cursor.isCaughtUp = false;
+      this.#start(cursor);
       return undefined;
     }
     const { name, retriable } = describeError(errorCode);
     if (retriable) return fetchOffset;
-    this.#end(reading, new StreamsError(`${keyOf(reading)} cannot be read: ${name}`));
+    this.#end(cursor, new StreamsError(`${keyOf(cursor)} cannot be read: ${name}`));
     return undefined;
   }
 
-  #maybeCaughtUp(reading: Reading, nextOffset: number): void {
-    if (reading.isCaughtUp || nextOffset < reading.endOffset) return;
-    reading.isCaughtUp = true;
-    reading.events.caughtUp();
+  #maybeCaughtUp(cursor: Cursor, nextOffset: number): void {
+    if (cursor.isCaughtUp || nextOffset < cursor.endOffset) return;
+    cursor.isCaughtUp = true;
+    cursor.events.caughtUp();
   }
 
-  #attempt(reading: Reading, run: () => void): void {
+  #attempt(cursor: Cursor, run: () => void): void {
     try {
       run();
     } catch (reason) {
-      this.#end(reading, reason);
+      this.#end(cursor, reason);
     }
   }
 
-  #end(reading: Reading, reason: unknown): void {
-    this.#readings.delete(keyOf(reading));
-    this.#fetcher.unassign(reading.topic, reading.partition);
-    reading.events.failed(reason);
+  #end(cursor: Cursor, reason: unknown): void {
+    this.#cursors.delete(keyOf(cursor));
+    this.#fetcher.unassign(cursor.topic, cursor.partition);
+    cursor.events.failed(reason);
   }
 }
 

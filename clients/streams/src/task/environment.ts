@@ -1,6 +1,6 @@
 // What a task is given by whoever runs it: the runtime, the test driver, or a simulated world.
 
-import type { CacheRoom } from "../cache-room.ts";
+import type { CacheBudgets } from "../state/cache-budget.ts";
 import type { RecordHeader, RecordPlace } from "../processor.ts";
 import type { Rows, StoreDefinition } from "../state/store-definition.ts";
 
@@ -40,7 +40,7 @@ export type SourceRecord = {
   readonly headers: readonly RecordHeader[];
 };
 
-export type TaskSurroundings = {
+export type TaskEnvironment = {
   readonly applicationId: string;
   readonly taskId: string;
   /** Where an earlier life of the task has ended; left out: this is the first. */
@@ -54,13 +54,13 @@ export type TaskSurroundings = {
   /** By name: those of global tables, which are filled by whoever runs the task. */
   readonly globalStores?: ReadonlyMap<string, unknown>;
   /** Results wait there for the next commit, where later ones of the same key take their place; undefined: none waits. */
-  readonly cache: CacheRoom | undefined;
+  readonly cache: CacheBudgets | undefined;
   /** Final results of windows are looked for no more often than this; left out: whenever time goes on. */
   readonly emitIntervalMs?: number;
   /** What becomes of a record that fails: `continue` drops it. */
   readonly failed: (failure: Failure) => "continue" | "fail";
   /** The record is kept in the topic of dead letters. Throws where there is none. */
-  readonly keepDeadLetter?: (failure: Failure) => void;
+  readonly sendDeadLetter?: (failure: Failure) => void;
   /** A record was not processed, for this reason. */
   readonly dropped: (reason: string, operator: string, place: RecordPlace | undefined) => void;
   /** A call of a function that takes its time has ended: `finishCalls` goes on with it. */

@@ -7,15 +7,15 @@ import type { StateDirectory } from "../state/backend.ts";
 type Clock = Cluster["ports"]["clock"];
 
 /** As Java's `state.cleanup.delay.ms`. */
-const KEPT_MS = 600_000;
-const LOOK_EVERY_MS = 60_000;
+const CLEANUP_DELAY_MS = 600_000;
+const CHECK_INTERVAL_MS = 60_000;
 
-export class LeftState {
+export class StateCleaner {
   readonly #clock: Clock;
   readonly #states: StateDirectory;
   readonly #isInUse: (task: string) => boolean;
   /** By task, when it was first seen that nobody uses it. */
-  readonly #leftAtMs = new Map<string, number>();
+  readonly #unusedSinceMs = new Map<string, number>();
   #timer: ReturnType<Clock["startTimer"]> | undefined;
 
   /** `isInUse`: the task runs here, or this process stands by for it. */
@@ -28,9 +28,9 @@ export class LeftState {
   start(): void {
     // Nobody here knows what other threads use.
     if (this.#states.isShared === true) return;
-    this.#timer = this.#clock.startTimer(LOOK_EVERY_MS, () => {
+    this.#timer = this.#clock.startTimer(CHECK_INTERVAL_MS, () => {
       try {
-        this.#look();
+        this.#clean();
       } catch {
         // What the disk does not let go of now may go later.
       }
@@ -42,18 +42,18 @@ export class LeftState {
     if (this.#timer !== undefined) this.#clock.stopTimer(this.#timer);
   }
 
-  #look(): void {
+  #clean(): void {
     const nowMs = this.#clock.monotonicMs();
     for (const task of this.#states.taskIds()) {
       if (this.#isInUse(task)) {
-        this.#leftAtMs.delete(task);
+        this.#unusedSinceMs.delete(task);
         continue;
       }
-      const leftAtMs = this.#leftAtMs.get(task) ?? nowMs;
-      this.#leftAtMs.set(task, leftAtMs);
-      if (nowMs - leftAtMs < KEPT_MS) continue;
+      const unusedSinceMs = this.#unusedSinceMs.get(task) ?? nowMs;
+      this.#unusedSinceMs.set(task, unusedSinceMs);
+      if (nowMs - unusedSinceMs < CLEANUP_DELAY_MS) continue;
       this.#states.remove(task);
-      this.#leftAtMs.delete(task);
+      this.#unusedSinceMs.delete(task);
     }
   }
 }

@@ -3,7 +3,7 @@
 
 import type { RecordPlace, StreamRecord } from "../processor.ts";
 import type { SourceNode } from "../topology/nodes.ts";
-import type { SourceRecord } from "./surroundings.ts";
+import type { SourceRecord } from "./environment.ts";
 
 export type Head = { readonly record: StreamRecord; readonly source: SourceRecord };
 
@@ -20,7 +20,7 @@ function wholeMilliseconds(time: number | Date | string): number {
   throw new TypeError(`timestampOf has to return milliseconds since 1970, not "${String(time)}"`);
 }
 
-export class PartitionQueue {
+export class RecordQueue {
   readonly topic: string;
   readonly partition: number;
   readonly node: SourceNode;

@@ -12,9 +12,9 @@ type Clock = Cluster["ports"]["clock"];
 const PAUSE_MS = 1_000;
 const PAUSE_MS_MAX = 30_000;
 /** Who has run for so long is not in a circle of errors. */
-const RAN_WELL_MS = 60_000;
+const STABLE_MS = 60_000;
 
-export class LastingApplication {
+export class RestartingApplication {
   readonly #make: (events: ApplicationEvents) => Application;
   readonly #policy: ErrorPolicy;
   readonly #clock: Clock;
@@ -22,8 +22,8 @@ export class LastingApplication {
   #application: Application;
   #isPaused = false;
   #isClosed = false;
-  #isAway = false;
-  #beganMs: number;
+  #isRestarting = false;
+  #startedMs: number;
   #pauseMs = PAUSE_MS;
   #timer: ReturnType<Clock["startTimer"]> | undefined;
 
@@ -37,7 +37,7 @@ export class LastingApplication {
     this.#policy = policy;
     this.#clock = clock;
     this.#events = events;
-    this.#beganMs = clock.monotonicMs();
+    this.#startedMs = clock.monotonicMs();
     this.#application = this.#next();
   }
 
@@ -57,30 +57,30 @@ export class LastingApplication {
     const verdict = typeof this.#policy === "string" ? this.#policy : this.#policy(error);
     // A function that only logs the error says nothing.
     if (verdict !== "restart" || this.#isClosed) return this.#events.failed(error);
-    if (this.#isAway) return;
-    this.#isAway = true;
+    if (this.#isRestarting) return;
+    this.#isRestarting = true;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - this.#beganMs > RAN_WELL_MS) this.#pauseMs = PAUSE_MS;
+    if (nowMs - this.#startedMs > STABLE_MS) this.#pauseMs = PAUSE_MS;
     this.#events.warn(`it begins anew in ${this.#pauseMs} ms, for this error: ${error.message}`);
     this.#events.running(false);
     this.#application.close(() => {
       if (this.#isClosed) return;
-      this.#timer = this.#clock.startTimer(this.#pauseMs, () => this.#beginAgain());
+      this.#timer = this.#clock.startTimer(this.#pauseMs, () => this.#restart());
       this.#pauseMs = Math.min(this.#pauseMs * 2, PAUSE_MS_MAX);
     });
   }
 
   #replace(): void {
-    if (this.#isAway) return;
-    this.#isAway = true;
+    if (this.#isRestarting) return;
+    this.#isRestarting = true;
     this.#events.running(false);
-    this.#application.close(() => this.#beginAgain());
+    this.#application.close(() => this.#restart());
   }
 
-  #beginAgain(): void {
+  #restart(): void {
     if (this.#isClosed) return;
-    this.#isAway = false;
-    this.#beganMs = this.#clock.monotonicMs();
+    this.#isRestarting = false;
+    this.#startedMs = this.#clock.monotonicMs();
     this.#application = this.#next();
     this.#application.pause(this.#isPaused);
     this.#application.start();

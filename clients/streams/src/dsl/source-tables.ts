@@ -1,13 +1,17 @@
 // Tables that are made of a topic, or of a stream.
 
 import { checkOptions } from "../check-options.ts";
+import type { OperatorContext, Processor } from "../processor.ts";
+import type { KeyValueStore } from "../state/key-value-store.ts";
+import { keyValueStore } from "../state/key-value-store.ts";
+import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Flow, Named, Plan, PlanStep } from "./plan.ts";
 import { knownSerde } from "./plan.ts";
 import { repartitioned } from "./repartition.ts";
 import type { SourceOptions } from "./streams-builder.ts";
-import { Table } from "./table.ts";
 import type { HistoryOption, StoreOption } from "./table-rows.ts";
 import { RowsOnDemand, tableStore } from "./table-rows.ts";
+import { Table } from "./table.ts";
 
 export function sourceTable<K, V>(
   plan: Plan,
@@ -28,11 +32,10 @@ export function sourceTable<K, V>(
     write: (topology) => {
       topology.addSource(source, { topics: [topic], key, value, timestampOf, offsetReset });
       rows.write(topology, name, source);
-      if (rows.store !== undefined && !hasChangelog)
-        topology.sourceChangelogs.set(storeName, topic);
+      if (rows.store !== undefined && !hasChangelog) topology.restoreFromSource(storeName, topic);
     },
   });
-  return new Table({ plan, step, key, value, isMarked: false, sources: [source] }, rows);
+  return new Table({ plan, step, key, value, needsRepartition: false, sources: [source] }, rows);
 }
 
 /** Each record as an update of the row with its key. */
@@ -44,8 +47,8 @@ export function tableOfStream<K, V>(
   const { names } = given.plan;
   const name = names.operator("KSTREAM-TOTABLE-", options.name);
   const storeName = names.store("KSTREAM-TOTABLE-", options.store);
-  const flow = given.isMarked ? repartitioned(given, { name }) : given;
-  if (!given.isMarked) given.plan.noteMerged(given.sources);
+  const flow = given.needsRepartition ? repartitioned(given, { name }) : given;
+  if (!given.needsRepartition) given.plan.noteMerged(given.sources);
   const { plan, step: before } = flow;
   const make = () =>
     tableStore(storeName, {
@@ -60,4 +63,49 @@ export function tableOfStream<K, V>(
     write: (topology) => rows.write(topology, name, before.name),
   });
   return new Table({ ...flow, step }, rows);
+}
+
+// A table that every instance has whole, so that streams can look up any row of it without being written to a topic by
+// another key before.
+
+export class GlobalTable<K, V> {
+  readonly store: StoreDefinition<KeyValueStore<K, V>>;
+
+  constructor(store: StoreDefinition<KeyValueStore<K, V>>) {
+    this.store = store;
+  }
+}
+
+export function globalTable<K, V>(
+  plan: Plan,
+  topic: string,
+  options: SourceOptions<K, V> & StoreOption,
+): GlobalTable<K, V> {
+  const { key, value, timestampOf, offsetReset } = options;
+  const storeName = plan.names.store(`${topic}-`, options.store);
+  const source = plan.names.operator("KSTREAM-SOURCE-", options.name && `${options.name}-source`);
+  const name = plan.names.operator("KTABLE-SOURCE-", options.name);
+  // The topic itself has all that is needed to restore it.
+  const store = keyValueStore(storeName, { key, value, hasChangelog: false });
+  plan.add({
+    name,
+    parents: [],
+    write: (topology) => {
+      const from = { name: source, topics: [topic], key, value, timestampOf, offsetReset };
+      topology.addGlobalStore(store, from, { name, create: () => filling(store) });
+    },
+  });
+  return new GlobalTable(store);
+}
+
+function filling<K, V>(definition: StoreDefinition<KeyValueStore<K, V>>): Processor<K, V> {
+  let store: KeyValueStore<K, V>;
+  return {
+    init(context: OperatorContext) {
+      store = context.store(definition);
+    },
+    process({ key, value, timestamp }) {
+      if (key !== null) store.put(key, value, timestamp);
+    },
+  };
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as b from "../../../../protocol/src/kafka/record-batch.ts";
-import { LogReader } from "../../src/app/log-reader.ts";
+import { ChangelogReader } from "../../src/app/changelog-reader.ts";
 import { Stage } from "../../../node/test/stage.ts";
 
 function staged() {
@@ -19,7 +19,7 @@ function staged() {
   };
   const warnings: string[] = [];
   const warn = (sentence: string): void => void warnings.push(sentence);
-  const reader = new LogReader(stage.cluster(broker, { warn }), { readCommitted: false });
+  const reader = new ChangelogReader(stage.cluster(broker, { warn }), { readCommitted: false });
   let kept: string[] = [];
   reader.read(
     { topic: "t", partition: 0 },
@@ -29,7 +29,7 @@ function staged() {
         kept.push(...records.map(({ value }) => new TextDecoder().decode(value!)));
       },
       caughtUp: () => {},
-      cut: () => (kept = []),
+      truncated: () => (kept = []),
       failed: (reason) => assert.fail(String(reason)),
     },
   );

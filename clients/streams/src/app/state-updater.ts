@@ -3,32 +3,32 @@
 
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import type { TaskState } from "../state/task-state.ts";
-import type { LogReader } from "./log-reader.ts";
-import type { Committed } from "./active-task.ts";
-import type { KeptStore, TaskInput, TaskPlan } from "./task-plan.ts";
+import type { ChangelogReader } from "./changelog-reader.ts";
+import type { CommittedOffsets } from "./active-task.ts";
+import type { RestorableStore, TaskInput, TaskPlan } from "./task-plan.ts";
 import { changelogOf } from "./task-plan.ts";
-import type { TaskWorld } from "./task-world.ts";
+import type { TaskServices } from "./task-services.ts";
 
 /** At the group's offsets, where those say how far a store may be. */
-const LOOK_AGAIN_MS = 1_000;
+const OFFSET_CHECK_MS = 1_000;
 /** On a disk that was full. */
-const SAVE_AGAIN_MS = 1_000;
+const SAVE_RETRY_MS = 1_000;
 
-type Told = { readonly caughtUp: () => void; readonly failed: (reason: unknown) => void };
+type RestoreEvents = { readonly caughtUp: () => void; readonly failed: (reason: unknown) => void };
 
-export class StoreReading {
+export class StateUpdater {
   readonly #plan: TaskPlan;
   readonly #state: TaskState;
-  readonly #world: TaskWorld;
-  readonly #reader: LogReader;
+  readonly #services: TaskServices;
+  readonly #reader: ChangelogReader;
   readonly #stops = new Set<() => void>();
   /** By store, records that are still to be read. */
   readonly #left = new Map<string, number>();
 
-  constructor(plan: TaskPlan, state: TaskState, world: TaskWorld, reader: LogReader) {
+  constructor(plan: TaskPlan, state: TaskState, services: TaskServices, reader: ChangelogReader) {
     this.#plan = plan;
     this.#state = state;
-    this.#world = world;
+    this.#services = services;
     this.#reader = reader;
   }
 
@@ -37,30 +37,34 @@ export class StoreReading {
   }
 
   /** `committed`: how far the group has come, before the ends of the changelogs are asked for. */
-  restore(committed: Committed, done: () => void, failed: (reason: unknown) => void): void {
+  restore(committed: CommittedOffsets, done: () => void, failed: (reason: unknown) => void): void {
     this.stop();
     this.#readAll(done, ({ name, input }, caughtUp) => {
-      const told = { caughtUp, failed };
-      if (input === undefined) return this.#readOnce(name, this.#changelogOf(name), Infinity, told);
+      const listener = { caughtUp, failed };
+      if (input === undefined)
+        return this.#readOnce(name, this.#changelogOf(name), Infinity, listener);
       // What comes behind it has not been processed yet.
-      this.#readOnce(name, input.topic, committed.get(keyOf(input))?.offset ?? 0, told);
+      this.#readOnce(name, input.topic, committed.get(keyOf(input))?.offset ?? 0, listener);
     });
   }
 
   /** Until it is stopped. `isThere` hears more than once that nothing is missing. */
-  follow(isThere: () => void, failed: (reason: unknown) => void): void {
-    this.#readAll(isThere, ({ name, input }, caughtUp) => {
-      const told = { caughtUp, failed };
-      if (input === undefined) this.#read(name, this.#changelogOf(name), Infinity, told);
-      else this.#followInput(name, input, told);
+  follow(onCaughtUp: () => void, failed: (reason: unknown) => void): void {
+    this.#readAll(onCaughtUp, ({ name, input }, caughtUp) => {
+      const listener = { caughtUp, failed };
+      if (input === undefined) this.#read(name, this.#changelogOf(name), Infinity, listener);
+      else this.#followInput(name, input, listener);
     });
   }
 
-  #readAll(told: () => void, read: (store: KeptStore, caughtUp: () => void) => void): void {
+  #readAll(
+    listener: () => void,
+    read: (store: RestorableStore, caughtUp: () => void) => void,
+  ): void {
     const { kept } = this.#plan;
     const done = (): void => {
       this.#state.restored();
-      told();
+      listener();
     };
     if (kept.length === 0) return done();
     const missing = new Set(kept);
@@ -73,31 +77,31 @@ export class StoreReading {
   }
 
   #changelogOf(store: string): string {
-    return changelogOf(this.#world.applicationId, store);
+    return changelogOf(this.#services.applicationId, store);
   }
 
   /** Each time only as far as the group has come by then. */
-  #followInput(store: string, input: TaskInput, { caughtUp, failed }: Told): void {
-    let isOver = false;
+  #followInput(store: string, input: TaskInput, { caughtUp, failed }: RestoreEvents): void {
+    let isStopped = false;
     this.#stops.add(() => {
-      isOver = true;
+      isStopped = true;
     });
-    const look = (): void => {
-      if (isOver) return;
-      this.#world.committed([input], (outcome) => {
-        if (isOver) return;
-        const later = (): void => this.#world.later(LOOK_AGAIN_MS, look);
+    const check = (): void => {
+      if (isStopped) return;
+      this.#services.committed([input], (outcome) => {
+        if (isStopped) return;
+        const later = (): void => this.#services.later(OFFSET_CHECK_MS, check);
         if (!outcome.ok) return later();
         const until = outcome.value.get(keyOf(input))?.offset ?? 0;
-        const isThere = (): void => {
+        const onCaughtUp = (): void => {
           caughtUp();
           later();
         };
-        if ((this.#state.nextOffsetOf(store) ?? -1) >= until) return isThere();
-        this.#readOnce(store, input.topic, until, { failed, caughtUp: isThere });
+        if ((this.#state.nextOffsetOf(store) ?? -1) >= until) return onCaughtUp();
+        this.#readOnce(store, input.topic, until, { failed, caughtUp: onCaughtUp });
       });
     };
-    look();
+    check();
   }
 
   stop(): void {
@@ -106,38 +110,38 @@ export class StoreReading {
     this.#left.clear();
   }
 
-  #readOnce(store: string, topic: string, until: number, told: Told): void {
+  #readOnce(store: string, topic: string, until: number, listener: RestoreEvents): void {
     const stop = this.#read(store, topic, until, {
-      ...told,
+      ...listener,
       caughtUp: () => {
         stop();
         this.#stops.delete(stop);
-        told.caughtUp();
+        listener.caughtUp();
       },
     });
   }
 
-  #read(store: string, topic: string, until: number, told: Told): () => void {
+  #read(store: string, topic: string, until: number, listener: RestoreEvents): () => void {
     const { partition } = this.#plan;
     let end = 0;
-    let isOver = false;
+    let isStopped = false;
     let pause = (): void => {};
-    const goOn = (): void => {
-      if (isOver) return;
+    const resume = (): void => {
+      if (isStopped) return;
       if (!this.#state.hasRoom) this.#state.save();
       if (this.#state.hasRoom) pause = this.#reader.read({ topic, partition, until }, events);
-      else this.#world.later(SAVE_AGAIN_MS, goOn);
+      else this.#services.later(SAVE_RETRY_MS, resume);
     };
     const events = {
-      ...told,
+      ...listener,
       found: (startOffset: number, endOffset: number): number => {
-        const topicId = this.#world.topicIdOf(topic);
+        const topicId = this.#services.topicIdOf(topic);
         const from = this.#state.restoreFrom(store, { startOffset, endOffset, topicId });
         end = Math.min(endOffset, until);
         this.#left.set(store, Math.max(0, end - from));
         return from;
       },
-      cut: () => this.#state.forget(store),
+      truncated: () => this.#state.forget(store),
       records: (records: readonly ReadRecord[], nextOffset: number): void => {
         const rows = records.flatMap(({ key, value, timestamp }) =>
           key === null ? [] : [{ key, value, timestamp }],
@@ -146,15 +150,15 @@ export class StoreReading {
         this.#left.set(store, Math.max(0, end - nextOffset));
         if (this.#state.hasRoom) return;
         pause();
-        this.#world.later(SAVE_AGAIN_MS, goOn);
+        this.#services.later(SAVE_RETRY_MS, resume);
       },
     };
     const stop = (): void => {
-      isOver = true;
+      isStopped = true;
       pause();
     };
     this.#stops.add(stop);
-    goOn();
+    resume();
     return stop;
   }
 }

@@ -3,17 +3,29 @@
 /** Kafka Streams counts an entry with a short key as about so many bytes. */
 const ENTRY_BYTES = 100;
 
-export class Room {
+export class CacheBudget {
   readonly #bytesMax: number;
   /** Held now, about. */
-  bytes = 0;
+  #bytes = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  add(bytes: number): void {
+    this.#bytes += bytes;
+  }
+
+  release(bytes: number): void {
+    this.#bytes -= bytes;
+  }
+
   get isOver(): boolean {
-    return this.bytes > this.#bytesMax;
+    return this.#bytes > this.#bytesMax;
   }
 }
 
@@ -24,15 +36,15 @@ export function entryBytes(value: unknown): number {
   return value instanceof Uint8Array ? ENTRY_BYTES + value.byteLength : ENTRY_BYTES;
 }
 
-export type CacheRoom = {
+export type CacheBudgets = {
   /** Results that wait for a commit. */
-  readonly results: Room;
+  readonly results: CacheBudget;
   /** Values that stores keep as they are. */
-  readonly values: Room;
+  readonly values: CacheBudget;
 };
 
 /** Undefined: there are no caches. */
-export function cacheRoom(bytesMax: number): CacheRoom | undefined {
+export function cacheBudgets(bytesMax: number): CacheBudgets | undefined {
   if (bytesMax === 0) return undefined;
-  return { results: new Room(bytesMax), values: new Room(bytesMax) };
+  return { results: new CacheBudget(bytesMax), values: new CacheBudget(bytesMax) };
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LeftState } from "../../src/app/left-state.ts";
+import { StateCleaner } from "../../src/app/state-cleaner.ts";
 import { MemoryStateDirectory } from "../../src/state/backend.ts";
 
 test("the state of a task is removed ten minutes after the task has gone, and no sooner", () => {
@@ -18,7 +18,7 @@ test("the state of a task is removed ten minutes after the task has gone, and no
   const states = new MemoryStateDirectory();
   for (const task of ["0_0", "0_1", "0_2"]) states.open(task);
   const used = new Set(["0_0", "0_1"]);
-  new LeftState(clock, states, (task) => used.has(task)).start();
+  new StateCleaner(clock, states, (task) => used.has(task)).start();
   const passMinutes = (count: number): string[] => {
     for (let minute = 0; minute < count; minute++) {
       nowMs += 60_000;
