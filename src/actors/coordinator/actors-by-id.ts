@@ -51,9 +51,9 @@ export class ActorsById<P extends Protocol, A extends ActorOfId<P>> {
   }
 
   /** There is nothing left of it, as of the `heard` requests that it has had. */
-  endIdle(id: string, heard: number): void {
+  endIdle(id: string, requestCount: number): void {
     const actor = this.#actors.get(id);
-    if (actor?.passed !== heard) return;
+    if (actor?.passed !== requestCount) return;
     this.#out.stopActor(actor.ref);
     this.#actors.delete(id);
   }

@@ -12,7 +12,7 @@ import { DraftError } from "../../../protocol/src/kafka/wire.ts";
 import type { ActorRef, Cast, Environment, Outbox } from "../../runtime/actor.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { CoordinatorRecord } from "./records.ts";
-import { tooLargeFor } from "./too-large.ts";
+import { tooLargeFor } from "./records.ts";
 
 /** Below every sensible `max.message.bytes`; a single entry may be larger. */
 const BATCH_BYTES_MAX = 512 * 1024;
@@ -204,7 +204,7 @@ export class Journal {
 }
 
 /** Whoever asked for a change knows of no size that it may have (`CoordinatorOperationExceptionHelper`). */
-export function sizeUntold(errorCode: ErrorCode): ErrorCode {
+export function hideSizeError(errorCode: ErrorCode): ErrorCode {
   return errorCode === ErrorCode.MESSAGE_TOO_LARGE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode;
 }
 

@@ -13,7 +13,7 @@ export interface PendingChange {
   toStore(): readonly CoordinatorRecord[];
   readonly onStored?: (() => void) | undefined;
   /** Makes the state what it was before. */
-  takeBack(errorCode: ErrorCode): void;
+  rollBack(errorCode: ErrorCode): void;
 }
 
 type Entry = {
@@ -25,14 +25,14 @@ type Entry = {
 
 export class PendingChanges {
   readonly #journal: Journal;
-  readonly #onTakenBack: () => void;
+  readonly #onRolledBack: () => void;
   /** In the order in which they were made. */
   readonly #entries: Entry[] = [];
 
   /** `onTakenBack` is called when all that had to be is taken back, and before anybody hears of it. */
-  constructor(journal: Journal, onTakenBack: () => void = () => {}) {
+  constructor(journal: Journal, onRolledBack: () => void = () => {}) {
     this.#journal = journal;
-    this.#onTakenBack = onTakenBack;
+    this.#onRolledBack = onRolledBack;
   }
 
   get isEmpty(): boolean {
@@ -61,19 +61,19 @@ export class PendingChanges {
 
   #settled(entry: Entry, errorCode: ErrorCode): void {
     if (entry.isVoid) return;
-    if (errorCode !== ErrorCode.NONE) return this.#takeBack(entry, errorCode);
+    if (errorCode !== ErrorCode.NONE) return this.#rollBack(entry, errorCode);
     this.#entries.splice(this.#entries.indexOf(entry), 1);
     entry.change?.onStored?.();
     entry.settle(ErrorCode.NONE);
   }
 
-  #takeBack(from: Entry, errorCode: ErrorCode): void {
+  #rollBack(from: Entry, errorCode: ErrorCode): void {
     const gone = this.#entries.splice(this.#entries.indexOf(from));
     for (const entry of gone.toReversed()) {
       entry.isVoid = true;
-      entry.change?.takeBack(errorCode);
+      entry.change?.rollBack(errorCode);
     }
-    this.#onTakenBack();
+    this.#onRolledBack();
     for (const { settle } of gone) settle(errorCode);
   }
 }

@@ -18,8 +18,8 @@ import type { ActorOfId } from "../coordinator/actors-by-id.ts";
 import { ActorsById } from "../coordinator/actors-by-id.ts";
 import type { StoredRecord } from "../coordinator/records.ts";
 import { idAfterType } from "../coordinator/replay.ts";
-import type { LoadingCasts } from "../coordinator/serving.ts";
-import { Serving } from "../coordinator/serving.ts";
+import type { LoadingCasts } from "../coordinator/loading.ts";
+import { Serving } from "../coordinator/loading.ts";
 import type {
   DeletedTopic,
   GroupProtocol,
@@ -101,7 +101,7 @@ class GroupCoordinator implements Handlers<Self> {
     }
     const { records, unreadable } = outcome.value;
     for (const [groupId, stored] of outcome.value.byId()) {
-      this.#bringToLife(groupId, stored);
+      this.#spawnGroup(groupId, stored);
       for (const { producerId } of stored) {
         if (producerId !== undefined) this.#transactions.note(producerId, groupId);
       }
@@ -182,12 +182,12 @@ class GroupCoordinator implements Handlers<Self> {
       const refused = { refused: refusal };
       return this.#out.reply(replyTo as ReplyTo<typeof refused>, refused);
     }
-    const group = this.#groups.get(args.groupId) ?? this.#bringToLife(args.groupId, []);
-    if (needTopics.has(kind)) this.#tellTopics(group, this.#topics);
+    const group = this.#groups.get(args.groupId) ?? this.#spawnGroup(args.groupId, []);
+    if (needTopics.has(kind)) this.#sendTopics(group, this.#topics);
     this.#groups.pass<K>(group, kind, args, replyTo);
   }
 
-  #bringToLife(groupId: string, records: readonly StoredRecord[]): LiveGroup {
+  #spawnGroup(groupId: string, records: readonly StoredRecord[]): LiveGroup {
     const { topicId, index } = this.#settings;
     const ref = groupRef(this.#out.self.key, groupId);
     const config = this.#configOf(groupId);
@@ -251,14 +251,14 @@ class GroupCoordinator implements Handlers<Self> {
     if (group === undefined) return;
     group.summary = summary;
     // It needs none, and a list once given stays in memory.
-    if (summary.state === "Empty") this.#tellTopics(group, noTopics);
+    if (summary.state === "Empty") this.#sendTopics(group, noTopics);
   }
 
-  onGroupIdle({ groupId, heard }: Args<"groupIdle">): void {
+  onGroupIdle({ groupId, requestCount }: Args<"groupIdle">): void {
     const group = this.#groups.get(groupId);
     if (group === undefined) return;
     group.summary = undefined;
-    this.#groups.endIdle(groupId, heard);
+    this.#groups.endIdle(groupId, requestCount);
   }
 
   // ------------------------------------------------------------ what the broker tells
@@ -295,7 +295,7 @@ class GroupCoordinator implements Handlers<Self> {
     this.#topics = topics;
   }
 
-  #tellTopics(group: LiveGroup, topics: TopicList): void {
+  #sendTopics(group: LiveGroup, topics: TopicList): void {
     if (group.topics === topics) return;
     group.topics = topics;
     this.#out.tell(group.ref, "topicsChanged", { topics });

@@ -78,5 +78,5 @@ export type GroupCoordinatorProtocol = GroupRequests & {
    * There is nothing in the group, in memory or in the log. `heard` is how many messages it had got,
    * so that one that is on its way is not lost with the group.
    */
-  groupIdle: Cast<{ readonly groupId: string; readonly heard: number }>;
+  groupIdle: Cast<{ readonly groupId: string; readonly requestCount: number }>;
 };

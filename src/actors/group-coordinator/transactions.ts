@@ -6,7 +6,7 @@ import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import type { ActorRef, Cast, Environment, ReplyTo } from "../../runtime/actor.ts";
-import { errorOfAppend, PRODUCE_VERSION, sizeUntold } from "../coordinator/journal.ts";
+import { errorOfAppend, PRODUCE_VERSION, hideSizeError } from "../coordinator/journal.ts";
 import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { TransactionMarker } from "../transaction-link/messages.ts";
 import type { GroupCoordinatorProtocol, TransactionalAppend } from "./messages.ts";
@@ -103,7 +103,7 @@ export class GroupTransactions {
     const errorCode =
       outcome.ok && codesOfTransactions.has(outcome.value.errorCode)
         ? outcome.value.errorCode
-        : sizeUntold(errorOfAppend(outcome));
+        : hideSizeError(errorOfAppend(outcome));
     const baseOffset = outcome.ok ? outcome.value.baseOffset : -1;
     if (errorCode === ErrorCode.NONE) this.note(producerId, groupId);
     this.#out.reply(replyTo, { errorCode, baseOffset });

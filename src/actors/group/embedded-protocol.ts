@@ -11,8 +11,9 @@ import {
   decodeSubscription,
 } from "../../../protocol/src/kafka/records/consumer-protocol/reading.ts";
 import { Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
+import type { TopicCatalog } from "./messages.ts";
 
-export type NamedPartitions = { readonly topic: string; readonly partitions: readonly number[] };
+type NamedPartitions = { readonly topic: string; readonly partitions: readonly number[] };
 
 /** Undefined: not in that format. */
 export function readSubscription(metadata: Uint8Array): ConsumerProtocolSubscription | undefined {
@@ -49,4 +50,19 @@ function read<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | undef
     if (error instanceof WireError) return undefined;
     throw error;
   }
+}
+
+// Partitions by the names of their topics, as the classic protocol tells them. Topics that are gone are
+// left out.
+
+export function withTopicNames(
+  assignment: Iterable<readonly [topicId: string, partitions: Iterable<number>]>,
+  topics: TopicCatalog,
+): NamedPartitions[] {
+  return [...assignment].flatMap(([topicId, partitions]) => {
+    const topic = topics.byId(topicId)?.name;
+    return topic === undefined
+      ? []
+      : [{ topic, partitions: [...partitions].sort((a, b) => a - b) }];
+  });
 }

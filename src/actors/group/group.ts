@@ -9,93 +9,67 @@
 // A change counts when it is durable, and its answer waits until then; what is not durable is seen by
 // nobody. A new start finds in the log exactly what has been answered.
 
-import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { ActorKind, Handlers, Outbox, Environment } from "../../runtime/actor.ts";
-import { Journal } from "../coordinator/journal.ts";
-import { PendingChanges } from "../coordinator/pending-changes.ts";
-import { groupCoordinatorRef } from "../group-coordinator/messages.ts";
-import { partitionRef } from "../partition/messages.ts";
-import { CONSUMER_PROTOCOL_TYPE, ClassicGroup } from "./classic/classic-group.ts";
-import { expireSessions } from "./classic/departures.ts";
-import { describeGroup } from "./classic/describe.ts";
-import { drainMembers } from "./classic/drain.ts";
-import { heartbeat } from "./classic/heartbeat.ts";
-import { joinGroup } from "./classic/join.ts";
-import { leaveGroup } from "./classic/leave.ts";
-import { completeJoin, initialJoinDue, rebalance, syncDue } from "./classic/rebalance.ts";
-import { storeDue, syncGroup } from "./classic/sync.ts";
-import { stateOf } from "./consumer/consumer-group.ts";
-import { consumerFetchError } from "./consumer/offset-fencing.ts";
+import type { ActorKind, Environment, Handlers, Outbox } from "../../runtime/actor.ts";
+import type { StoredRecord } from "../coordinator/records.ts";
+import { CONSUMER_PROTOCOL_TYPE, describeGroup } from "./classic/classic-group.ts";
+import {
+  completeJoin,
+  drainMembers,
+  expireSessions,
+  initialJoinDue,
+  rebalance,
+  restoreGroup,
+  syncDue,
+} from "./classic/rebalance.ts";
+import { heartbeat, joinGroup, leaveGroup, storeDue, syncGroup } from "./classic/requests.ts";
+import { ConsumerGroup } from "./consumer/consumer-group.ts";
 import {
   expireConsumers,
-  goOnAfterTakeBack,
-  serveDescribe,
-  serveHeartbeat,
-} from "./consumer/serve.ts";
-import {
   serveClassicHeartbeat,
   serveClassicJoin,
   serveClassicLeave,
   serveClassicSync,
-} from "./consumer/serve-classic.ts";
-import { requestMetadataRefresh } from "./consumer/subscription.ts";
+  serveDescribe,
+  serveHeartbeat,
+} from "./consumer/requests.ts";
 import type { GroupActorSettings, GroupRequests, ListedGroup } from "./messages.ts";
-import { groupKind, noTopics, placeGroup } from "./messages.ts";
-import { commitOffsets, isUnknown } from "./offsets/commit.ts";
-import { commitInTransaction, committedInTransaction } from "./offsets/commit-in-transaction.ts";
-import { fetchOffsets } from "./offsets/fetch.ts";
-import { OffsetStore } from "./offsets/offset-store.ts";
+import { groupKind, placeGroup } from "./messages.ts";
+import {
+  commitInTransaction,
+  commitOffsets,
+  committedInTransaction,
+  consumerFetchError,
+  fetchOffsets,
+} from "./offsets/commit-and-fetch.ts";
 import {
   deleteGroup,
   deleteOffsets,
   expireOffsets,
-  forgetLostTopics,
-  forgetTopics,
+  removeOffsetsOfMissingTopics,
+  removeOffsetsOfTopics,
 } from "./offsets/removal.ts";
-import { noteTopics } from "./rebalances.ts";
-import { restore } from "./restore.ts";
-import { noteReconciled, tellIfShared } from "./sharing.ts";
-import type { Args, GroupEvents, GroupSelf, GroupState, Reply } from "./state.ts";
-import { refuse } from "./state.ts";
+import { readRecord } from "./records.ts";
+import type { Args, GroupEvents, GroupSelf, Reply } from "./state.ts";
+import { GroupState } from "./state.ts";
 
 class Group implements Handlers<GroupSelf> {
   readonly #g: GroupState;
   /** Messages that the coordinator has sent. */
-  #heard = 0;
-  #told: ListedGroup | undefined;
+  #requestCount = 0;
+  /** The last summary sent to the coordinator. */
+  #reported: ListedGroup | undefined;
+  #isDraining = false;
 
   constructor(settings: GroupActorSettings, out: Outbox<GroupSelf>, environment: Environment) {
-    const { groupId, topicId, index, config, records, topics } = settings;
-    const writer = { topic: OFFSETS_TOPIC, groupId };
-    const journal = new Journal(out, environment, partitionRef(topicId, index), writer);
-    this.#g = {
-      groupId,
-      out,
-      environment,
-      coordinator: groupCoordinatorRef(topicId, index),
-      journal,
-      changes: new PendingChanges(journal, () => goOnAfterTakeBack(this.#g)),
-      classic: new ClassicGroup(),
-      consumer: undefined,
-      topics: noTopics,
-      offsets: new OffsetStore(),
-      config,
-      isStored: false,
-      isDeleting: false,
-      isDraining: false,
-      joinsToStore: new Set(),
-      sessionsDueMs: Infinity,
-      sharing: undefined,
-      rebalances: [],
-      partitionCounts: new Map(),
-    };
+    const { config, records, topics } = settings;
+    this.#g = new GroupState(settings, out, environment);
     restore(this.#g, records);
-    forgetLostTopics(this.#g, topics);
+    removeOffsetsOfMissingTopics(this.#g, topics);
     if (this.#g.classic.members.size > config.membersMax) {
       rebalance(this.#g, "too many members", undefined, null);
     }
-    this.#tellSummary();
+    this.#reportSummary();
   }
 
   // ------------------------------------------------------------ members
@@ -133,7 +107,7 @@ class Group implements Handlers<GroupSelf> {
   onConsumerHeartbeat(args: Args<"consumerHeartbeat">, replyTo: Reply<"consumerHeartbeat">): void {
     this.#serve<"consumerHeartbeat">(replyTo, () => {
       serveHeartbeat(this.#g, args, replyTo);
-      noteReconciled(this.#g, args.memberId);
+      this.#g.rebalanceLog.consumerHeartbeatHandled(args.memberId);
     });
   }
 
@@ -154,7 +128,7 @@ class Group implements Handlers<GroupSelf> {
     this.#serve<"fetchOffsets">(replyTo, () => {
       const { consumer, offsets, out } = this.#g;
       const error = consumer ? consumerFetchError(consumer, args) : ErrorCode.NONE;
-      if (error !== ErrorCode.NONE) return refuse<"fetchOffsets">(this.#g, replyTo, error);
+      if (error !== ErrorCode.NONE) return this.#g.refuse<"fetchOffsets">(replyTo, error);
       out.reply(replyTo, fetchOffsets(offsets, args));
     });
   }
@@ -168,7 +142,7 @@ class Group implements Handlers<GroupSelf> {
   onDescribeGroup(_: Args<"describeGroup">, replyTo: Reply<"describeGroup">): void {
     this.#serve<"describeGroup">(replyTo, () => {
       const { out, groupId, classic, consumer } = this.#g;
-      if (consumer === undefined && !isUnknown(this.#g)) {
+      if (consumer === undefined && !this.#g.isUnknown) {
         return out.reply(replyTo, describeGroup(classic));
       }
       const why = `Group ${groupId} ${consumer ? "is not a classic group" : "not found"}.`;
@@ -189,39 +163,36 @@ class Group implements Handlers<GroupSelf> {
 
   onRebalances(_: Args<"rebalances">, replyTo: Reply<"rebalances">): void {
     this.#serve<"rebalances">(replyTo, () =>
-      this.#g.out.reply(replyTo, { rebalances: this.#g.rebalances.toReversed() }),
+      this.#g.out.reply(replyTo, { rebalances: this.#g.rebalanceLog.newestFirst() }),
     );
   }
 
   onConfigure({ config }: GroupSelf["configure"]["args"]): void {
-    this.#g.config = config;
+    this.#g.configure(config);
   }
 
   onTopicsChanged({ topics }: GroupSelf["topicsChanged"]["args"]): void {
-    const isFirst = this.#g.topics.version < 0;
-    this.#g.topics = topics;
-    if (isFirst) noteTopics(this.#g);
-    if (this.#g.consumer !== undefined) requestMetadataRefresh(this.#g.consumer);
+    this.#g.updateTopics(topics);
   }
 
   onTopicsDeleted({ topics }: GroupSelf["topicsDeleted"]["args"]): void {
     this.#g.classic.findSubscribedTopics();
-    forgetTopics(this.#g, topics);
-    this.#turnOver();
+    removeOffsetsOfTopics(this.#g, topics);
+    this.#afterTurn();
   }
 
   onExpireOffsets(): void {
     expireOffsets(this.#g);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onTransactionEnded({ producerId, isCommit }: GroupSelf["transactionEnded"]["args"]): void {
     this.#g.offsets.endTransaction(producerId, isCommit);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onDrain(): void {
-    this.#g.isDraining = true;
+    this.#isDraining = true;
     drainMembers(this.#g);
   }
 
@@ -229,84 +200,85 @@ class Group implements Handlers<GroupSelf> {
 
   onAppended({ outcome }: GroupEvents["appended"]["args"]): void {
     this.#g.journal.appended(outcome);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onCommittedInTransaction(args: GroupEvents["committedInTransaction"]["args"]): void {
     committedInTransaction(this.#g, args);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onJournalDue(): void {
     this.#g.journal.due();
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onSessionsDue(): void {
+    this.#g.sessionTimerFired();
     const { consumer } = this.#g;
     if (consumer === undefined) expireSessions(this.#g);
     else expireConsumers(this.#g, consumer);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onInitialJoinDue(args: GroupEvents["initialJoinDue"]["args"]): void {
     initialJoinDue(this.#g, args);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onJoinDue(): void {
     completeJoin(this.#g);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onSyncDue({ generationId }: GroupEvents["syncDue"]["args"]): void {
     syncDue(this.#g, generationId);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   onStoreDue({ generationId }: GroupEvents["storeDue"]["args"]): void {
     storeDue(this.#g, generationId);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   // ------------------------------------------------------------ around every request
 
   #serve<K extends keyof GroupRequests>(replyTo: Reply<K>, request: (g: GroupState) => void): void {
-    this.#heard += 1;
-    if (this.#g.isDraining) refuse<K>(this.#g, replyTo, ErrorCode.NOT_COORDINATOR);
+    this.#requestCount += 1;
+    if (this.#isDraining) this.#g.refuse<K>(replyTo, ErrorCode.NOT_COORDINATOR);
     else if (this.#g.isDeleting) {
-      refuse<K>(this.#g, replyTo, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      this.#g.refuse<K>(replyTo, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     } else request(this.#g);
-    this.#turnOver();
+    this.#afterTurn();
   }
 
   /** Keeps the coordinator's list right, and tells it when nothing of the group is left. */
-  #turnOver(): void {
-    tellIfShared(this.#g);
+  #afterTurn(): void {
+    this.#g.rebalanceLog.reportIfFinished();
     const { out, coordinator, groupId, journal } = this.#g;
-    if (isUnknown(this.#g) && journal.isIdle) {
-      this.#told = undefined;
-      return out.tell(coordinator, "groupIdle", { groupId, heard: this.#heard });
+    if (this.#g.isUnknown && journal.isIdle) {
+      this.#reported = undefined;
+      return out.tell(coordinator, "groupIdle", { groupId, requestCount: this.#requestCount });
     }
-    this.#tellSummary();
+    this.#reportSummary();
   }
 
-  #tellSummary(): void {
+  #reportSummary(): void {
     const { out, coordinator, changes } = this.#g;
     // What is not durable is told when it is.
-    if (isUnknown(this.#g) || !changes.isEmpty) return;
+    if (this.#g.isUnknown || !changes.isEmpty) return;
     const summary = summaryOf(this.#g);
     const { state, protocolType, groupType, memberCount } = summary;
-    const told = this.#told;
+    const reported = this.#reported;
     if (
-      told?.state === state &&
-      told.protocolType === protocolType &&
-      told.groupType === groupType &&
-      told.memberCount === memberCount
+      reported?.state === state &&
+      reported.protocolType === protocolType &&
+      reported.groupType === groupType &&
+      reported.memberCount === memberCount
     ) {
       return;
     }
-    this.#told = summary;
+    this.#reported = summary;
     out.tell(coordinator, "groupChanged", summary);
   }
 }
@@ -322,11 +294,52 @@ function summaryOf({ groupId, classic, consumer }: GroupState): ListedGroup {
       }
     : {
         groupId,
-        state: stateOf(consumer),
+        state: consumer.state,
         protocolType: CONSUMER_PROTOCOL_TYPE,
         groupType: "consumer",
         memberCount: consumer.members.size,
       };
+}
+
+// A group as its records in the offsets topic tell.
+
+export function restore(g: GroupState, records: readonly StoredRecord[]): void {
+  const { groupId } = g;
+  for (const record of records) {
+    const read = readRecord(record);
+    if (!read.ok) {
+      g.out.log("error", "skipped an unreadable group record in __consumer_offsets", {
+        groupId,
+        detail: read.detail,
+      });
+      continue;
+    }
+    switch (read.value.kind) {
+      case "offset": {
+        const { topic, partition, stored } = read.value;
+        const { producerId } = record;
+        if (producerId === undefined) g.offsets.put(topic, partition, stored);
+        else g.offsets.transactions.put(producerId, { topic, partition, stored });
+        break;
+      }
+      case "groupMetadata":
+        g.markClassicStored();
+        restoreGroup(g, read.value.value);
+        break;
+      case "consumerGroup": {
+        const consumer = g.consumer ?? new ConsumerGroup(groupId);
+        consumer.applyRecord(read.value.record);
+        g.switchProtocol(g.classic, consumer);
+        break;
+      }
+      case "unknown":
+        g.out.log("warn", "skipped a group record of an unknown type in __consumer_offsets", {
+          groupId,
+          type: read.value.type,
+        });
+    }
+  }
+  if (g.consumer !== undefined) g.watchConsumers(g.consumer);
 }
 
 export const groupActor: ActorKind<GroupSelf, GroupActorSettings> = {

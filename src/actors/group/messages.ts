@@ -2,12 +2,12 @@
 // slash and the group id; it lives where its coordinator lives. Clients' requests reach it through
 // the coordinator, which passes the calls on, and are answered straight to whoever asked.
 
-import type { GroupSettings } from "../../config/group-config.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponse,
 } from "../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
+import type { GroupSettings } from "../../config/group-config.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { StoredRecord } from "../coordinator/records.ts";
@@ -186,7 +186,7 @@ export type ConsumerHeartbeatReply = Omit<ConsumerGroupHeartbeatResponse, "throt
 
 export type AssignedTopic = { readonly topicId: string; readonly partitions: readonly number[] };
 
-export type DescribedConsumer = {
+type DescribedConsumer = {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly rackId: string | null;
@@ -211,7 +211,7 @@ export type DescribedConsumerGroup = {
 
 // ------------------------------------------------------------ offsets
 
-export type CommittedPartition = {
+type CommittedPartition = {
   readonly partitionIndex: number;
   readonly offset: bigint;
   readonly leaderEpoch: number;
@@ -358,3 +358,33 @@ export type GroupSummary = {
 };
 
 export type ListedGroup = GroupSummary & { readonly memberCount: number };
+
+// The topics of the cluster as a list, and how one is found in it. The list is the same for all groups
+// of a worker and never changes: another takes its place. So is what is looked up in it, and each list is
+// indexed once.
+
+export type TopicCatalog = {
+  /** Grows with every change. */
+  readonly version: number;
+  byName(name: string): CatalogTopic | undefined;
+  byId(topicId: string): CatalogTopic | undefined;
+  names(): Iterable<string>;
+};
+
+const catalogs = new WeakMap<TopicList, TopicCatalog>();
+
+export function catalogOf(list: TopicList): TopicCatalog {
+  let catalog = catalogs.get(list);
+  if (catalog === undefined) {
+    const byName = new Map(list.topics.map((topic) => [topic.name, topic]));
+    const byId = new Map(list.topics.map((topic) => [topic.topicId, topic]));
+    catalog = {
+      version: list.version,
+      byName: (name) => byName.get(name),
+      byId: (topicId) => byId.get(topicId),
+      names: () => byName.keys(),
+    };
+    catalogs.set(list, catalog);
+  }
+  return catalog;
+}

@@ -4,8 +4,8 @@
 import type { JournalCasts } from "../../../src/actors/coordinator/journal.ts";
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
 import { PendingChanges } from "../../../src/actors/coordinator/pending-changes.ts";
-import type { LoadingCasts } from "../../../src/actors/coordinator/serving.ts";
-import { Serving } from "../../../src/actors/coordinator/serving.ts";
+import type { LoadingCasts } from "../../../src/actors/coordinator/loading.ts";
+import { Serving } from "../../../src/actors/coordinator/loading.ts";
 import type { PartitionProtocol } from "../../../src/actors/partition/messages.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
@@ -72,7 +72,7 @@ class CountingCoordinator implements Handlers<Self> {
     this.#counts.set(id, count);
     const change = {
       toStore: () => [{ key: bytes(id), value: bytes(String(count)) }],
-      takeBack: () => void this.#counts.set(id, before),
+      rollBack: () => void this.#counts.set(id, before),
     };
     this.#changes.store(change, answer);
   }

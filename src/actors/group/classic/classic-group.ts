@@ -1,3 +1,81 @@
+// A member of a classic group.
+
+import { assert } from "../../../../protocol/src/base/assert.ts";
+import { isSame } from "../../../../protocol/src/base/bytes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { GroupMetadataValue } from "../../../../protocol/src/kafka/records/group/02-group-metadata.ts";
+import type { ReplyTo } from "../../../runtime/actor.ts";
+import type { CoordinatorRecord } from "../../coordinator/records.ts";
+import { readSubscribedTopics } from "../embedded-protocol.ts";
+import type { DescribedGroup, GroupRequests, JoinProtocol } from "../messages.ts";
+import { groupMetadataRecord } from "../records.ts";
+
+export type JoinReplyTo = ReplyTo<GroupRequests["joinGroup"]["reply"]>;
+export type SyncReplyTo = ReplyTo<GroupRequests["syncGroup"]["reply"]>;
+
+/** Only `ClassicGroup` changes a member. */
+export type ClassicMember = Readonly<MutableMember>;
+
+type MutableMember = MemberDescription & {
+  assignment: Uint8Array;
+  /** True until the member's first JoinGroup has been answered. */
+  isNew: boolean;
+  /** Parked JoinGroup and SyncGroup requests, at most one of each. */
+  parkedJoin: JoinReplyTo | undefined;
+  parkedSync: SyncReplyTo | undefined;
+  /** Session deadline on the monotonic clock. */
+  deadlineMs: number;
+};
+
+type MemberDescription = {
+  readonly memberId: string;
+  readonly groupInstanceId: string | null;
+  readonly clientId: string;
+  readonly clientHost: string;
+  sessionTimeoutMs: number;
+  rebalanceTimeoutMs: number;
+  protocols: readonly JoinProtocol[];
+};
+
+export const noBytes = new Uint8Array(0);
+
+/** Creates a member. Pass `parkedJoin` for a new member that is waiting for its first generation. */
+export function newClassicMember(
+  description: MemberDescription,
+  parkedJoin?: JoinReplyTo,
+): ClassicMember {
+  return {
+    memberId: description.memberId,
+    groupInstanceId: description.groupInstanceId,
+    clientId: description.clientId,
+    clientHost: description.clientHost,
+    sessionTimeoutMs: description.sessionTimeoutMs,
+    rebalanceTimeoutMs: description.rebalanceTimeoutMs,
+    protocols: description.protocols,
+    assignment: noBytes,
+    isNew: parkedJoin !== undefined,
+    parkedJoin,
+    parkedSync: undefined,
+    deadlineMs: Infinity,
+  };
+}
+
+export function metadataFor({ protocols }: ClassicMember, protocolName: string | null): Uint8Array {
+  return protocols.find(({ name }) => name === protocolName)?.metadata ?? noBytes;
+}
+
+/** Whether it offers the same as before, in the same order (`ClassicGroupMember.matches`). */
+export function hasSameProtocols(
+  member: ClassicMember,
+  protocols: readonly JoinProtocol[],
+): boolean {
+  if (member.protocols.length !== protocols.length) return false;
+  return member.protocols.every(({ name, metadata }, i) => {
+    const other = protocols[i]!;
+    return name === other.name && isSame(metadata, other.metadata);
+  });
+}
+
 // A classic group's members, generation and state, and the bookkeeping that keeps them consistent. It
 // answers nobody and starts no timers: that is done by the rooms beside it, one per message.
 //
@@ -5,41 +83,70 @@
 //              ^ any change of members     |                |
 //              +---------------------------+----------------+
 
-import { assert } from "../../../../protocol/src/base/assert.ts";
-import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { JoinProtocol } from "../messages.ts";
-import type { ClassicMember } from "./member.ts";
-import { offersSame } from "./member.ts";
-import { subscribedTopicsOf } from "./subscriptions.ts";
-
-export type ClassicState = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
+type ClassicState = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
 
 export const CONSUMER_PROTOCOL_TYPE = "consumer";
 
 type Renewal = Pick<ClassicMember, "protocols" | "rebalanceTimeoutMs" | "sessionTimeoutMs">;
 
 export class ClassicGroup {
-  readonly members = new Map<string, ClassicMember>();
+  readonly #members = new Map<string, MutableMember>();
   /** Instance id -> member id (KIP-345). */
   readonly #staticMembers = new Map<string, string>();
   /** Ids given out whose owners have not come again yet, and until when they may (KIP-394). */
-  readonly pendingJoins = new Map<string, number>();
+  readonly #pendingJoins = new Map<string, number>();
   /** Members of the generation that have not asked for their assignment. */
-  readonly pendingSyncs = new Set<string>();
-  generationId = 0;
-  protocolType: string | null = null;
-  protocolName: string | null = null;
-  leaderId: string | null = null;
+  readonly #pendingSyncs = new Set<string>();
+  #generationId = 0;
+  #protocolType: string | null = null;
+  #protocolName: string | null = null;
+  #leaderId: string | null = null;
   /** By the subscriptions of all members; undefined when nobody can tell. */
-  subscribedTopics: ReadonlySet<string> | undefined;
+  #subscribedTopics: ReadonlySet<string> | undefined;
   /** Since when it is in this state; -1: not known, the record is an old one. */
-  stateSinceMs = -1;
+  #stateSinceMs = -1;
   /** Somebody joined while the first rebalance was waiting for more. */
-  newMemberAdded = false;
+  #newMemberAdded = false;
   /** The protocols that all members know; undefined when it has to be found out anew. */
   #common: ReadonlySet<string> | undefined;
   #state: ClassicState = "Empty";
   #previousState: ClassicState = "Empty";
+
+  get members(): ReadonlyMap<string, ClassicMember> {
+    return this.#members;
+  }
+
+  get pendingJoins(): ReadonlyMap<string, number> {
+    return this.#pendingJoins;
+  }
+
+  get pendingSyncs(): ReadonlySet<string> {
+    return this.#pendingSyncs;
+  }
+
+  get generationId(): number {
+    return this.#generationId;
+  }
+
+  get protocolType(): string | null {
+    return this.#protocolType;
+  }
+
+  get protocolName(): string | null {
+    return this.#protocolName;
+  }
+
+  get leaderId(): string | null {
+    return this.#leaderId;
+  }
+
+  get subscribedTopics(): ReadonlySet<string> | undefined {
+    return this.#subscribedTopics;
+  }
+
+  get stateSinceMs(): number {
+    return this.#stateSinceMs;
+  }
 
   get state(): ClassicState {
     return this.#state;
@@ -52,20 +159,20 @@ export class ClassicGroup {
   enter(state: ClassicState, nowMs: number): void {
     this.#previousState = this.#state;
     this.#state = state;
-    this.stateSinceMs = nowMs;
+    this.#stateSinceMs = nowMs;
   }
 
   /** Somebody is in it, or about to come in. */
   get isInUse(): boolean {
-    return this.#state !== "Empty" || this.members.size > 0 || this.pendingJoins.size > 0;
+    return this.#state !== "Empty" || this.#members.size > 0 || this.#pendingJoins.size > 0;
   }
 
   get usesConsumerProtocol(): boolean {
-    return this.protocolType === CONSUMER_PROTOCOL_TYPE;
+    return this.#protocolType === CONSUMER_PROTOCOL_TYPE;
   }
 
   isLeader(memberId: string): boolean {
-    return this.leaderId === memberId;
+    return this.#leaderId === memberId;
   }
 
   staticMemberId(groupInstanceId: string): string | undefined {
@@ -81,64 +188,77 @@ export class ClassicGroup {
       if (owner === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
       if (owner !== memberId) return ErrorCode.FENCED_INSTANCE_ID;
     }
-    return this.members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
+    return this.#members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 
   /** Whether somebody who offers these can join: there must be one that all members know. */
   supports(protocolType: string, protocols: readonly JoinProtocol[]): boolean {
     if (protocolType === "" || protocols.length === 0) return false;
-    if (this.members.size === 0) return true;
-    if (this.protocolType !== protocolType) return false;
+    if (this.#members.size === 0) return true;
+    if (this.#protocolType !== protocolType) return false;
     const common = this.#commonProtocols();
     return protocols.some(({ name }) => common.has(name));
   }
 
   // ------------------------------------------------------------ members come and go
 
+  /** Remembers a member ID that was handed out with MEMBER_ID_REQUIRED. */
+  addPendingJoin(memberId: string, deadlineMs: number): void {
+    this.#pendingJoins.set(memberId, deadlineMs);
+  }
+
+  /** Returns false if the ID wasn't pending. */
+  removePendingJoin(memberId: string): boolean {
+    return this.#pendingJoins.delete(memberId);
+  }
+
   add(member: ClassicMember, protocolType: string): void {
-    if (this.members.size === 0) this.protocolType = protocolType;
-    assert(this.protocolType === protocolType, "members of one group have one protocol type");
-    this.pendingJoins.delete(member.memberId);
-    this.#common = this.members.size === 0 ? undefined : this.#commonWith(member);
-    this.members.set(member.memberId, member);
+    if (this.#state === "PreparingRebalance" && this.#previousState === "Empty") {
+      this.#newMemberAdded = true;
+    }
+    if (this.#members.size === 0) this.#protocolType = protocolType;
+    assert(this.#protocolType === protocolType, "members of one group have one protocol type");
+    this.#pendingJoins.delete(member.memberId);
+    this.#common = this.#members.size === 0 ? undefined : this.#commonWith(member);
+    this.#members.set(member.memberId, member);
     if (member.groupInstanceId !== null) {
       this.#staticMembers.set(member.groupInstanceId, member.memberId);
     }
-    this.leaderId ??= member.memberId;
+    this.#leaderId ??= member.memberId;
   }
 
   remove(member: ClassicMember): void {
     const { memberId, groupInstanceId } = member;
     this.#common = undefined;
-    this.members.delete(memberId);
-    this.pendingSyncs.delete(memberId);
+    this.#members.delete(memberId);
+    this.#pendingSyncs.delete(memberId);
     if (groupInstanceId !== null && this.#staticMembers.get(groupInstanceId) === memberId) {
       this.#staticMembers.delete(groupInstanceId);
     }
     if (!this.isLeader(memberId)) return;
-    const [heir] = this.members.keys();
-    this.leaderId = heir ?? null;
+    const [successor] = this.#members.keys();
+    this.#leaderId = successor ?? null;
   }
 
   /** The same static member under a new id, in the old one's place. */
   replace(old: ClassicMember, memberId: string): ClassicMember {
-    const member = { ...old, memberId, awaitsJoin: undefined, awaitsSync: undefined };
+    const member = { ...old, memberId, parkedJoin: undefined, parkedSync: undefined };
     const wasLeader = this.isLeader(old.memberId);
-    const all = [...this.members.values()];
-    this.members.clear();
+    const all = [...this.#members.values()];
+    this.#members.clear();
     for (const each of all) {
       const kept = each === old ? member : each;
-      this.members.set(kept.memberId, kept);
+      this.#members.set(kept.memberId, kept);
     }
-    if (this.pendingSyncs.delete(old.memberId)) this.pendingSyncs.add(memberId);
+    if (this.#pendingSyncs.delete(old.memberId)) this.#pendingSyncs.add(memberId);
     this.#staticMembers.set(old.groupInstanceId!, memberId);
-    if (wasLeader) this.leaderId = memberId;
+    if (wasLeader) this.#leaderId = memberId;
     return member;
   }
 
   /** What it says of itself when it joins again. */
-  renew(member: ClassicMember, now: Renewal): void {
-    if (!offersSame(member, now.protocols)) this.#common = undefined;
+  renew(member: MutableMember, now: Renewal): void {
+    if (!hasSameProtocols(member, now.protocols)) this.#common = undefined;
     member.protocols = now.protocols;
     member.rebalanceTimeoutMs = now.rebalanceTimeoutMs;
     member.sessionTimeoutMs = now.sessionTimeoutMs;
@@ -146,21 +266,62 @@ export class ClassicGroup {
 
   /** As if it had never been; only when nobody is in it. */
   forget(): void {
-    assert(this.members.size === 0, "a group with members is not forgotten");
-    this.pendingJoins.clear();
-    this.generationId = 0;
-    this.protocolType = null;
-    this.protocolName = null;
-    this.subscribedTopics = undefined;
-    this.stateSinceMs = -1;
+    assert(this.#members.size === 0, "a group with members is not forgotten");
+    this.#pendingJoins.clear();
+    this.#generationId = 0;
+    this.#protocolType = null;
+    this.#protocolName = null;
+    this.#subscribedTopics = undefined;
+    this.#stateSinceMs = -1;
   }
 
-  // ------------------------------------------------------------ a rebalance
+  // ------------------------------------------------------------ state of a single member
+
+  setSessionDeadline(member: MutableMember, deadlineMs: number): void {
+    member.deadlineMs = deadlineMs;
+  }
+
+  assign(member: MutableMember, assignment: Uint8Array): void {
+    member.assignment = assignment;
+  }
+
+  /** Parks a JoinGroup request, or clears the parked one. Returns the request that was parked before. */
+  swapParkedJoin(member: MutableMember, replyTo: JoinReplyTo | undefined): JoinReplyTo | undefined {
+    const { parkedJoin } = member;
+    member.parkedJoin = replyTo;
+    return parkedJoin;
+  }
+
+  /** Like `swapParkedJoin`, for SyncGroup. */
+  swapParkedSync(member: MutableMember, replyTo: SyncReplyTo | undefined): SyncReplyTo | undefined {
+    const { parkedSync } = member;
+    member.parkedSync = replyTo;
+    return parkedSync;
+  }
+
+  /** Records that the member is in the current generation and still has to send SyncGroup. */
+  expectSync(member: MutableMember): void {
+    member.isNew = false;
+    this.#pendingSyncs.add(member.memberId);
+  }
+
+  markSynced(memberId: string): void {
+    this.#pendingSyncs.delete(memberId);
+  }
+
+  // ------------------------------------------------------------ rebalancing
+
+  /** Returns whether a member joined during the initial rebalance delay, and resets the flag. */
+  takeNewMemberAdded(): boolean {
+    const wasAdded = this.#newMemberAdded;
+    this.#newMemberAdded = false;
+    return wasAdded;
+  }
 
   /** The longest that any member wants to be waited for. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
-    for (const { rebalanceTimeoutMs } of this.members.values()) {
+    for (const { rebalanceTimeoutMs } of this.#members.values()) {
       if (rebalanceTimeoutMs > longest) longest = rebalanceTimeoutMs;
     }
     return longest;
@@ -168,40 +329,48 @@ export class ClassicGroup {
 
   get awaitingJoinCount(): number {
     let count = 0;
-    for (const { awaitsJoin } of this.members.values()) if (awaitsJoin !== undefined) count += 1;
+    for (const { parkedJoin } of this.#members.values()) if (parkedJoin !== undefined) count += 1;
     return count;
   }
 
   get allHaveJoined(): boolean {
-    if (this.pendingJoins.size > 0) return false;
-    for (const { awaitsJoin } of this.members.values()) if (awaitsJoin === undefined) return false;
+    if (this.#pendingJoins.size > 0) return false;
+    for (const { parkedJoin } of this.#members.values()) if (parkedJoin === undefined) return false;
     return true;
   }
 
   /** Keeps the leader if it has joined, else takes one that has. False: nobody has. */
   electJoinedLeader(): boolean {
-    const leader = this.leaderId === null ? undefined : this.members.get(this.leaderId);
+    const leader = this.#leaderId === null ? undefined : this.#members.get(this.#leaderId);
     if (leader === undefined) return false;
-    if (leader.awaitsJoin !== undefined) return true;
-    for (const { memberId, awaitsJoin } of this.members.values()) {
-      if (awaitsJoin === undefined) continue;
-      this.leaderId = memberId;
+    if (leader.parkedJoin !== undefined) return true;
+    for (const { memberId, parkedJoin } of this.#members.values()) {
+      if (parkedJoin === undefined) continue;
+      this.#leaderId = memberId;
       return true;
     }
     return false;
   }
 
   nextGeneration(nowMs: number): void {
-    this.generationId += 1;
-    this.pendingSyncs.clear();
-    this.newMemberAdded = false;
-    if (this.members.size === 0) {
-      this.protocolName = null;
+    this.#generationId += 1;
+    this.#pendingSyncs.clear();
+    this.#newMemberAdded = false;
+    if (this.#members.size === 0) {
+      this.#protocolName = null;
       this.enter("Empty", nowMs);
     } else {
-      this.protocolName = this.selectProtocol();
+      this.#protocolName = this.selectProtocol();
       this.enter("CompletingRebalance", nowMs);
     }
+    this.findSubscribedTopics();
+  }
+
+  /** Makes the current members a stable generation without a rebalance. Used by a downgrade. */
+  adoptGeneration(generationId: number, nowMs: number): void {
+    this.#generationId = generationId;
+    this.#protocolName = this.selectProtocol();
+    this.enter("Stable", nowMs);
     this.findSubscribedTopics();
   }
 
@@ -209,7 +378,7 @@ export class ClassicGroup {
   selectProtocol(): string | null {
     const common = this.#commonProtocols();
     const votes = new Map<string, number>();
-    for (const { protocols } of this.members.values()) {
+    for (const { protocols } of this.#members.values()) {
       const vote = protocols.find(({ name }) => common.has(name))?.name;
       if (vote !== undefined) votes.set(vote, (votes.get(vote) ?? 0) + 1);
     }
@@ -235,21 +404,106 @@ export class ClassicGroup {
 
   #findCommonProtocols(): ReadonlySet<string> {
     const counts = new Map<string, number>();
-    for (const { protocols } of this.members.values()) {
+    for (const { protocols } of this.#members.values()) {
       for (const name of new Set(protocols.map((protocol) => protocol.name))) {
         counts.set(name, (counts.get(name) ?? 0) + 1);
       }
     }
-    const all = [...counts].filter(([, count]) => count === this.members.size);
+    const all = [...counts].filter(([, count]) => count === this.#members.size);
     return new Set(all.map(([name]) => name));
   }
 
   findSubscribedTopics(): void {
-    this.subscribedTopics = subscribedTopicsOf(this);
+    this.#subscribedTopics = subscribedTopicsOf(this);
   }
 
   /** Whoever cannot be understood may be subscribed to anything. */
   isSubscribedTo(topic: string): boolean {
-    return this.usesConsumerProtocol && (this.subscribedTopics?.has(topic) ?? true);
+    return this.usesConsumerProtocol && (this.#subscribedTopics?.has(topic) ?? true);
   }
+
+  // ------------------------------------------------------------ loading
+
+  /** Loads the group from its record in `__consumer_offsets`. The caller starts the sessions. */
+  restore(value: GroupMetadataValue): void {
+    for (const stored of value.members) {
+      const member = newClassicMember({
+        ...stored,
+        sessionTimeoutMs: stored.sessionTimeout,
+        rebalanceTimeoutMs:
+          stored.rebalanceTimeout === -1 ? stored.sessionTimeout : stored.rebalanceTimeout,
+        protocols: [{ name: value.protocol ?? "", metadata: stored.subscription.slice() }],
+      });
+      this.assign(member, stored.assignment.slice());
+      this.add(member, value.protocolType);
+    }
+    const isEmpty = this.#members.size === 0;
+    this.#protocolType = value.protocolType === "" ? null : value.protocolType;
+    this.#generationId = value.generation;
+    this.#protocolName = value.protocol;
+    this.#leaderId = isEmpty ? null : value.leader;
+    this.enter(isEmpty ? "Empty" : "Stable", value.currentStateTimestamp);
+    this.findSubscribedTopics();
+  }
+}
+
+// Which topics a classic group of consumers is subscribed to, as far as the members' metadata can be
+// read.
+
+/** Undefined: not to be told. */
+function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | undefined {
+  if (!group.usesConsumerProtocol) return undefined;
+  const topics = new Set<string>();
+  if (group.members.size === 0) return topics;
+  if (group.protocolName === null) return undefined;
+  for (const member of group.members.values()) {
+    const subscribed = readSubscribedTopics(metadataFor(member, group.protocolName));
+    if (subscribed === undefined) return undefined;
+    for (const topic of subscribed) topics.add(topic);
+  }
+  return topics;
+}
+
+// What DescribeGroups tells of a classic group.
+
+/** Metadata means something in a stable group only; assignments stand until there are new ones. */
+export function describeGroup(group: ClassicGroup): DescribedGroup {
+  const isStable = group.state === "Stable";
+  return {
+    state: group.state,
+    protocolType: group.protocolType ?? "",
+    protocolName: isStable ? (group.protocolName ?? "") : "",
+    members: [...group.members.values()].map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      metadata: isStable ? metadataFor(member, group.protocolName) : noBytes,
+      assignment: member.assignment,
+    })),
+  };
+}
+
+export function groupRecordOf(
+  groupId: string,
+  classic: ClassicGroup,
+  assignments: ReadonlyMap<string, Uint8Array>,
+): CoordinatorRecord {
+  return groupMetadataRecord(groupId, {
+    protocolType: classic.protocolType ?? "",
+    generation: classic.generationId,
+    protocol: classic.protocolName,
+    leader: classic.leaderId,
+    currentStateTimestamp: classic.stateSinceMs,
+    members: [...classic.members.values()].map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.groupInstanceId,
+      clientId: member.clientId,
+      clientHost: member.clientHost,
+      rebalanceTimeout: member.rebalanceTimeoutMs,
+      sessionTimeout: member.sessionTimeoutMs,
+      subscription: metadataFor(member, classic.protocolName),
+      assignment: assignments.get(member.memberId) ?? noBytes,
+    })),
+  });
 }

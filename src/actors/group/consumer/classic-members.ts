@@ -1,20 +1,120 @@
+// JoinGroup of a member that speaks the classic protocol in a consumer group
+// (`GroupMetadataManager.classicGroupJoinToConsumerGroup`). Nobody waits for the others here, and
+// nobody leads: the coordinator assigns, and each member is a step further with each of its joins.
+
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
+import { CONSUMER_PROTOCOL_TYPE, noBytes } from "../classic/classic-group.ts";
+import { readSubscription, withTopicNames, writeAssignment } from "../embedded-protocol.ts";
+import type { JoinArgs, JoinReply, LeavingMember, LeftMember, SyncReply } from "../messages.ts";
+import { noJoin } from "../messages.ts";
+import type { Args } from "../state.ts";
+import { compareText } from "./assignors.ts";
+import type { Change } from "./change.ts";
+import { isRefusal, refusal } from "./change.ts";
+import type { ConsumerGroup, GroupContext, Member } from "./consumer-group.ts";
+import { MemberState, newMember } from "./consumer-group.ts";
+import type { MemberLookup } from "./heartbeat.ts";
+import { checkSize, checkStatic, replacing } from "./heartbeat.ts";
+import type { ListedPartitions } from "./reconcile.ts";
+import { advance, updateTarget } from "./reconcile.ts";
+
+export function classicJoin(change: Change, args: JoinArgs, context: GroupContext): JoinReply {
+  const { group } = change;
+  const isNew = args.memberId === "";
+  const memberId = isNew ? context.newMemberId() : args.memberId;
+  const full = checkSize(group, memberId, context.settings.membersMax);
+  if (full !== undefined) return noJoin(full.errorCode, "");
+  if (!supports(group, memberId, args)) {
+    return noJoin(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "");
+  }
+  // Kafka looks at what a member subscribes to when it comes to stay.
+  if (isNew && args.groupInstanceId === null && args.requiresKnownMemberId) {
+    return noJoin(ErrorCode.MEMBER_ID_REQUIRED, memberId);
+  }
+  const subscription = readSubscription(args.protocols[0]?.metadata ?? new Uint8Array(0));
+  if (subscription === undefined) return noJoin(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "");
+  const found = findMember(group, memberId, isNew, args.groupInstanceId);
+  if (isRefusal(found)) return noJoin(found.errorCode, memberId);
+  const described = describedBy(found.member, args, subscription);
+  const owned = listed(subscription, context);
+  const after = advance(change, { ...found, described, owned }, context);
+  // It is to ask for its assignment within that time.
+  group.clearRebalanceDeadline(memberId);
+  group.awaitClassicMember(after, context);
+  return {
+    ...noJoin(ErrorCode.NONE, memberId),
+    generationId: after.memberEpoch,
+    protocolType: CONSUMER_PROTOCOL_TYPE,
+    protocolName: args.protocols[0]!.name,
+  };
+}
+
+/** Some protocol must be one that all others of its kind know as well. */
+function supports(group: ConsumerGroup, memberId: string, args: JoinArgs): boolean {
+  if (args.protocolType !== CONSUMER_PROTOCOL_TYPE) return false;
+  const others = [...group.members.values()].filter(
+    (member) => member.classic !== null && member.memberId !== memberId,
+  );
+  return args.protocols.some(({ name }) =>
+    others.every(({ classic }) => classic!.supportedProtocols.some((each) => each.name === name)),
+  );
+}
+
+function findMember(
+  group: ConsumerGroup,
+  memberId: string,
+  isNew: boolean,
+  instanceId: string | null,
+): MemberLookup {
+  if (instanceId !== null) {
+    const old = group.staticMemberOf(instanceId);
+    if (isNew && old !== undefined) return replacing(old, memberId);
+    const problem = isNew ? undefined : checkStatic(group, memberId, instanceId);
+    if (problem !== undefined) return problem;
+  }
+  const member = group.members.get(memberId);
+  if (member?.classic === null) {
+    return refusal(
+      ErrorCode.UNKNOWN_MEMBER_ID,
+      `Member ${memberId} uses the consumer protocol, not the classic one.`,
+    );
+  }
+  return { member: member ?? newMember(memberId) };
+}
+
+function describedBy(
+  member: Member,
+  args: JoinArgs,
+  { topics, rackId }: ConsumerProtocolSubscription,
+): Member {
+  return {
+    ...member,
+    instanceId: args.groupInstanceId ?? member.instanceId,
+    rackId: rackId ?? member.rackId,
+    clientId: args.clientId,
+    clientHost: args.clientHost,
+    subscribedTopicNames: [...new Set(topics)].sort(compareText),
+    subscribedTopicRegex: "",
+    rebalanceTimeoutMs: args.rebalanceTimeoutMs,
+    classic: { sessionTimeoutMs: args.sessionTimeoutMs, supportedProtocols: args.protocols },
+  };
+}
+
+/** Members of the eager protocols own nothing when they join. */
+function listed(
+  { ownedPartitions }: ConsumerProtocolSubscription,
+  { topics }: GroupContext,
+): ListedPartitions {
+  return ownedPartitions.flatMap(({ topic, partitions }) => {
+    const topicId = topics.byName(topic)?.topicId;
+    return topicId === undefined ? [] : [{ topicId, partitions }];
+  });
+}
+
 // Members that still speak the classic protocol in a consumer group (KIP-848, "Upgrade"): heartbeat,
 // sync and leave. Their generation is their member epoch; whatever they have to do next, give up or
 // take over, they do by joining again, which heartbeats tell them to.
-
-import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { noBytes } from "../classic/member.ts";
-import { writeAssignment } from "../embedded-protocol.ts";
-import type { LeavingMember, LeftMember, SyncReply } from "../messages.ts";
-import type { Args } from "../state.ts";
-import type { Change } from "./change.ts";
-import type { ConsumerGroup, Member } from "./consumer-group.ts";
-import { MemberState, ownerOf, staticMemberOf } from "./consumer-group.ts";
-import { awaitClassicMember, extendSession, forgetRebalance } from "./deadlines.ts";
-import { checkStatic } from "./member-of-heartbeat.ts";
-import { named } from "./named.ts";
-import type { GroupContext } from "./group-context.ts";
-import { updateTarget } from "./target.ts";
 
 type ClassicConsumer = Member & { readonly classic: NonNullable<Member["classic"]> };
 
@@ -26,15 +126,15 @@ export function classicHeartbeat(
   const { group } = change;
   const member = classicMemberOf(group, args);
   if (typeof member === "number") return member;
-  extendSession(group, member, context);
+  group.extendSession(member, context);
   // There may be nobody else to do it when its time has come.
   updateTarget(change, context);
-  if (!mustJoinAgain(group, member)) return ErrorCode.NONE;
-  awaitClassicMember(group, member, context);
+  if (!mustRejoin(group, member)) return ErrorCode.NONE;
+  group.awaitClassicMember(member, context);
   return ErrorCode.REBALANCE_IN_PROGRESS;
 }
 
-function mustJoinAgain(group: ConsumerGroup, member: Member): boolean {
+function mustRejoin(group: ConsumerGroup, member: Member): boolean {
   if (member.memberEpoch < group.assignmentEpoch) return true;
   if (member.state === MemberState.UNREVOKED_PARTITIONS) return true;
   return member.state === MemberState.UNRELEASED_PARTITIONS && !awaitsOthers(group, member);
@@ -45,7 +145,7 @@ function awaitsOthers(group: ConsumerGroup, { memberId, assigned }: Member): boo
   for (const [topicId, partitions] of group.targets.get(memberId) ?? []) {
     for (const partition of partitions) {
       if (assigned.get(topicId)?.has(partition)) continue;
-      if (ownerOf(group, topicId, partition) !== undefined) return true;
+      if (group.ownerOf(topicId, partition) !== undefined) return true;
     }
   }
   return false;
@@ -76,13 +176,13 @@ export function classicSync(
     group.assignmentEpoch > member.memberEpoch &&
     member.state !== MemberState.UNREVOKED_PARTITIONS
   ) {
-    awaitClassicMember(group, member, context);
+    group.awaitClassicMember(member, context);
     return failed(ErrorCode.REBALANCE_IN_PROGRESS);
   }
-  forgetRebalance(group, member.memberId);
-  extendSession(group, member, context);
+  group.clearRebalanceDeadline(member.memberId);
+  group.extendSession(member, context);
   const owned = [...member.assigned].map(([id, epochs]) => [id, epochs.keys()] as const);
-  const assignment = writeAssignment(protocol!.metadata, named(owned, context));
+  const assignment = writeAssignment(protocol!.metadata, withTopicNames(owned, context.topics));
   return { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment };
 }
 
@@ -108,7 +208,7 @@ function leaverOf(
 ): Member | ErrorCode {
   if (memberId === "" && groupInstanceId !== null) {
     // Whoever that is now.
-    return staticMemberOf(group, groupInstanceId) ?? ErrorCode.UNKNOWN_MEMBER_ID;
+    return group.staticMemberOf(groupInstanceId) ?? ErrorCode.UNKNOWN_MEMBER_ID;
   }
   return memberOf(group, memberId, groupInstanceId);
 }

@@ -3,7 +3,11 @@
 // whoever loads the group.
 
 import type { ConsumerGroupMemberMetadataValue } from "../../../../protocol/src/kafka/records/group/05-consumer-group-member-metadata.ts";
-import type { Assignment } from "../assignors/assignor.ts";
+import type { ConsumerGroupCurrentMemberAssignmentValue } from "../../../../protocol/src/kafka/records/group/08-consumer-group-current-member-assignment.ts";
+import type { ConsumerGroupSettings } from "../../../config/group-config.ts";
+import type { TopicCatalog } from "../messages.ts";
+import type { Assignment } from "./assignors.ts";
+import type { ConsumerGroupRecord } from "./records.ts";
 
 /** `MemberState`, as numbered in the records. */
 export const MemberState = {
@@ -15,7 +19,7 @@ export const MemberState = {
 export type MemberState = (typeof MemberState)[keyof typeof MemberState];
 
 /** Of a group that nobody subscribes to anything in; no record says it. */
-export const FIRST_EPOCH = 1;
+const FIRST_EPOCH = 1;
 
 /** Epochs that mean something else. */
 export const JOIN_EPOCH = 0;
@@ -59,51 +63,7 @@ export type ResolvedPattern = {
   readonly timestampMs: number;
 };
 
-export type RebalanceDeadline = { readonly dueMs: number; readonly memberEpoch: number };
-
-export type ConsumerGroup = {
-  readonly groupId: string;
-  groupEpoch: number;
-  metadataHash: bigint;
-  assignmentEpoch: number;
-  /** 0: never. */
-  assignmentTimestampMs: number;
-  readonly members: Map<string, Member>;
-  /** Instance id -> member id. */
-  readonly staticMembers: Map<string, string>;
-  /** By member id. */
-  readonly targets: Map<string, Assignment>;
-  readonly patterns: Map<string, ResolvedPattern>;
-  /** Topic id -> partition -> member id: what is assigned, or not yet given up. */
-  readonly owners: Map<string, Map<number, string>>;
-
-  // Not in the log.
-
-  /** When to compare the subscribed topics with the catalog again. */
-  metadataRefreshDueMs: number;
-  /** By member id: out of the group unless heard of before. */
-  readonly sessionDeadlines: Map<string, number>;
-  /** By member id: out of the group unless it has given up partitions before. */
-  readonly rebalanceDeadlines: Map<string, RebalanceDeadline>;
-};
-
-export function newConsumerGroup(groupId: string): ConsumerGroup {
-  return {
-    groupId,
-    groupEpoch: FIRST_EPOCH,
-    metadataHash: 0n,
-    assignmentEpoch: FIRST_EPOCH,
-    assignmentTimestampMs: 0,
-    members: new Map(),
-    staticMembers: new Map(),
-    targets: new Map(),
-    patterns: new Map(),
-    owners: new Map(),
-    metadataRefreshDueMs: 0,
-    sessionDeadlines: new Map(),
-    rebalanceDeadlines: new Map(),
-  };
-}
+type RebalanceDeadline = { readonly dueMs: number; readonly memberEpoch: number };
 
 export function newMember(memberId: string): Member {
   return {
@@ -125,47 +85,413 @@ export function newMember(memberId: string): Member {
   };
 }
 
-/** The names are those that clients see. */
-export type ConsumerGroupState = "Empty" | "Assigning" | "Reconciling" | "Stable";
-
-export function stateOf(group: ConsumerGroup): ConsumerGroupState {
-  if (group.members.size === 0) return "Empty";
-  if (group.groupEpoch > group.assignmentEpoch) return "Assigning";
-  for (const member of group.members.values()) {
-    if (!isReconciled(member, group.assignmentEpoch)) return "Reconciling";
-  }
-  return "Stable";
-}
-
 export function isReconciled(member: Member, assignmentEpoch: number): boolean {
   return member.state === MemberState.STABLE && member.memberEpoch === assignmentEpoch;
 }
 
-export function staticMemberOf(group: ConsumerGroup, instanceId: string): Member | undefined {
-  const memberId = group.staticMembers.get(instanceId);
-  return memberId === undefined ? undefined : group.members.get(memberId);
-}
+/** The names are those that clients see. */
+type ConsumerGroupState = "Empty" | "Assigning" | "Reconciling" | "Stable";
 
-export function ownerOf(
-  group: ConsumerGroup,
-  topicId: string,
-  partition: number,
-): string | undefined {
-  return group.owners.get(topicId)?.get(partition);
-}
+export type Undo = () => void;
 
-/** What a member subscribes to by name and by pattern. A pattern nobody has resolved matches none. */
-export function subscribedTopics(group: ConsumerGroup, member: Member): readonly string[] {
-  const matched = group.patterns.get(member.subscribedTopicRegex)?.topics ?? [];
-  if (matched.length === 0) return member.subscribedTopicNames;
-  if (member.subscribedTopicNames.length === 0) return matched;
-  return [...new Set([...member.subscribedTopicNames, ...matched])];
-}
+const nothing: Undo = () => {};
 
-/** Whether anybody subscribes by this pattern. */
-export function isPatternUsed(group: ConsumerGroup, pattern: string): boolean {
-  for (const member of group.members.values()) {
-    if (member.subscribedTopicRegex === pattern) return true;
+type Overdue = { readonly expired: readonly string[]; readonly unrevoked: readonly string[] };
+
+export type GroupContext = {
+  readonly settings: ConsumerGroupSettings;
+  readonly topics: TopicCatalog;
+  /** Names of topics that the client may not see. */
+  readonly hidden: readonly string[];
+  /** Of the clock that only goes forward: deadlines. */
+  readonly nowMs: number;
+  /** Goes into records. */
+  readonly wallMs: number;
+  readonly newMemberId: () => string;
+};
+
+export class ConsumerGroup {
+  readonly groupId: string;
+  #groupEpoch = FIRST_EPOCH;
+  #metadataHash = 0n;
+  #assignmentEpoch = FIRST_EPOCH;
+  /** When the target assignment was last computed, or 0 if never. */
+  #assignmentTimestampMs = 0;
+  readonly #members = new Map<string, Member>();
+  /** Instance ID -> member ID. */
+  readonly #staticMembers = new Map<string, string>();
+  /** Member ID -> target assignment. */
+  readonly #targets = new Map<string, Assignment>();
+  readonly #patterns = new Map<string, ResolvedPattern>();
+  /** Topic ID -> partition -> member ID, for partitions that are assigned or pending revocation. */
+  readonly #owners = new Map<string, Map<number, string>>();
+
+  // The remaining fields aren't stored in the log.
+
+  /** When to compare the subscribed topics with the catalog again. */
+  #metadataRefreshDueMs = 0;
+  /** Member ID -> deadline for its next heartbeat. */
+  readonly #sessionDeadlines = new Map<string, number>();
+  /** Member ID -> deadline for revoking partitions, or for a classic member's next join or sync. */
+  readonly #rebalanceDeadlines = new Map<string, RebalanceDeadline>();
+
+  constructor(groupId: string) {
+    this.groupId = groupId;
   }
-  return false;
+
+  get groupEpoch(): number {
+    return this.#groupEpoch;
+  }
+
+  get metadataHash(): bigint {
+    return this.#metadataHash;
+  }
+
+  get assignmentEpoch(): number {
+    return this.#assignmentEpoch;
+  }
+
+  get assignmentTimestampMs(): number {
+    return this.#assignmentTimestampMs;
+  }
+
+  get members(): ReadonlyMap<string, Member> {
+    return this.#members;
+  }
+
+  get targets(): ReadonlyMap<string, Assignment> {
+    return this.#targets;
+  }
+
+  get patterns(): ReadonlyMap<string, ResolvedPattern> {
+    return this.#patterns;
+  }
+
+  get state(): ConsumerGroupState {
+    if (this.#members.size === 0) return "Empty";
+    if (this.#groupEpoch > this.#assignmentEpoch) return "Assigning";
+    for (const member of this.#members.values()) {
+      if (!isReconciled(member, this.#assignmentEpoch)) return "Reconciling";
+    }
+    return "Stable";
+  }
+
+  staticMemberOf(instanceId: string): Member | undefined {
+    const memberId = this.#staticMembers.get(instanceId);
+    return memberId === undefined ? undefined : this.#members.get(memberId);
+  }
+
+  ownerOf(topicId: string, partition: number): string | undefined {
+    return this.#owners.get(topicId)?.get(partition);
+  }
+
+  /** What a member subscribes to by name and by pattern. A pattern nobody has resolved matches none. */
+  subscribedTopics(member: Member): readonly string[] {
+    const matched = this.#patterns.get(member.subscribedTopicRegex)?.topics ?? [];
+    if (matched.length === 0) return member.subscribedTopicNames;
+    if (member.subscribedTopicNames.length === 0) return matched;
+    return [...new Set([...member.subscribedTopicNames, ...matched])];
+  }
+
+  /** What anybody subscribes to, whether it exists or not. Whoever asks of many topics asks for this once. */
+  allSubscribedTopics(): ReadonlySet<string> {
+    const names = new Set<string>();
+    for (const member of this.#members.values()) {
+      for (const name of this.subscribedTopics(member)) names.add(name);
+    }
+    return names;
+  }
+
+  /** Whether anybody subscribes by this pattern. */
+  isPatternUsed(pattern: string): boolean {
+    for (const member of this.#members.values()) {
+      if (member.subscribedTopicRegex === pattern) return true;
+    }
+    return false;
+  }
+
+  // ------------------------------------------------------------ applying records
+
+  applyRecord(record: ConsumerGroupRecord): Undo {
+    switch (record.kind) {
+      case "group": {
+        const groupEpoch = this.#groupEpoch;
+        const metadataHash = this.#metadataHash;
+        this.#groupEpoch = record.value?.epoch ?? FIRST_EPOCH;
+        this.#metadataHash = record.value?.metadataHash ?? 0n;
+        return () => {
+          this.#groupEpoch = groupEpoch;
+          this.#metadataHash = metadataHash;
+        };
+      }
+      case "targetEpoch": {
+        const assignmentEpoch = this.#assignmentEpoch;
+        const assignmentTimestampMs = this.#assignmentTimestampMs;
+        this.#assignmentEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH;
+        this.#assignmentTimestampMs = record.value?.assignmentTimestamp ?? 0;
+        return () => {
+          this.#assignmentEpoch = assignmentEpoch;
+          this.#assignmentTimestampMs = assignmentTimestampMs;
+        };
+      }
+      case "member":
+        if (record.value === null) return this.#removeMember(record.memberId);
+        return this.#replaceMember(withMetadata(this.#memberOf(record.memberId), record.value));
+      case "current":
+        return record.value === null
+          ? this.#clearAssignment(record.memberId)
+          : this.#replaceMember(withAssignment(this.#memberOf(record.memberId), record.value));
+      case "target": {
+        const target =
+          record.value === null ? undefined : assignmentOf(record.value.topicPartitions);
+        return put<Assignment>(this.#targets, record.memberId, target);
+      }
+      case "pattern": {
+        const { value } = record;
+        const resolved =
+          value === null
+            ? undefined
+            : { topics: value.topics, version: value.version, timestampMs: value.timestamp };
+        return put<ResolvedPattern>(this.#patterns, record.pattern, resolved);
+      }
+      case "partitions":
+        return nothing;
+    }
+  }
+
+  /**
+   * Compaction may leave the records of a member in another order than they were written in, so either
+   * of them begins it (`ConsumerGroup.getOrMaybeCreatePersistedMember`).
+   */
+  #memberOf(memberId: string): Member {
+    return this.#members.get(memberId) ?? newMember(memberId);
+  }
+
+  #replaceMember(next: Member): Undo {
+    const old = this.#members.get(next.memberId);
+    this.#swapMember(next.memberId, old, next);
+    return () => this.#swapMember(next.memberId, next, old);
+  }
+
+  #removeMember(memberId: string): Undo {
+    const old = this.#members.get(memberId);
+    if (old === undefined) return nothing;
+    this.#swapMember(memberId, old, undefined);
+    return () => this.#swapMember(memberId, undefined, old);
+  }
+
+  /** It owns nothing any more; another record removes it. */
+  #clearAssignment(memberId: string): Undo {
+    const old = this.#members.get(memberId);
+    if (old === undefined) return nothing;
+    return this.#replaceMember({
+      ...old,
+      memberEpoch: LEAVE_EPOCH,
+      previousMemberEpoch: LEAVE_EPOCH,
+      state: MemberState.STABLE,
+      assigned: nothingOwned,
+      pendingRevocation: nothingOwned,
+    });
+  }
+
+  #swapMember(memberId: string, old: Member | undefined, next: Member | undefined): void {
+    if (old !== undefined) {
+      this.#disown(memberId, old.assigned);
+      this.#disown(memberId, old.pendingRevocation);
+      if (old.instanceId !== null && this.#staticMembers.get(old.instanceId) === memberId) {
+        this.#staticMembers.delete(old.instanceId);
+      }
+    }
+    if (next === undefined) {
+      this.#members.delete(memberId);
+      return;
+    }
+    this.#members.set(memberId, next);
+    this.#own(memberId, next.assigned);
+    this.#own(memberId, next.pendingRevocation);
+    if (next.instanceId !== null) this.#staticMembers.set(next.instanceId, memberId);
+  }
+
+  #own(memberId: string, owned: Owned): void {
+    for (const [topicId, epochs] of owned) {
+      let owners = this.#owners.get(topicId);
+      if (owners === undefined) this.#owners.set(topicId, (owners = new Map()));
+      for (const partition of epochs.keys()) owners.set(partition, memberId);
+    }
+  }
+
+  #disown(memberId: string, owned: Owned): void {
+    for (const [topicId, epochs] of owned) {
+      const owners = this.#owners.get(topicId);
+      if (owners === undefined) continue;
+      for (const partition of epochs.keys()) {
+        // Somebody else may have it by now, when records come out of a compacted log.
+        if (owners.get(partition) === memberId) owners.delete(partition);
+      }
+      if (owners.size === 0) this.#owners.delete(topicId);
+    }
+  }
+
+  // ------------------------------------------------------------ deadlines
+
+  extendSession(member: Member, context: GroupContext): void {
+    const timeoutMs = member.classic?.sessionTimeoutMs ?? context.settings.sessionTimeoutMs;
+    this.#sessionDeadlines.set(member.memberId, context.nowMs + timeoutMs);
+  }
+
+  /** Called after each step of a member's reconciliation. */
+  watchRevocation(member: Member, context: GroupContext): void {
+    if (member.state !== MemberState.UNREVOKED_PARTITIONS || member.classic !== null) {
+      this.#rebalanceDeadlines.delete(member.memberId);
+      return;
+    }
+    this.#rebalanceDeadlines.set(member.memberId, {
+      dueMs: context.nowMs + member.rebalanceTimeoutMs,
+      memberEpoch: member.memberEpoch,
+    });
+  }
+
+  /** One that speaks the classic protocol is to join again, or has, and is to ask for its assignment. */
+  awaitClassicMember(
+    { memberId, memberEpoch, rebalanceTimeoutMs }: Member,
+    { nowMs }: GroupContext,
+  ): void {
+    if (this.#rebalanceDeadlines.has(memberId)) return;
+    this.#rebalanceDeadlines.set(memberId, { dueMs: nowMs + rebalanceTimeoutMs, memberEpoch });
+  }
+
+  clearRebalanceDeadline(memberId: string): void {
+    this.#rebalanceDeadlines.delete(memberId);
+  }
+
+  clearDeadlines(memberId: string): void {
+    this.#sessionDeadlines.delete(memberId);
+    this.#rebalanceDeadlines.delete(memberId);
+  }
+
+  /** After the group was loaded, or a change was taken back: everyone has a deadline, nobody else. */
+  armDeadlines(context: GroupContext): void {
+    for (const memberId of [...this.#sessionDeadlines.keys()]) {
+      if (!this.#members.has(memberId)) this.clearDeadlines(memberId);
+    }
+    for (const member of this.#members.values()) {
+      if (!this.#sessionDeadlines.has(member.memberId)) this.extendSession(member, context);
+      this.watchRevocation(member, context);
+    }
+  }
+
+  /** The next of one member. */
+  deadlineOf(memberId: string): number {
+    const session = this.#sessionDeadlines.get(memberId) ?? Infinity;
+    return Math.min(session, this.#rebalanceDeadlines.get(memberId)?.dueMs ?? Infinity);
+  }
+
+  /** Infinity: none. */
+  nextDeadlineMs(): number {
+    let next = Infinity;
+    for (const dueMs of this.#sessionDeadlines.values()) next = Math.min(next, dueMs);
+    for (const { dueMs } of this.#rebalanceDeadlines.values()) next = Math.min(next, dueMs);
+    return next;
+  }
+
+  /** Member ids. Who is both is silent. */
+  overdue(nowMs: number): Overdue {
+    const expired = new Set<string>();
+    for (const [memberId, dueMs] of this.#sessionDeadlines) {
+      if (dueMs <= nowMs && this.#members.has(memberId)) expired.add(memberId);
+    }
+    const unrevoked: string[] = [];
+    for (const [memberId, deadline] of this.#rebalanceDeadlines) {
+      if (deadline.dueMs > nowMs || expired.has(memberId)) continue;
+      const member = this.#members.get(memberId);
+      const isStillPending =
+        member !== undefined &&
+        (member.classic !== null ||
+          (member.state === MemberState.UNREVOKED_PARTITIONS &&
+            member.memberEpoch === deadline.memberEpoch));
+      if (isStillPending) unrevoked.push(memberId);
+    }
+    return { expired: [...expired], unrevoked };
+  }
+
+  isMetadataRefreshDue(nowMs: number): boolean {
+    return nowMs >= this.#metadataRefreshDueMs;
+  }
+
+  scheduleMetadataRefresh(dueMs: number): void {
+    this.#metadataRefreshDueMs = dueMs;
+  }
+
+  /** Makes the next heartbeat compare the subscribed topics with the catalog. */
+  requestMetadataRefresh(): void {
+    this.#metadataRefreshDueMs = 0;
+  }
 }
+
+// The only place that changes the lasting state of a consumer group: by its records, one at a time,
+// whether they were just made or come out of the log. So a group that is loaded is the group that
+// was.
+//
+// Each step tells how to take it back, for a change that could not be stored.
+
+function put<V>(map: Map<string, V>, key: string, value: V | undefined): Undo {
+  const old = map.get(key);
+  if (value === undefined) map.delete(key);
+  else map.set(key, value);
+  return old === undefined ? () => map.delete(key) : () => map.set(key, old);
+}
+
+function withMetadata(old: Member, value: ConsumerGroupMemberMetadataValue): Member {
+  return {
+    ...old,
+    instanceId: value.instanceId,
+    rackId: value.rackId,
+    clientId: value.clientId,
+    clientHost: value.clientHost,
+    subscribedTopicNames: value.subscribedTopicNames,
+    subscribedTopicRegex: value.subscribedTopicRegex ?? "",
+    rebalanceTimeoutMs: value.rebalanceTimeoutMs,
+    serverAssignor: value.serverAssignor,
+    classic: value.classicMemberMetadata,
+  };
+}
+
+const memberStates: ReadonlySet<number> = new Set(Object.values(MemberState));
+
+function withAssignment(old: Member, value: ConsumerGroupCurrentMemberAssignmentValue): Member {
+  const { memberEpoch, previousMemberEpoch, state } = value;
+  return {
+    ...old,
+    memberEpoch,
+    previousMemberEpoch,
+    // A state that some later Kafka has added.
+    state: memberStates.has(state) ? (state as MemberState) : MemberState.UNKNOWN,
+    assigned: ownedOf(value.assignedPartitions, memberEpoch),
+    pendingRevocation: ownedOf(value.partitionsPendingRevocation, memberEpoch),
+  };
+}
+
+type StoredPartitions = ConsumerGroupCurrentMemberAssignmentValue["assignedPartitions"];
+
+/** Kafka before 4.3 kept no epoch of each partition: the member's own stands for it. */
+function ownedOf(listed: StoredPartitions, memberEpoch: number): Owned {
+  if (listed.length === 0) return nothingOwned;
+  return new Map(
+    listed.map(({ topicId, partitions, assignmentEpochs }) => [
+      topicId,
+      new Map(partitions.map((id, i) => [id, assignmentEpochs?.[i] ?? memberEpoch])),
+    ]),
+  );
+}
+
+function assignmentOf(
+  listed: readonly { readonly topicId: string; readonly partitions: readonly number[] }[],
+): Assignment {
+  return new Map(
+    listed.map(({ topicId, partitions }) => [topicId, partitions.toSorted((a, b) => a - b)]),
+  );
+}
+
+// When members are out of the group: a session that nothing was heard in, or partitions that were
+// not given up within the member's own rebalance timeout. The deadlines are not in the log; whoever
+// loads a group gives its members new ones (`GroupMetadataManager.onLoaded`).

@@ -3,23 +3,28 @@
 // makes or changes the member and takes it one step towards what it is meant to own (advance.ts).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { compareText } from "../assignors/assignor.ts";
-import { advance, hasSameNames, hasSamePartitions } from "./advance.ts";
-import type { Change } from "./change.ts";
-import type { ConsumerGroup, Member, Owned } from "./consumer-group.ts";
-import { JOIN_EPOCH } from "./consumer-group.ts";
-import type { HeartbeatArgs, HeartbeatReply, HeartbeatResult } from "./heartbeat-args.ts";
-import { leave } from "./leave.ts";
-import { findMember, isRefusal } from "./member-of-heartbeat.ts";
-import type { Refusal } from "./refusal.ts";
-import { refusal } from "./refusal.ts";
-import { checkPattern } from "./resolve-patterns.ts";
-import type { GroupContext } from "./group-context.ts";
+import type { ConsumerHeartbeatArgs, ConsumerHeartbeatReply } from "../messages.ts";
+import { compareText } from "./assignors.ts";
+import type { EpochReason, Refusal } from "./change.ts";
+import { Change, currentRecord, isRefusal, memberTombstones, refusal } from "./change.ts";
+import type { ConsumerGroup, GroupContext, Member, Owned } from "./consumer-group.ts";
+import {
+  JOIN_EPOCH,
+  LEAVE_EPOCH,
+  newMember,
+  nothingOwned,
+  STATIC_LEAVE_EPOCH,
+} from "./consumer-group.ts";
+import type { ListedPartitions } from "./reconcile.ts";
+import { advance, hasSameNames, hasSamePartitions } from "./reconcile.ts";
+import { checkPattern, dropIfUnused, hashOf, subscribedCatalogTopics } from "./subscriptions.ts";
+
+export type HeartbeatResult = { readonly reply: ConsumerHeartbeatReply };
 
 /** The request is one that makes sense (check-heartbeat.ts). What it changes is written to `change`. */
 export function heartbeat(
   change: Change,
-  args: HeartbeatArgs,
+  args: ConsumerHeartbeatArgs,
   context: GroupContext,
 ): HeartbeatResult | Refusal {
   if (args.memberEpoch < JOIN_EPOCH) return leave(change, args, context);
@@ -41,17 +46,17 @@ export function heartbeat(
     args.rebalanceTimeoutMs !== -1 &&
     (args.subscribedTopicNames !== null || args.subscribedTopicRegex !== null) &&
     args.topicPartitions !== null;
-  const tellsAssignment =
+  const includesAssignment =
     args.memberEpoch === JOIN_EPOCH ||
     isFull ||
     !hasSamePartitions(before.assigned, after.assigned);
-  const reply: HeartbeatReply = {
+  const reply: ConsumerHeartbeatReply = {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
     memberId,
     memberEpoch: after.memberEpoch,
     heartbeatIntervalMs: context.settings.heartbeatIntervalMs,
-    assignment: tellsAssignment ? assignmentOf(after.assigned) : null,
+    assignment: includesAssignment ? assignmentOf(after.assigned) : null,
   };
   return { reply };
 }
@@ -67,7 +72,7 @@ export function checkSize(
 }
 
 /** The member with what the heartbeat says of it; the same one when that is nothing new. */
-function describedBy(member: Member, args: HeartbeatArgs): Member {
+function describedBy(member: Member, args: ConsumerHeartbeatArgs): Member {
   const names = args.subscribedTopicNames;
   const next: Member = {
     ...member,
@@ -96,9 +101,231 @@ function describedBy(member: Member, args: HeartbeatArgs): Member {
   return isSame ? member : next;
 }
 
-function assignmentOf(owned: Owned): NonNullable<HeartbeatReply["assignment"]> {
+function assignmentOf(owned: Owned): NonNullable<ConsumerHeartbeatReply["assignment"]> {
   const topicPartitions = [...owned]
     .map(([topicId, epochs]) => ({ topicId, partitions: [...epochs.keys()].sort((a, b) => a - b) }))
     .sort((a, b) => compareText(a.topicId, b.topicId));
   return { topicPartitions };
+}
+
+// What a ConsumerGroupHeartbeat must look like, whatever the group
+// (`GroupCoordinatorService.throwIfConsumerGroupHeartbeatRequestIsInvalid`).
+
+/** From here on clients make their own member id (KIP-1082). */
+const OWN_MEMBER_ID_VERSION = 1;
+
+export function checkHeartbeat(
+  args: ConsumerHeartbeatArgs,
+  assignors: readonly string[],
+): Refusal | undefined {
+  const problem = problemOf(args);
+  if (problem !== undefined) return refusal(ErrorCode.INVALID_REQUEST, problem);
+  const { serverAssignor } = args;
+  if (serverAssignor === null || assignors.includes(serverAssignor)) return undefined;
+  const supported = assignors.join(", ");
+  return refusal(
+    ErrorCode.UNSUPPORTED_ASSIGNOR,
+    `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${supported}.`,
+  );
+}
+
+function problemOf(args: ConsumerHeartbeatArgs): string | undefined {
+  const needsMemberId =
+    args.apiVersion >= OWN_MEMBER_ID_VERSION ||
+    args.memberEpoch > JOIN_EPOCH ||
+    args.memberEpoch === LEAVE_EPOCH;
+  if (needsMemberId && isBlank(args.memberId)) return "MemberId can't be empty.";
+  if (isBlank(args.groupId)) return "GroupId can't be empty.";
+  if (isBlank(args.instanceId)) return "InstanceId can't be empty.";
+  if (isBlank(args.rackId)) return "RackId can't be empty.";
+  if (args.memberEpoch === JOIN_EPOCH) return problemOfJoin(args);
+  if (args.memberEpoch === STATIC_LEAVE_EPOCH && args.instanceId === null) {
+    return "InstanceId can't be null.";
+  }
+  return args.memberEpoch < STATIC_LEAVE_EPOCH ? "MemberEpoch is invalid." : undefined;
+}
+
+function problemOfJoin(args: ConsumerHeartbeatArgs): string | undefined {
+  if (args.rebalanceTimeoutMs === -1) {
+    return "RebalanceTimeoutMs must be provided in first request.";
+  }
+  if (args.topicPartitions?.length !== 0) {
+    return "TopicPartitions must be empty when (re-)joining.";
+  }
+  // Both may be empty: such a member has no topics and still belongs to the group.
+  if (args.subscribedTopicNames === null && args.subscribedTopicRegex === null) {
+    return "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.";
+  }
+  return undefined;
+}
+
+function isBlank(text: string | null): boolean {
+  return text !== null && text.trim() === "";
+}
+
+// Which member a heartbeat comes from, and whether it may be that member
+// (`GroupMetadataManager.getOrMaybeSubscribe{Dynamic,Static}ConsumerGroupMember`).
+
+export type MemberLookup =
+  | {
+      readonly member: Member;
+      /** The static member whose place it takes. */ readonly replaces?: Member;
+    }
+  | Refusal;
+
+/** `memberId` is that of the request, or a new one. Changes nothing. */
+export function findMember(
+  group: ConsumerGroup,
+  memberId: string,
+  args: ConsumerHeartbeatArgs,
+): MemberLookup {
+  const { instanceId, memberEpoch, topicPartitions } = args;
+  const isJoining = memberEpoch === JOIN_EPOCH;
+  if (instanceId !== null) {
+    return isJoining
+      ? joinAsStatic(group, memberId, instanceId)
+      : (checkStatic(group, memberId, instanceId) ??
+          checkEpoch(group.staticMemberOf(instanceId)!, memberEpoch, topicPartitions));
+  }
+  const member = group.members.get(memberId);
+  if (member !== undefined) return checkEpoch(member, memberEpoch, topicPartitions);
+  return isJoining ? { member: newMember(memberId) } : unknownMember(group, memberId);
+}
+
+function unknownMember(group: ConsumerGroup, memberId: string): Refusal {
+  const text = `Member ${memberId} is not a member of group ${group.groupId}.`;
+  return refusal(ErrorCode.UNKNOWN_MEMBER_ID, text);
+}
+
+function joinAsStatic(group: ConsumerGroup, memberId: string, instanceId: string): MemberLookup {
+  const old = group.staticMemberOf(instanceId);
+  if (old === undefined) return { member: group.members.get(memberId) ?? newMember(memberId) };
+  // A member of the classic protocol gives way at once: that is how a group is migrated.
+  if (old.classic === null && old.memberEpoch !== STATIC_LEAVE_EPOCH) {
+    return refusal(
+      ErrorCode.UNRELEASED_INSTANCE_ID,
+      `Static member ${memberId} with instance id ${instanceId} cannot join the group because ` +
+        `the instance id is owned by ${old.memberId} member.`,
+    );
+  }
+  return replacing(old, memberId);
+}
+
+export function replacing(old: Member, memberId: string): MemberLookup {
+  const member = { ...old, memberId, memberEpoch: JOIN_EPOCH, previousMemberEpoch: JOIN_EPOCH };
+  return { member, replaces: old };
+}
+
+/** Whether the instance id is that member's. */
+export function checkStatic(
+  group: ConsumerGroup,
+  memberId: string,
+  instanceId: string,
+): Refusal | undefined {
+  const member = group.staticMemberOf(instanceId);
+  if (member === undefined) {
+    return refusal(ErrorCode.UNKNOWN_MEMBER_ID, `Instance id ${instanceId} is unknown.`);
+  }
+  if (member.memberId === memberId) return undefined;
+  return refusal(
+    ErrorCode.FENCED_INSTANCE_ID,
+    `Static member ${memberId} with instance id ${instanceId} was fenced by member ` +
+      `${member.memberId}.`,
+  );
+}
+
+/**
+ * The epoch must be the member's. The one before it is accepted as well from a member that owns no
+ * more than it was given: the answer that told it the new one may be lost.
+ */
+function checkEpoch(member: Member, epoch: number, owned: ListedPartitions | null): MemberLookup {
+  if (epoch === JOIN_EPOCH || epoch === member.memberEpoch) return { member };
+  const isBefore = epoch < member.memberEpoch;
+  const isLastResponseLost =
+    isBefore && epoch === member.previousMemberEpoch && isWithin(owned, member.assigned);
+  if (isLastResponseLost) return { member };
+  return refusal(
+    ErrorCode.FENCED_MEMBER_EPOCH,
+    `The consumer group member has a ${isBefore ? "smaller" : "greater"} member epoch (${epoch}) ` +
+      `than the one known by the group coordinator (${member.memberEpoch}). The member must ` +
+      `abandon all its partitions and rejoin.`,
+  );
+}
+
+function isWithin(owned: ListedPartitions | null, assigned: Owned): boolean {
+  if (owned === null) return false;
+  return owned.every(({ topicId, partitions }) => {
+    const epochs = assigned.get(topicId);
+    return epochs !== undefined && partitions.every((partition) => epochs.has(partition));
+  });
+}
+
+// Members go: by their own will, for a while, or because their time is up.
+
+/** A heartbeat whose epoch says that the member goes. */
+export function leave(
+  change: Change,
+  args: ConsumerHeartbeatArgs,
+  context: GroupContext,
+): HeartbeatResult | Refusal {
+  const { group } = change;
+  const { memberId, instanceId, memberEpoch } = args;
+  const reply: ConsumerHeartbeatReply = {
+    errorCode: ErrorCode.NONE,
+    errorMessage: null,
+    memberId,
+    memberEpoch,
+    heartbeatIntervalMs: 0,
+    assignment: null,
+  };
+  if (instanceId === null) {
+    if (!group.members.has(memberId)) return unknownMember(group, memberId);
+  } else {
+    const problem = checkStatic(group, memberId, instanceId);
+    if (problem !== undefined) return problem;
+  }
+  if (memberEpoch === STATIC_LEAVE_EPOCH) {
+    leaveTemporarily(change, instanceId!);
+  } else {
+    removeMembers(change, [memberId], "member left", context);
+  }
+  return { reply };
+}
+
+/** It keeps its place and its target until its session ends, for another process to take. */
+function leaveTemporarily(change: Change, instanceId: string): void {
+  const member = change.group.staticMemberOf(instanceId)!;
+  change.write(
+    currentRecord({ ...member, memberEpoch: STATIC_LEAVE_EPOCH, pendingRevocation: nothingOwned }),
+  );
+  change.group.clearRebalanceDeadline(member.memberId);
+}
+
+/** A new epoch, once for all of them. */
+export function removeMembers(
+  change: Change,
+  memberIds: readonly string[],
+  cause: EpochReason["cause"],
+  { topics }: GroupContext,
+): void {
+  const { group } = change;
+  change.markMemberRemoved();
+  const member = group.members.get(memberIds[0]!);
+  for (const memberId of memberIds) {
+    const pattern = group.members.get(memberId)!.subscribedTopicRegex;
+    change.writeAll(memberTombstones(memberId));
+    dropIfUnused(change, pattern);
+    group.clearDeadlines(memberId);
+  }
+  change.bumpEpoch(hashOf(subscribedCatalogTopics(group, topics)), { cause, member });
+}
+
+/** Removes all whose time is up; undefined when nobody's is. */
+export function expireMembers(group: ConsumerGroup, context: GroupContext): Change | undefined {
+  const { expired, unrevoked } = group.overdue(context.nowMs);
+  if (expired.length + unrevoked.length === 0) return undefined;
+  const change = new Change(group);
+  const cause = expired.length > 0 ? "session expired" : "partitions not given up in time";
+  removeMembers(change, [...expired, ...unrevoked], cause, context);
+  return change;
 }

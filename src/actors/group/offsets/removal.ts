@@ -5,30 +5,26 @@
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
-import { groupTombstones } from "../consumer/make-records.ts";
+import { groupTombstones } from "../consumer/change.ts";
 import { encodeConsumerGroupRecord } from "../consumer/records.ts";
-import { topicsRead } from "../consumer/subscription.ts";
-import { catalogOf } from "../consumer/topic-catalog.ts";
 import type { DeletedTopic, TopicList, TopicPartitions } from "../messages.ts";
+import { catalogOf } from "../messages.ts";
 import { groupMetadataTombstone, offsetTombstone } from "../records.ts";
 import type { GroupState, Reply } from "../state.ts";
-import { refuse } from "../state.ts";
-import { isUnknown } from "./commit.ts";
-import type { StoredOffset } from "./offset-store.ts";
-import type { OffsetOfPartition } from "./open-transactions.ts";
+import type { OffsetOfPartition, StoredOffset } from "./offset-store.ts";
 
 /** Far below every sensible `max.message.bytes`. What there is more of goes with the next batch. */
 const BATCH_BYTES = 128 * 1024;
 
-type Gone = { readonly topic: string; readonly partition: number };
+type TopicPartition = { readonly topic: string; readonly partition: number };
 /** Tombstones of one batch. */
-type Part = {
-  readonly gone: readonly Gone[];
+type TombstoneBatch = {
+  readonly removed: readonly TopicPartition[];
   readonly records: readonly CoordinatorRecord[];
   /** Nothing is left for another. */
   readonly isLast: boolean;
 };
-const nothing: Part = { gone: [], records: [], isLast: true };
+const emptyBatch: TombstoneBatch = { removed: [], records: [], isLast: true };
 
 export function deleteOffsets(
   g: GroupState,
@@ -36,13 +32,13 @@ export function deleteOffsets(
   replyTo: Reply<"deleteOffsets">,
 ): void {
   const { classic, consumer } = g;
-  if (isUnknown(g)) return refuse<"deleteOffsets">(g, replyTo, ErrorCode.GROUP_ID_NOT_FOUND);
+  if (g.isUnknown) return g.refuse<"deleteOffsets">(replyTo, ErrorCode.GROUP_ID_NOT_FOUND);
   if (classic.state !== "Empty" && !classic.usesConsumerProtocol) {
-    return refuse<"deleteOffsets">(g, replyTo, ErrorCode.NON_EMPTY_GROUP);
+    return g.refuse<"deleteOffsets">(replyTo, ErrorCode.NON_EMPTY_GROUP);
   }
   const errorCodes: ErrorCode[] = [];
-  const wanted: Gone[] = [];
-  const read = consumer && topicsRead(consumer);
+  const wanted: TopicPartition[] = [];
+  const read = consumer && consumer.allSubscribedTopics();
   for (const { name: topic, partitions } of topics) {
     const isRead = read?.has(topic) ?? classic.isSubscribedTo(topic);
     for (const partition of partitions) {
@@ -50,7 +46,7 @@ export function deleteOffsets(
       if (!isRead) wanted.push({ topic, partition });
     }
   }
-  const known = (): Gone[] =>
+  const known = (): TopicPartition[] =>
     wanted.filter(
       ({ topic, partition }) =>
         g.offsets.get(topic, partition) !== undefined ||
@@ -58,13 +54,13 @@ export function deleteOffsets(
     );
   remove(g, known, (errorCode) => {
     if (errorCode === ErrorCode.NONE) g.out.reply(replyTo, { errorCodes });
-    else refuse<"deleteOffsets">(g, replyTo, errorCode);
+    else g.refuse<"deleteOffsets">(replyTo, errorCode);
   });
 }
 
 /** The topics are gone, so their offsets mean nothing. */
-export function forgetTopics(g: GroupState, topics: readonly DeletedTopic[]): void {
-  const ofTopics = (): Gone[] =>
+export function removeOffsetsOfTopics(g: GroupState, topics: readonly DeletedTopic[]): void {
+  const ofTopics = (): TopicPartition[] =>
     topics.flatMap(({ name, topicId }) =>
       offsetsOf(g, [name]).filter(
         ({ stored }) => stored.topicId === topicId || stored.topicId === ZERO_UUID,
@@ -79,7 +75,7 @@ export function forgetTopics(g: GroupState, topics: readonly DeletedTopic[]): vo
  * Topics that went while nobody coordinated the group, such as in the moment when another node took over. A
  * consumer of the next topic of that name would begin in the middle of it.
  */
-export function forgetLostTopics(g: GroupState, topics: TopicList): void {
+export function removeOffsetsOfMissingTopics(g: GroupState, topics: TopicList): void {
   if (topics.version < 0) return;
   const catalog = catalogOf(topics);
   const ids = new Set(offsetsOf(g).map(({ stored }) => stored.topicId));
@@ -101,31 +97,31 @@ export function forgetLostTopics(g: GroupState, topics: TopicList): void {
 export function expireOffsets(g: GroupState): void {
   remove(
     g,
-    () => tooOld(g),
+    () => expiredOffsets(g),
     (errorCode) => {
       logFailure(g, "cannot remove expired committed offsets", errorCode);
-      if (errorCode === ErrorCode.NONE) endEmptyGroup(g);
+      if (errorCode === ErrorCode.NONE) removeGroupIfEmpty(g);
     },
   );
 }
 
-function tooOld(g: GroupState): Gone[] {
+function expiredOffsets(g: GroupState): TopicPartition[] {
   const nowMs = g.environment.wallMs();
-  const gone: Gone[] = [];
-  const read = g.consumer && topicsRead(g.consumer);
+  const removed: TopicPartition[] = [];
+  const read = g.consumer && g.consumer.allSubscribedTopics();
   for (const [topic, partitions] of g.offsets.topics) {
     if (read?.has(topic) === true) continue;
     for (const [partition, stored] of partitions) {
       // One that a transaction is about to replace stays until that has ended.
       if (g.offsets.transactions.has(topic, partition)) continue;
-      if (isTooOld(g, topic, stored, nowMs)) gone.push({ topic, partition });
+      if (isExpired(g, topic, stored, nowMs)) removed.push({ topic, partition });
     }
   }
-  return gone;
+  return removed;
 }
 
 /** Of a topic that no member of a consumer group reads. */
-function isTooOld(g: GroupState, topic: string, stored: StoredOffset, nowMs: number): boolean {
+function isExpired(g: GroupState, topic: string, stored: StoredOffset, nowMs: number): boolean {
   const { classic, consumer } = g;
   let sinceMs = stored.commitTimestampMs;
   if (consumer === undefined && classic.protocolType !== null) {
@@ -139,18 +135,18 @@ function isTooOld(g: GroupState, topic: string, stored: StoredOffset, nowMs: num
   return nowMs - sinceMs >= g.config.offsetsRetentionMs;
 }
 
-function endEmptyGroup(g: GroupState): void {
-  if (!isEmpty(g) || !g.offsets.isEmpty || isUnknown(g)) return;
+function removeGroupIfEmpty(g: GroupState): void {
+  if (!isEmpty(g) || !g.offsets.isEmpty || g.isUnknown) return;
   // Somebody is about to come in.
   if (g.classic.pendingJoins.size > 0) return;
-  endGroup(g, (errorCode) => logFailure(g, "cannot remove an empty group", errorCode));
+  removeGroup(g, (errorCode) => logFailure(g, "cannot remove an empty group", errorCode));
 }
 
 export function deleteGroup(g: GroupState, replyTo: Reply<"deleteGroup">): void {
   const answer = (errorCode: ErrorCode): void => g.out.reply(replyTo, { errorCode });
   if (!isEmpty(g)) return answer(ErrorCode.NON_EMPTY_GROUP);
-  if (isUnknown(g) && g.journal.isIdle) return answer(ErrorCode.GROUP_ID_NOT_FOUND);
-  endGroup(g, answer);
+  if (g.isUnknown && g.journal.isIdle) return answer(ErrorCode.GROUP_ID_NOT_FOUND);
+  removeGroup(g, answer);
 }
 
 function isEmpty({ classic, consumer }: GroupState): boolean {
@@ -158,60 +154,54 @@ function isEmpty({ classic, consumer }: GroupState): boolean {
 }
 
 /** Everything of the group in the log is made void. Nobody may come in meanwhile. */
-function endGroup(g: GroupState, settle: (errorCode: ErrorCode) => void): void {
-  g.isDeleting = true;
-  let isGone = false;
-  let part = nothing;
+function removeGroup(g: GroupState, settle: (errorCode: ErrorCode) => void): void {
+  g.startDeleting();
+  let isStillEmpty = false;
+  let batch = emptyBatch;
   const records = (): readonly CoordinatorRecord[] => {
     // That its last member has left may have been taken back.
-    isGone = isEmpty(g);
-    if (!isGone) return [];
-    part = firstOf(g, offsetsOf(g));
-    if (!part.isLast) return part.records;
+    isStillEmpty = isEmpty(g);
+    if (!isStillEmpty) return [];
+    batch = nextBatch(g, offsetsOf(g));
+    if (!batch.isLast) return batch.records;
     const { groupId, consumer } = g;
     const members = (consumer ? groupTombstones(consumer) : []).map((record) =>
       encodeConsumerGroupRecord(groupId, record),
     );
-    const classic = g.isStored ? [groupMetadataTombstone(groupId)] : [];
-    return [...part.records, ...members, ...classic];
+    const classic = g.isClassicStored ? [groupMetadataTombstone(groupId)] : [];
+    return [...batch.records, ...members, ...classic];
   };
   g.journal.appendAlone(records, (errorCode, baseOffset) => {
-    g.isDeleting = false;
+    g.stopDeleting();
     if (errorCode !== ErrorCode.NONE) return settle(errorCode);
-    if (!isGone) return settle(ErrorCode.NON_EMPTY_GROUP);
-    forget(g, part.gone, baseOffset);
-    if (!part.isLast) return endGroup(g, settle);
-    becomeNew(g);
+    if (!isStillEmpty) return settle(ErrorCode.NON_EMPTY_GROUP);
+    applyTombstones(g, batch.removed, baseOffset);
+    if (!batch.isLast) return removeGroup(g, settle);
+    g.reset();
     settle(ErrorCode.NONE);
   });
-}
-
-function becomeNew(g: GroupState): void {
-  g.isStored = false;
-  g.consumer = undefined;
-  g.classic.forget();
 }
 
 /** `find` is asked anew for each batch: who has committed again meanwhile keeps that. */
 function remove(
   g: GroupState,
-  find: () => readonly Gone[],
+  find: () => readonly TopicPartition[],
   settle: (errorCode: ErrorCode) => void,
 ): void {
-  let part = nothing;
+  let batch = emptyBatch;
   const records = (): readonly CoordinatorRecord[] => {
-    part = firstOf(g, find());
-    return part.records;
+    batch = nextBatch(g, find());
+    return batch.records;
   };
   g.journal.appendAlone(records, (errorCode, baseOffset) => {
     if (errorCode !== ErrorCode.NONE) return settle(errorCode);
-    forget(g, part.gone, baseOffset);
-    if (part.isLast) settle(ErrorCode.NONE);
+    applyTombstones(g, batch.removed, baseOffset);
+    if (batch.isLast) settle(ErrorCode.NONE);
     else remove(g, find, settle);
   });
 }
 
-function firstOf({ groupId }: GroupState, all: readonly Gone[]): Part {
+function nextBatch({ groupId }: GroupState, all: readonly TopicPartition[]): TombstoneBatch {
   const records: CoordinatorRecord[] = [];
   for (let bytes = 0; records.length < all.length && bytes < BATCH_BYTES;) {
     const { topic, partition } = all[records.length]!;
@@ -219,17 +209,21 @@ function firstOf({ groupId }: GroupState, all: readonly Gone[]): Part {
     records.push(record);
     bytes += record.key.length;
   }
-  const gone = all.slice(0, records.length);
-  return { gone, records, isLast: gone.length === all.length };
+  const removed = all.slice(0, records.length);
+  return { removed, records, isLast: removed.length === all.length };
 }
 
-function forget(g: GroupState, gone: readonly Gone[], recordOffset: number): void {
-  for (const { topic, partition } of gone) g.offsets.remove(topic, partition, recordOffset);
+function applyTombstones(
+  g: GroupState,
+  removed: readonly TopicPartition[],
+  recordOffset: number,
+): void {
+  for (const { topic, partition } of removed) g.offsets.remove(topic, partition, recordOffset);
 }
 
 /** What it has for these topics, in transactions as well; all without. A partition may be in it twice. */
 function offsetsOf({ offsets }: GroupState, topics?: readonly string[]): OffsetOfPartition[] {
-  const counted = (topics ?? [...offsets.topics.keys()]).flatMap((topic) =>
+  const committed = (topics ?? [...offsets.topics.keys()]).flatMap((topic) =>
     [...(offsets.topics.get(topic) ?? [])].map(([partition, stored]) => ({
       topic,
       partition,
@@ -237,7 +231,7 @@ function offsetsOf({ offsets }: GroupState, topics?: readonly string[]): OffsetO
     })),
   );
   const open = [...offsets.transactions].filter(({ topic }) => topics?.includes(topic) ?? true);
-  return [...counted, ...open];
+  return [...committed, ...open];
 }
 
 function logFailure(g: GroupState, event: string, errorCode: ErrorCode): void {

@@ -18,10 +18,10 @@ import { brokerRef } from "../../broker/messages.ts";
 import type { ActorOfId } from "../../coordinator/actors-by-id.ts";
 import { ActorsById } from "../../coordinator/actors-by-id.ts";
 import type { JournalCasts } from "../../coordinator/journal.ts";
-import { Journal, sizeUntold } from "../../coordinator/journal.ts";
+import { Journal, hideSizeError } from "../../coordinator/journal.ts";
 import type { Replay } from "../../coordinator/replay.ts";
-import type { LoadingCasts } from "../../coordinator/serving.ts";
-import { Serving } from "../../coordinator/serving.ts";
+import type { LoadingCasts } from "../../coordinator/loading.ts";
+import { Serving } from "../../coordinator/loading.ts";
 import { partitionRef, placePartition } from "../../partition/messages.ts";
 import type {
   CoordinatorConfig,
@@ -119,7 +119,7 @@ class TransactionCoordinator implements Handlers<Self> {
       if (state === undefined) unreadable += 1;
       else {
         this.#states.set(transactionalId, state);
-        if (isUnderWay(state)) this.#bringToLife(transactionalId);
+        if (isUnderWay(state)) this.#spawnTransaction(transactionalId);
       }
     }
     return unreadable;
@@ -186,11 +186,11 @@ class TransactionCoordinator implements Handlers<Self> {
     replyTo: Reply<K>,
   ): void {
     const { transactionalId } = args;
-    const actor = this.#actors.get(transactionalId) ?? this.#bringToLife(transactionalId);
+    const actor = this.#actors.get(transactionalId) ?? this.#spawnTransaction(transactionalId);
     this.#actors.pass<K>(actor, kind, args, replyTo as ReplyTo<TransactionProtocol[K]["reply"]>);
   }
 
-  #bringToLife(transactionalId: string): ActorOfId<TransactionProtocol> {
+  #spawnTransaction(transactionalId: string): ActorOfId<TransactionProtocol> {
     const { topicId, index, leaderEpoch } = this.#settings;
     const ref = transactionRef(this.#out.self.key, transactionalId);
     this.#out.spawn(spawnableTransaction, ref.key, {
@@ -247,7 +247,7 @@ class TransactionCoordinator implements Handlers<Self> {
     const make = () => [stateRecord(transactionalId, state, this.#now.clusterVersion)];
     this.#journal.appendLate(make, (errorCode) => {
       if (errorCode === ErrorCode.NONE) this.#states.set(transactionalId, state);
-      this.#out.reply(replyTo, { errorCode: sizeUntold(errorCode) });
+      this.#out.reply(replyTo, { errorCode: hideSizeError(errorCode) });
     });
   }
 

@@ -4,9 +4,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { ClassicGroup } from "../../../../src/actors/group/classic/classic-group.ts";
-import type { ClassicMember } from "../../../../src/actors/group/classic/member.ts";
-import { noBytes } from "../../../../src/actors/group/classic/member.ts";
+import type { ClassicMember } from "../../../../src/actors/group/classic/classic-group.ts";
+import { ClassicGroup, noBytes } from "../../../../src/actors/group/classic/classic-group.ts";
 
 const names = ["range", "sticky", "uniform", "own"];
 const protocolsOf = (known: readonly string[]): ClassicMember["protocols"] =>
@@ -17,7 +16,7 @@ function member(memberId: string, known: readonly string[]): ClassicMember {
     ...{ memberId, groupInstanceId: `i-${memberId}`, clientId: "", clientHost: "/here" },
     ...{ sessionTimeoutMs: 1, rebalanceTimeoutMs: 1, protocols: protocolsOf(known) },
     ...{ assignment: noBytes, isNew: false, deadlineMs: Infinity },
-    ...{ awaitsJoin: undefined, awaitsSync: undefined },
+    ...{ parkedJoin: undefined, parkedSync: undefined },
   };
 }
 

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { PENDING_JOINS_MAX } from "../../../../src/actors/group/classic/join.ts";
+import { PENDING_JOINS_MAX } from "../../../../src/actors/group/classic/requests.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { bytes, GroupStage, subscription, text } from "../stage.ts";
 

@@ -6,7 +6,7 @@ import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { StoredRecord } from "../../../../src/actors/coordinator/records.ts";
 import { newMember } from "../../../../src/actors/group/consumer/consumer-group.ts";
-import { memberRecord } from "../../../../src/actors/group/consumer/make-records.ts";
+import { memberRecord } from "../../../../src/actors/group/consumer/change.ts";
 import { encodeConsumerGroupRecord } from "../../../../src/actors/group/consumer/records.ts";
 import { isRefused } from "../../../../src/actors/group/messages.ts";
 import { GROUP, GroupStage, Member, topicIdOf } from "./stage.ts";

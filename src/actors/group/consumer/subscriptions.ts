@@ -1,16 +1,75 @@
-// Subscriptions by pattern (KIP-848): the coordinator matches them against the names of all topics
-// and keeps what they matched, for all members that have the same pattern.
+// What the members of a group subscribe to, and what the catalog of topics has of it: any difference
+// makes a new group epoch, and that a new target assignment.
 
-import { compareText } from "../assignors/assignor.ts";
+import { fnv1a32 } from "../../../../protocol/src/base/hash.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { NamePattern } from "../../../base/patterns/pattern.ts";
-import type { Change } from "./change.ts";
-import type { ConsumerGroup, ResolvedPattern } from "./consumer-group.ts";
-import { isPatternUsed } from "./consumer-group.ts";
-import { patternRecord } from "./make-records.ts";
-import type { Refusal } from "./refusal.ts";
-import { refusal } from "./refusal.ts";
-import type { GroupContext } from "./group-context.ts";
+import type { CatalogTopic, TopicCatalog } from "../messages.ts";
+import { compareText } from "./assignors.ts";
+import type { Change, EpochReason, Refusal } from "./change.ts";
+import { patternRecord, refusal } from "./change.ts";
+import type { ConsumerGroup, GroupContext, ResolvedPattern } from "./consumer-group.ts";
+
+/** As in Kafka (`METADATA_REFRESH_INTERVAL_MS`). */
+const METADATA_REFRESH_INTERVAL_MS = 3 * 60_000;
+
+export function topicIdsOf(names: readonly string[], topics: TopicCatalog): ReadonlySet<string> {
+  const topicIds = new Set<string>();
+  for (const name of names) {
+    const topic = topics.byName(name);
+    if (topic !== undefined) topicIds.add(topic.topicId);
+  }
+  return topicIds;
+}
+
+/** Sorted by name; those that do not exist, or not yet, left out. */
+export function subscribedCatalogTopics(
+  group: ConsumerGroup,
+  topics: TopicCatalog,
+): readonly CatalogTopic[] {
+  const names = new Set<string>();
+  // Most members subscribe to the very same topics; each list is looked at once.
+  const seen = new Set<string>();
+  for (const member of group.members.values()) {
+    const list = `${member.subscribedTopicNames.join(",")}/${member.subscribedTopicRegex}`;
+    if (seen.has(list)) continue;
+    seen.add(list);
+    for (const name of group.subscribedTopics(member)) names.add(name);
+  }
+  const found = [...names].sort(compareText).map((name) => topics.byName(name));
+  return found.filter((topic) => topic !== undefined);
+}
+
+/**
+ * Changes with every change of a subscribed topic. Kafka takes another hash, so a group that it has
+ * left behind gets one new epoch here.
+ */
+export function hashOf(topics: readonly CatalogTopic[]): bigint {
+  if (topics.length === 0) return 0n;
+  const text = topics
+    .map(({ name, topicId, partitionCount }) => `${name} ${topicId} ${partitionCount}`)
+    .join("\n");
+  const high = BigInt(fnv1a32(text));
+  const low = BigInt(fnv1a32(`${topics.length}\n${text}\n`));
+  return BigInt.asIntN(64, (high << 32n) | low);
+}
+
+/** Cheap unless something may have changed: the subscribed topics are hashed then. */
+export function bumpEpochIfNeeded(
+  change: Change,
+  reason: EpochReason | undefined,
+  { topics, nowMs }: GroupContext,
+): void {
+  const { group } = change;
+  if (reason === undefined && !group.isMetadataRefreshDue(nowMs)) return;
+  const hash = hashOf(subscribedCatalogTopics(group, topics));
+  group.scheduleMetadataRefresh(nowMs + METADATA_REFRESH_INTERVAL_MS);
+  if (reason === undefined && hash === group.metadataHash) return;
+  change.bumpEpoch(hash, reason ?? { cause: "topics changed", member: undefined });
+}
+
+// Subscriptions by pattern (KIP-848): the coordinator matches them against the names of all topics
+// and keeps what they matched, for all members that have the same pattern.
 
 /** New topics are looked at this often at most (`REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`). */
 const REFRESH_INTERVAL_MIN_MS = 10_000;
@@ -29,7 +88,7 @@ export function checkPattern(group: ConsumerGroup, pattern: string): Refusal | u
 }
 
 /** Called when a member has changed its pattern, after that was written. */
-export function exchangePatterns(
+export function switchPattern(
   change: Change,
   oldPattern: string,
   newPattern: string,
@@ -42,7 +101,7 @@ export function exchangePatterns(
 
 export function dropIfUnused(change: Change, pattern: string): void {
   const { group } = change;
-  if (!group.patterns.has(pattern) || isPatternUsed(group, pattern)) return;
+  if (!group.patterns.has(pattern) || group.isPatternUsed(pattern)) return;
   change.write({ kind: "pattern", pattern, value: null });
 }
 

@@ -5,10 +5,12 @@ import type {
   Assignment,
   AssignorMember,
   GroupToAssign,
-} from "../../../../src/actors/group/assignors/assignor.ts";
-import { assignors } from "../../../../src/actors/group/assignors/index.ts";
-import { assignRange } from "../../../../src/actors/group/assignors/range.ts";
-import { assignUniform } from "../../../../src/actors/group/assignors/uniform.ts";
+} from "../../../../src/actors/group/consumer/assignors.ts";
+import {
+  assignors,
+  assignRange,
+  assignUniform,
+} from "../../../../src/actors/group/consumer/assignors.ts";
 
 type Plain = Record<string, Record<string, readonly number[]>>;
 

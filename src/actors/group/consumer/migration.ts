@@ -3,35 +3,46 @@
 // such member has gone. Whoever is in the group stays in it. The records of both forms are one batch.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { emptyAssignment } from "../assignors/assignor.ts";
-import { answerJoin, answerSync } from "../classic/answers.ts";
+import type { ClassicMember } from "../classic/classic-group.ts";
+import {
+  ClassicGroup,
+  CONSUMER_PROTOCOL_TYPE,
+  groupRecordOf,
+  metadataFor,
+  newClassicMember,
+} from "../classic/classic-group.ts";
+import {
+  answerJoin,
+  answerSync,
+  rebalance,
+  restartRebalanceTimer,
+  restartSession,
+  watchSessions,
+} from "../classic/rebalance.ts";
+import {
+  readAssignment,
+  readSubscription,
+  withTopicNames,
+  writeAssignment,
+} from "../embedded-protocol.ts";
 import { noJoin } from "../messages.ts";
-import { CONSUMER_PROTOCOL_TYPE, ClassicGroup } from "../classic/classic-group.ts";
-import type { ClassicMember } from "../classic/member.ts";
-import { metadataFor, noBytes } from "../classic/member.ts";
-import { rebalance, waitAnew } from "../classic/rebalance.ts";
-import { restartSession, watchSessions } from "../classic/sessions.ts";
-import { groupRecordOf } from "../classic/store.ts";
-import { readAssignment, readSubscription, writeAssignment } from "../embedded-protocol.ts";
+import { identityOf } from "../rebalance-log.ts";
 import { groupMetadataTombstone } from "../records.ts";
 import type { GroupState } from "../state.ts";
-import { Change } from "./change.ts";
-import type { ConsumerGroup, Member, Owned } from "./consumer-group.ts";
-import { newConsumerGroup, newMember } from "./consumer-group.ts";
-import { armDeadlines } from "./deadlines.ts";
+import { emptyAssignment } from "./assignors.ts";
+import type { Refusal } from "./change.ts";
 import {
+  Change,
   currentRecord,
   groupRecord,
-  groupTombstones,
   memberRecord,
+  refusal,
   targetEpochRecord,
   targetRecord,
-} from "./make-records.ts";
-import type { Refusal } from "./refusal.ts";
-import { refusal } from "./refusal.ts";
-import { named } from "./named.ts";
-import { hashOf, subscribedCatalogTopics } from "./subscription.ts";
-import type { GroupContext } from "./group-context.ts";
+} from "./change.ts";
+import type { GroupContext, Member, Owned } from "./consumer-group.ts";
+import { ConsumerGroup, newMember } from "./consumer-group.ts";
+import { hashOf, subscribedCatalogTopics } from "./subscriptions.ts";
 
 /** To the consumer protocol: an empty group becomes a new one, another takes its members along. */
 export function upgrade(g: GroupState, context: GroupContext): Change | Refusal {
@@ -41,13 +52,11 @@ export function upgrade(g: GroupState, context: GroupContext): Change | Refusal 
     const text = `Cannot upgrade classic group ${groupId} to consumer group because ${members}.`;
     return refusal(ErrorCode.GROUP_ID_NOT_FOUND, text);
   }
-  const group = newConsumerGroup(groupId);
+  const group = new ConsumerGroup(groupId);
   const change = new Change(group);
-  g.consumer = group;
-  g.classic = new ClassicGroup();
-  change.onTakeBack(() => {
-    g.consumer = undefined;
-    g.classic = classic;
+  g.switchProtocol(new ClassicGroup(), group);
+  change.onRollback(() => {
+    g.switchProtocol(classic, undefined);
     watchSessions(g);
   });
   endClassic(g, change);
@@ -56,9 +65,9 @@ export function upgrade(g: GroupState, context: GroupContext): Change | Refusal 
 }
 
 /** Those who wait for the rebalance that it is in are to join again; there, if the change is taken back. */
-export function upgraded(g: GroupState, change: Change, classic: ClassicGroup): void {
+export function finishUpgrade(g: GroupState, change: Change, classic: ClassicGroup): void {
   endClassicWaits(g, classic, ErrorCode.REBALANCE_IN_PROGRESS);
-  change.onTakeBack(() => waitAnew(g, classic));
+  change.onRollback(() => restartRebalanceTimer(g, classic));
 }
 
 function endClassicWaits(g: GroupState, classic: ClassicGroup, errorCode: ErrorCode): void {
@@ -71,11 +80,8 @@ function endClassicWaits(g: GroupState, classic: ClassicGroup, errorCode: ErrorC
 
 /** The log may hold the classic group, or be about to. */
 function endClassic(g: GroupState, change: Change): void {
-  if (!g.isStored && g.journal.isIdle) return;
-  change.writeClassic(groupMetadataTombstone(g.groupId));
-  change.onStored = () => {
-    g.isStored = false;
-  };
+  if (!g.isClassicStored && g.journal.isIdle) return;
+  change.writeClassic(groupMetadataTombstone(g.groupId), () => g.markClassicRemoved());
 }
 
 /** The members as they will be; or why the group cannot change over. */
@@ -145,7 +151,7 @@ function writeGroup(
   }
   change.write(targetEpochRecord(epoch, 0));
   change.writeAll(members.map(currentRecord));
-  armDeadlines(group, context);
+  group.armDeadlines(context);
 }
 
 function targetOf(owned: Owned): ReadonlyMap<string, readonly number[]> {
@@ -166,23 +172,20 @@ export function mayDowngrade(g: GroupState, group: ConsumerGroup): boolean {
 
 /** To the classic protocol, where a rebalance follows. The change has made the group what it is. */
 export function downgrade(g: GroupState, change: Change, context: GroupContext): void {
-  const { group: consumer, newEpochs } = change;
-  const classic = classicOf(consumer, context);
-  const [epoch] = newEpochs.splice(0);
+  const classic = classicOf(change.group, context);
+  const [epoch] = change.takeNewEpochs();
   leaveConsumer(g, change, classic);
   const assignments = [...classic.members.values()].map(
     ({ memberId, assignment }) => [memberId, assignment] as const,
   );
-  change.writeClassic(groupRecordOf(g.groupId, classic, new Map(assignments)));
-  change.onStored = () => {
-    g.isStored = true;
-  };
+  const record = groupRecordOf(g.groupId, classic, new Map(assignments));
+  change.writeClassic(record, () => g.markClassicStored());
   for (const member of classic.members.values()) restartSession(g, member);
-  rebalance(g, epoch?.cause ?? "member left", epoch?.member && causerOf(epoch.member), null);
+  rebalance(g, epoch?.cause ?? "member left", identityOf(epoch?.member), null);
 }
 
 /** An empty consumer group becomes a classic one that nobody has heard of. */
-export function beginClassic(g: GroupState, consumer: ConsumerGroup): Change {
+export function resetToClassic(g: GroupState, consumer: ConsumerGroup): Change {
   const change = new Change(consumer);
   leaveConsumer(g, change, new ClassicGroup());
   return change;
@@ -191,14 +194,12 @@ export function beginClassic(g: GroupState, consumer: ConsumerGroup): Change {
 function leaveConsumer(g: GroupState, change: Change, classic: ClassicGroup): void {
   const { group: consumer } = change;
   const before = g.classic;
-  change.records.push(...groupTombstones(consumer));
-  change.onTakeBack(() => {
+  change.writeGroupTombstones();
+  change.onRollback(() => {
     endClassicWaits(g, classic, ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    g.consumer = consumer;
-    g.classic = before;
+    g.switchProtocol(before, consumer);
   });
-  g.consumer = undefined;
-  g.classic = classic;
+  g.switchProtocol(classic, undefined);
 }
 
 /** As if the target had been handed out by a leader. */
@@ -206,36 +207,19 @@ function classicOf(consumer: ConsumerGroup, context: GroupContext): ClassicGroup
   const classic = new ClassicGroup();
   for (const member of consumer.members.values()) {
     const { sessionTimeoutMs, supportedProtocols } = member.classic!;
-    classic.add(
-      {
-        memberId: member.memberId,
-        groupInstanceId: member.instanceId,
-        clientId: member.clientId,
-        clientHost: member.clientHost,
-        sessionTimeoutMs,
-        rebalanceTimeoutMs: member.rebalanceTimeoutMs,
-        protocols: supportedProtocols,
-        assignment: noBytes,
-        isNew: false,
-        awaitsJoin: undefined,
-        awaitsSync: undefined,
-        deadlineMs: Infinity,
-      },
-      CONSUMER_PROTOCOL_TYPE,
-    );
+    const description = {
+      ...member,
+      groupInstanceId: member.instanceId,
+      sessionTimeoutMs,
+      protocols: supportedProtocols,
+    };
+    classic.add(newClassicMember(description), CONSUMER_PROTOCOL_TYPE);
   }
-  classic.generationId = consumer.groupEpoch;
-  classic.protocolName = classic.selectProtocol();
-  classic.enter("Stable", context.wallMs);
-  classic.findSubscribedTopics();
+  classic.adoptGeneration(consumer.groupEpoch, context.wallMs);
   for (const member of classic.members.values()) {
     const target = consumer.targets.get(member.memberId) ?? emptyAssignment;
     const metadata = metadataFor(member, classic.protocolName);
-    member.assignment = writeAssignment(metadata, named(target, context));
+    classic.assign(member, writeAssignment(metadata, withTopicNames(target, context.topics)));
   }
   return classic;
-}
-
-function causerOf(member: Member) {
-  return { ...member, groupInstanceId: member.instanceId };
 }
