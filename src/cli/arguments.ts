@@ -1,4 +1,4 @@
-// What was typed after `gofka`, made into plain data or one clear complaint.
+// Parses the arguments of `gofka start`, `gofka --help` and `gofka --version`.
 
 import type { OptionKinds, ReadWord, ShownLogLevel } from "./options.ts";
 import { logLevels, readWords, settingOf, wholeNumber } from "./options.ts";
@@ -9,15 +9,15 @@ export type StartArguments = {
   readonly port: number | null;
   readonly dataDirectory: string | null;
   readonly workers: number | null;
-  /** In the order given; a later one wins. */
+  /** In command-line order. Later values win. */
   readonly settings: readonly (readonly [key: string, value: string])[];
-  /** Variables like KAFKA_NUM_PARTITIONS are settings. */
+  /** Whether variables like KAFKA_NUM_PARTITIONS are read as settings. */
   readonly readsEnvironment: boolean;
-  /** Below it nothing is logged. */
+  /** Lowest level that is logged. */
   readonly logLevel: ShownLogLevel;
-  /** The node ends with whoever holds the other end of its stdin. */
+  /** Stop the node when stdin closes, which happens when the parent process exits. */
   readonly untilStdinCloses: boolean;
-  /** Nothing is started: the settings are shown, `all` with the defaults. Null: it is started. */
+  /** Show the settings instead of starting; `all` includes defaults. Null starts the node. */
   readonly check: "set" | "all" | null;
 };
 
@@ -74,7 +74,7 @@ export const startOptions: OptionKinds = {
   "--data-dir": "value",
   "--workers": "value",
   "--set": "value",
-  // As kafka-server-start.sh calls it.
+  // The name that kafka-server-start.sh uses.
   "--override": "value",
   "--log-level": "value",
   "--env-settings": "flag",
@@ -105,7 +105,7 @@ function parseStart(words: readonly string[]): Arguments {
   return start;
 }
 
-/** The arguments with one more, or what is wrong with it. */
+/** Applies one more argument, or returns an error message. */
 function withWord(start: StartArguments, { name, value }: ReadWord): StartArguments | string {
   if (name === null) {
     if (start.propertiesFile !== null)

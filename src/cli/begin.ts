@@ -1,5 +1,6 @@
-// What `gofka` does before all else: it reads what was typed and begins the threads that a node will need.
-// Little is loaded for it, because every start waits for it.
+// The first step of `gofka start`: parses the arguments and spawns the worker threads. Threads take
+// longer to start than the rest of the node takes to load, so this file imports as little as
+// possible.
 
 import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
 import type { Arguments } from "./arguments.ts";
@@ -12,7 +13,7 @@ export type Begun = { readonly parsed: Arguments; readonly ahead: WorkerPool | u
 export async function begin(words: readonly string[]): Promise<Begun> {
   const parsed = parseArguments(words);
   if (parsed.command === "start" && parsed.check === null) {
-    // Nothing has been taken yet that would have to be let go. The command hears them itself later on.
+    // Nothing needs cleanup yet. `Shutdown` replaces these handlers later.
     for (const signal of endingSignals) process.once(signal, () => process.exit(0));
   }
   return { parsed, ahead: await threadsAhead(parsed) };

@@ -1,5 +1,5 @@
-// Runs what was typed after `gofka` and answers with the exit code. stdout carries the one line that
-// says that the node is ready; hints, complaints and the log go to stderr.
+// Runs `gofka start` and returns the exit code. stdout gets only the ready line; hints, errors and
+// the log go to stderr.
 
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
@@ -17,11 +17,11 @@ import type { StartSettings } from "./start-settings.ts";
 import { startSettings } from "./start-settings.ts";
 import { defaultWorkers } from "./threads-ahead.ts";
 
-/** Of a file that holds no settings at all every line would be complained of. */
+/** Cap on error lines. A file that isn't a settings file would produce one per line. */
 const LINES_MAX = 20;
-/** Where commands look for a broker that are told of none. */
+/** Default of `--bootstrap-server`. */
 const DEFAULT_SERVER = "127.0.0.1:9092";
-/** The stop's own share of the five seconds that a service manager is promised. */
+/** Part of the five seconds within which a node promises to exit. */
 const STOP_WITHIN_MS = 4_000;
 
 export async function runCommand(parsed: Arguments, ahead?: WorkerPool): Promise<number> {
@@ -55,12 +55,12 @@ async function start(given: StartArguments, ahead?: WorkerPool): Promise<number>
   try {
     return await run(given, config, ended, ahead);
   } finally {
-    // What is read from keeps the process.
+    // An open stdin would keep the process alive.
     process.stdin.destroy();
   }
 }
 
-/** Loaded where it is asked for. */
+/** Loads the checks on demand to keep a normal start fast. */
 async function check(given: StartArguments, found: StartSettings): Promise<number> {
   const { checkStart } = await import("./check/command.ts");
   const { text, problems } = await checkStart(given, found);
@@ -96,13 +96,13 @@ async function run(
   const address = bootstrapAddress(node.address);
   process.stdout.write(`Gofka ${version()} ready at ${address}${await quorumOf(node, config)}\n`);
   if (isatty(2)) process.stderr.write(hint(address, config.logDirectory));
-  // What the node died of is in the log already.
+  // The cause of a failure has already been logged.
   if ((await ended.heard) === "failed") return 1;
   await node.stop(STOP_WITHIN_MS);
   return 0;
 }
 
-/** Of the ready line, where there are several nodes: which this is, and who leads since when. */
+/** Suffix of the ready line in a cluster: this node's role and the current leader. */
 async function quorumOf(node: RunningNode, { nodeId, quorum }: BrokerSettings): Promise<string> {
   if (quorum.listen === null) return "";
   const { leaderId, term, leaderSinceMs, voters } = await node.query("describeQuorum", {});
@@ -121,7 +121,10 @@ function complain(lines: readonly string[]): number {
   return 1;
 }
 
-/** With what is there already: from the sources nothing else runs the command. */
+/**
+ * Suggests commands to try next. A source checkout has no `gofka` binary, so it uses the npm
+ * script.
+ */
 function hint(address: string, directory: string): string {
   const gofka = import.meta.url.endsWith(".ts") ? "npm run -s gofka --" : "npx gofka";
   const at = address === DEFAULT_SERVER ? "" : ` -b ${address}`;
@@ -135,7 +138,7 @@ function hint(address: string, directory: string): string {
 }
 
 function version(): string {
-  // By its own name: the published file lies elsewhere than this one.
+  // Resolve by package name, because the bundled file is in a different directory.
   const manifest = createRequire(import.meta.url)("gofka/package.json") as { version: string };
   return manifest.version;
 }

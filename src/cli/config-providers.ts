@@ -1,6 +1,8 @@
-// `config.providers`: values that a setting takes from elsewhere, as `${env:DATA_DIR}`, `${file:PATH:KEY}`
-// or `${directory:PATH:FILE}` (KIP-297, KIP-421, KIP-887). Kafka leaves a variable that it cannot resolve
-// as it stands; here it refuses the start, because the text of a variable is nobody's directory or password.
+// `config.providers`: resolves `${env:DATA_DIR}`, `${file:PATH:KEY}` and `${directory:PATH:FILE}`
+// in settings (KIP-297, KIP-421, KIP-887).
+//
+// Kafka leaves an unresolved variable in place. Gofka refuses to start instead, because the literal
+// text is never the intended directory or password.
 
 import { existsSync, readFileSync } from "node:fs";
 import { isAbsolute, relative, resolve } from "node:path";
@@ -10,26 +12,26 @@ import { parseProperties } from "../../protocol/src/properties/server-properties
 type Properties = ReadonlyMap<string, string>;
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What stands for a variable; `problem` begins behind the variable's name. */
+/** A variable's value. `problem` is phrased to follow the variable's name. */
 type Found = { readonly value: string } | { readonly problem: string };
 type Provider = (path: string, key: string) => Found;
 
 export type ConfigProviders = {
-  /** The text with its variables replaced, or what is wrong with one of them. */
+  /** Replaces all variables in the text, or reports the first one that fails. */
   resolve(text: string): Found;
 };
 
 const PROVIDERS = "config.providers";
 const PACKAGE = "org.apache.kafka.common.config.provider.";
 
-/** By the name that Kafka's documentation gives them, which stands for the class where none is named. */
+/** Keyed by the names in Kafka's documentation, which select the provider if no class is set. */
 const kinds = {
   env: { className: `${PACKAGE}EnvVarConfigProvider`, create: environmentProvider },
   file: { className: `${PACKAGE}FileConfigProvider`, create: fileProvider },
   directory: { className: `${PACKAGE}DirectoryConfigProvider`, create: directoryProvider },
 } as const;
 
-/** `ConfigTransformer.DEFAULT_PATTERN`: provider, path where there is one, key. */
+/** `ConfigTransformer.DEFAULT_PATTERN`: provider, optional path, key. */
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 export function holdsVariable(text: string): boolean {
@@ -131,14 +133,14 @@ function fileProvider(prefix: string, properties: Properties): Provider | string
 function directoryProvider(prefix: string, properties: Properties): Provider | string {
   return withinAllowed(prefix, properties, (path, key) => {
     if (path === "") return { problem: "it has to be of the form ${directory:PATH:FILE}" };
-    // As in Kafka a key is the name of a file there, and leads to no other directory.
+    // As in Kafka, the key is a file name and can't escape the directory.
     if (/[/\\]|^\.{0,2}$/.test(key))
       return { problem: `"${key}" is not the name of a file in that directory` };
     return textOf(resolve(path, key));
   });
 }
 
-/** `AllowedPaths`: where `allowed.paths` is set, nothing outside of it is read. */
+/** Kafka's `AllowedPaths`: if `allowed.paths` is set, nothing outside it is read. */
 function withinAllowed(prefix: string, properties: Properties, read: Provider): Provider | string {
   const setting = `${prefix}allowed.paths`;
   const allowed = listOf(properties.get(setting));

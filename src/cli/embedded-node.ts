@@ -1,4 +1,4 @@
-// A node inside another program, or in that of a developer's command: from options in JavaScript to one that runs.
+// Starts a node inside the current process, for `Gofka.start` and `gofka dev`.
 
 import type { LogLevel } from "../runtime/ports.ts";
 import { createLog } from "../runtime/threads/log.ts";
@@ -10,21 +10,21 @@ import { settingsOf } from "./program-options.ts";
 
 export type EmbeddedOptions = {
   readonly workers: number;
-  /** Undefined: that of `listeners`, else any that is free. */
+  /** Default: the port in `listeners`, or any free port. */
   readonly port?: number | undefined;
-  /** Undefined: that of `log.dirs`, else the data lives and ends with the node. */
+  /** Default: `log.dirs`, or in-memory storage if that isn't set. */
   readonly dataDir?: string | undefined;
   readonly config?: Readonly<Record<string, unknown>> | undefined;
   readonly logLevel: LogLevel | "silent";
-  /** Undefined: only if other processes can know where to find the node. */
+  /** Whether the node keeps the process alive. Default: only if it has a fixed port. */
   readonly keepAlive: boolean | undefined;
-  /** The node had to end by itself. */
+  /** Called when the node fails. */
   readonly onFailed: (reason: string) => void;
 };
 
-/** The root of what is kept in memory; no such directory is touched. */
+/** Root of the in-memory file system. No real directory is touched. */
 const MEMORY_DIRECTORY = "/memory";
-/** Such a node is there for a moment, as in a test: a new group does not wait 3 s for more members. */
+/** In-memory nodes are short-lived, so a new group doesn't wait 3 s for more members. */
 const memoryDefaults = [
   { key: "group.initial.rebalance.delay.ms", value: "0", from: "memory", isNamed: false },
 ];

@@ -1,12 +1,14 @@
-// How `gofka start` is told to end: by a signal, by the end of whoever holds its stdin, or by a failure of the
-// node. Before the node is ready there is nothing to drain, and the start is called off.
+// Signal handling: `Shutdown` for commands that run a node, `Interruption` for all others.
 
 import { constants } from "node:os";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 
 export const endingSignals = ["SIGTERM", "SIGINT"] as const;
 
-/** What ends a node: a signal, or a failure of its own. */
+/**
+ * Waits for a reason to stop a node: a signal, stdin closing, or a failure. Before the node is
+ * ready, there is nothing to drain, so a signal cancels the start.
+ */
 export class Ending {
   private isReady = false;
   private lateExit: NodeJS.Timeout | undefined;
@@ -14,16 +16,16 @@ export class Ending {
   private resolve: (what: "signal" | "failed") => void = () => {};
   private readonly early = new AbortController();
 
-  /** A start that is ended has this long to let go of what it has taken. */
+  /** `cleanupWithinMs` is the time that a canceled start gets to release its resources. */
   constructor(letGoWithinMs: number) {
     this.heard = new Promise((resolve) => {
       this.resolve = resolve;
     });
     for (const signal of endingSignals) {
-      // The new one first: a signal that waits for its turn is lost when nobody listens for a moment.
+      // Add the new listener before removing the old ones, or a pending signal would be lost.
       const before = process.listeners(signal);
       process.once(signal, () => {
-        // A second one is for those who will not wait.
+        // A second signal exits immediately.
         process.once(signal, () => process.exit(128 + constants.signals[signal]));
         if (!this.isReady) this.cancelStart(letGoWithinMs);
         this.resolve("signal");
@@ -32,24 +34,24 @@ export class Ending {
     }
   }
 
-  /** Aborted when the node is to end before it is ready. */
+  /** Aborted if a signal arrives before the node is ready. */
   get beforeReady(): AbortSignal {
     return this.early.signal;
   }
 
-  /** There is nothing to drain yet; what a disk holds up is let go of with the process. */
+  /** Exits after `withinMs` even if cleanup is stuck on a disk. */
   private cancelStart(withinMs: number): void {
     this.early.abort();
     this.lateExit = setTimeout(() => process.exit(0), withinMs).unref();
   }
 
-  /** From here on there is something to drain. */
+  /** Marks the node as ready. From now on, a signal drains it. */
   ready(): void {
     this.isReady = true;
     clearTimeout(this.lateExit);
   }
 
-  /** A pipe closes with whoever holds its other end, however that one ends. */
+  /** Also stops when stdin closes, which happens even if the parent process crashes. */
   withStdin(): void {
     process.stdin.once("error", () => process.stdin.destroy());
     process.stdin.once("close", () => {

@@ -1,6 +1,8 @@
-// Settings in the environment, as images of Kafka take them: `KAFKA_NUM_PARTITIONS=5` is
-// `num.partitions=5`, `__` stands for `_` and `___` for `-` (`KafkaDockerWrapper`); `KAFKA_CFG_...` is the
-// same to those who come from Bitnami's. Names that are no settings, KAFKA_HOME or KAFKA_OPTS, are left alone.
+// ---------------------------------------------------------------- environment
+//
+// As in Kafka's Docker images (`KafkaDockerWrapper`), `KAFKA_NUM_PARTITIONS=5` is
+// `num.partitions=5`, `__` is `_` and `___` is `-`. Bitnami's `KAFKA_CFG_` prefix works too.
+// Variables that aren't settings, like KAFKA_HOME, are ignored.
 
 import { brokerKeys } from "../config/keys.ts";
 import { brokerDefinitionOf, judgeBrokerKey, nearestKey } from "../config/known-keys.ts";
@@ -10,10 +12,10 @@ import type { GivenSetting } from "./given-settings.ts";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const PREFIX = /^KAFKA_(?:CFG_)?/;
-/** What Kafka's images format the data directory with. */
+/** The variable that Kafka's images format the data directory with. */
 const CLUSTER_ID = "CLUSTER_ID";
 
-/** The setting that a variable names; undefined: none. */
+/** Returns the setting that a variable maps to, if any. */
 export function settingOf(variable: string): string | undefined {
   const key = keyOf(variable);
   return key === undefined || judgeBrokerKey(key).verdict === "unknown" ? undefined : key;
@@ -30,12 +32,12 @@ export function environmentSettings(environment: Environment): readonly GivenSet
   return Object.entries(environment).flatMap(([variable, value]) => {
     const key = settingOf(variable);
     if (key === undefined || value === undefined) return [];
-    // The images write them into a file as they are, so that a PEM text may have its lines divided by \n.
+    // The images copy values into a properties file, so escapes like \n in a PEM text must work.
     return [{ key, value: unescape(value) ?? value, from: variable, isNamed: true }];
   });
 }
 
-/** Variables that are no settings, and look as if they were meant to be. */
+/** Returns a warning for each variable that looks like a misspelled setting. */
 export function misspeltVariables(environment: Environment): readonly string[] {
   const keys = [...brokerKeys.keys()];
   return Object.keys(environment).flatMap((variable) => {
@@ -45,9 +47,9 @@ export function misspeltVariables(environment: Environment): readonly string[] {
   });
 }
 
-/** The line for whoever expects them to be read and has not said so; undefined: there are none. */
+/** Returns a warning if the environment has settings but `--env-settings` wasn't passed. */
 export function unreadVariables(environment: Environment): string | undefined {
-  // Kubernetes sets KAFKA_PORT wherever there is a service of that name; such old keys do not count.
+  // Kubernetes sets KAFKA_PORT for any service named kafka, so obsolete keys are ignored.
   const names = Object.keys(environment).filter((variable) => {
     const key = variable === CLUSTER_ID ? undefined : keyOf(variable);
     return key !== undefined && brokerDefinitionOf(key) !== undefined;

@@ -1,6 +1,5 @@
-// All that is said about the settings of a node, put together: a file, the environment, `--set`, or what a
-// program passes to `Gofka.start`. What is said later holds. Each value remembers where it comes from, so
-// that a complaint can name the line.
+// Merges and validates a node's settings from a file, the environment, `--set` or `Gofka.start`.
+// Later sources win. Each value keeps its origin, so an error can name the line.
 
 import type { BrokerSettings } from "../config/broker-config.ts";
 import { resolveBrokerSettings } from "../config/broker-config.ts";
@@ -13,15 +12,15 @@ import { withOverrides } from "./overrides.ts";
 export type GivenSetting = {
   readonly key: string;
   readonly value: string;
-  /** As it stands in a file, with its escapes. */
+  /** The value as written in a file, with its escapes. */
   readonly rawValue?: string;
-  /** For people: `server.properties: line 7`, `KAFKA_NUM_PARTITIONS`, `--set`. */
+  /** Origin for messages: `server.properties: line 7`, `KAFKA_NUM_PARTITIONS`, `--set`. */
   readonly from: string;
-  /** Whether a complaint has to say where that is. */
+  /** Whether errors are prefixed with `from`. */
   readonly isNamed: boolean;
 };
 
-/** `value` has its variables replaced; where it has, `written` is the text that held them. */
+/** If `value` had variables replaced, `written` is the original text. */
 export type HeldSetting = GivenSetting & { readonly written?: string };
 
 export type Gathered = {
@@ -34,7 +33,7 @@ export type ResolvedSettings =
   | { readonly settings: BrokerSettings; readonly warnings: readonly string[] }
   | { readonly problems: readonly string[] };
 
-/** Names for one thing; where several are set the first holds. */
+/** Synonyms. If several are set, the first one wins. */
 const families: readonly (readonly string[])[] = [
   ["log.dirs", "log.dir"],
   ["node.id", "broker.id"],
@@ -45,7 +44,7 @@ const families: readonly (readonly string[])[] = [
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** `layers`: the later one holds, also where it calls the same thing by another name. */
+/** Merges the layers. A later layer overrides an earlier one, even through a synonym. */
 export function gather(
   layers: readonly (readonly GivenSetting[])[],
   environment: Environment,
@@ -58,7 +57,7 @@ export function gather(
       const [first, ...others] = family.filter((key) => own.has(key));
       if (first === undefined) continue;
       for (const key of family) held.delete(key);
-      // That node.id and broker.id differ is refused elsewhere.
+      // A conflict between node.id and broker.id is rejected elsewhere.
       if (first === "node.id") continue;
       for (const key of others) warnings.push(`${key} has no effect: ${first} is set as well`);
     }
@@ -72,7 +71,7 @@ export function gather(
   return { held, problems, warnings };
 }
 
-/** Puts their values in, and answers what is wrong. */
+/** Replaces config provider variables in place. Returns the errors. */
 function replaceVariables(held: Map<string, HeldSetting>, environment: Environment): string[] {
   const texts = new Map([...held].map(([key, { value }]) => [key, value]));
   const isOn = (texts.get("config.providers") ?? "").trim() !== "";
@@ -81,7 +80,7 @@ function replaceVariables(held: Map<string, HeldSetting>, environment: Environme
   const problems: string[] = [];
   for (const [key, setting] of held) {
     if (key.startsWith("config.providers") || !holdsVariable(setting.value)) continue;
-    // Without providers a password may be any text, unless it is a variable and nothing else.
+    // Without providers, a password may contain `${...}` unless that is the whole value.
     const isSecret = brokerDefinitionOf(key)?.type === "password";
     if (!isOn && isSecret && !/^\$\{(?:env|file|directory):[^}]*\}$/.test(setting.value)) continue;
     const found = providers.resolve(setting.value);
@@ -91,7 +90,7 @@ function replaceVariables(held: Map<string, HeldSetting>, environment: Environme
   return problems;
 }
 
-/** The typed settings, or a line for each thing that is wrong, with its place. */
+/** Returns the typed settings, or one line per error with its origin. */
 export function resolveSettings(
   { held, problems, warnings }: Gathered,
   overrides: Overrides,
@@ -101,7 +100,7 @@ export function resolveSettings(
   const resolved = resolveBrokerSettings(withOverrides(properties, overrides));
   const others = "problems" in resolved ? resolved.problems : [];
   if (problems.length > 0) {
-    // What is wrong with a value is said once, and what follows from it not at all.
+    // Report each bad value once, and drop errors that only follow from it.
     const wrong = new Set(problems.map((line) => settingIn(line, held)));
     const single = others.filter((line) =>
       /^(?:unknown configuration|Invalid value|Configuration) /.test(line),
@@ -115,13 +114,13 @@ export function resolveSettings(
 
 type Held = ReadonlyMap<string, HeldSetting>;
 
-/** The first that a line names. */
+/** Returns the first setting that a message mentions. */
 function settingIn(line: string, held: Held): HeldSetting | undefined {
   const words = line.replace(/^Invalid value .* for configuration /s, "").split(/[\s:;,?']+/);
   return words.map((word) => held.get(word)).find((each) => each !== undefined);
 }
 
-/** The line with its place before it, and without what a provider has told: that may be a secret. */
+/** Prefixes a message with its origin and removes provider values, which may be secrets. */
 function toldOf(line: string, held: Held): string {
   const setting = settingIn(line, held);
   if (setting === undefined) return visible(line);
@@ -130,7 +129,7 @@ function toldOf(line: string, held: Held): string {
   return visible(isNamed ? `${from}: ${safe}` : safe);
 }
 
-/** Of a list a complaint may hold one member alone. */
+/** A message may quote a single element of a list, so each element is replaced too. */
 function withoutSecret(line: string, value: string, written: string): string {
   const secrets = [value, ...value.split(",")].map((each) => each.trim());
   return secrets

@@ -1,16 +1,16 @@
-// The table of all commands behind `gofka` that talk with a cluster or its files. Each is a file of its own, loaded when
-// it is typed; what it takes and gives stands there.
+// The command table. Each command has its own file under verbs/, which declares its options and
+// output and is loaded only when the command runs.
 
 import type { Verb } from "./frame/verb.ts";
 
-/** A file under verbs/ exports its command by this name. */
+/** Shape of a file under verbs/. */
 export type VerbFile = { readonly command: Verb };
 export type Load = () => Promise<VerbFile>;
 
 export type Noun = {
   readonly what: string;
   readonly verbs: Readonly<Record<string, Load>>;
-  /** Older commands of the noun, which read their words themselves, and their help page. */
+  /** Subcommands that have their own parser and help page. */
   readonly own?: {
     readonly verbs: readonly string[];
     readonly page: () => Promise<string>;
@@ -130,7 +130,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
   },
 };
 
-/** Makes one word of a verb that is typed as two, such as `quorum add`. */
+/** Joins a two-word subcommand, such as `quorum add`, into one argument. */
 export function withVerbJoined(words: readonly string[]): readonly string[] {
   const [noun = "", first, second, ...rest] = words;
   const joined = `${first} ${second}`;
@@ -138,7 +138,7 @@ export function withVerbJoined(words: readonly string[]): readonly string[] {
   return isKnown ? [noun, joined, ...rest] : words;
 }
 
-/** Commands of one word. */
+/** Commands without subcommands. */
 export const singles: Readonly<Record<string, { readonly what: string; readonly load: Load }>> = {
   consume: { what: "shows the records of topics", load: () => import("./verbs/consume.ts") },
   dev: { what: "starts a node for a developer's day", load: () => import("./verbs/dev.ts") },
@@ -161,7 +161,7 @@ export const singles: Readonly<Record<string, { readonly what: string; readonly 
   },
 };
 
-/** Older commands with words of their own, each with a help page of its own. */
+/** Commands that src/main.ts dispatches directly. Each has its own parser and help page. */
 export const others: Readonly<Record<string, string>> = {
   start: "starts one node and serves clients until it is told to stop",
   secure: "makes certificates, a user and settings",

@@ -1,20 +1,22 @@
-// The words behind a command, taken apart: options with their values, and what is none. Every command of
-// `gofka` reads its words here, so that a slip gets the same answer everywhere.
+// The tokenizer and value parsers that all `gofka` commands share, so the same mistake gets the
+// same error everywhere. Only `gofka compat` has its own, which follows Kafka's syntax.
 
 import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 
-/** `flag`: it takes no value; `either`: only one behind an equals sign. */
+/** A `flag` takes no value. `either` takes an optional one, but only after an equals sign. */
 export type OptionKinds = Readonly<Record<string, "value" | "flag" | "either">>;
 
 export type ReadWord =
   | { readonly name: string; readonly value: string | null }
-  /** No option: a file, a number. */
+  /** A positional argument. */
   | { readonly name: null; readonly value: string };
 
-/** First names of options, which programs and scripts may use for good. */
+/** Old option names, which stay supported. */
 const otherNames: Readonly<Record<string, string>> = { "--hosts": "--workers" };
 
-/** In the order given, or the first thing that is wrong. `help`: the command that lists the options. */
+/**
+ * Returns the arguments in order, or the first error. `help` is the command that lists the options.
+ */
 export function readWords(
   words: readonly string[],
   kinds: OptionKinds,
@@ -24,7 +26,7 @@ export function readWords(
   for (let at = 0; at < words.length; at++) {
     const word = words[at] ?? "";
     if (word === "--") {
-      // As everywhere in shells: what follows is no option, whatever it begins with.
+      // Everything after `--` is a positional argument.
       return [...read, ...words.slice(at + 1).map((value) => ({ name: null, value }))];
     }
     if (!word.startsWith("-")) {
@@ -43,7 +45,7 @@ export function readWords(
       continue;
     }
     const next = words[++at];
-    // Somebody has left out the value, and the next option would be taken for it.
+    // The value is missing. Don't consume the next option in its place.
     if (next === undefined || Object.hasOwn(kinds, nameOf(next.split("=", 1)[0] ?? "", kinds))) {
       return `${name} needs a value`;
     }
@@ -69,7 +71,7 @@ export function wholeNumber(text: string, max: number): number | null {
   return /^\d{1,6}$/.test(text) && Number(text) <= max ? Number(text) : null;
 }
 
-/** `KEY=VALUE` of `--set`, or what is wrong with it. */
+/** Parses `KEY=VALUE`, or returns an error message. */
 export function settingOf(text: string): readonly [key: string, value: string] | string {
   const equals = text.indexOf("=");
   if (equals < 1) return `--set takes KEY=VALUE, not "${text}"`;

@@ -1,4 +1,4 @@
-// What is said beside a configuration (a port, a directory) put into the configuration's own terms.
+// ---------------------------------------------------------------- --port and --data-dir
 
 export type Overrides = { readonly port: number | null; readonly dataDirectory: string | null };
 
@@ -19,16 +19,15 @@ export function withOverrides(
 }
 
 /**
- * The port is that of the listener for clients, which need not be the first: a server.properties of
- * Kafka's names the controllers' as well. Where clients were to be told the old port they are told
- * the new one; a port of another number is somebody's forwarding, and stays.
+ * Changes the port of the first client listener, skipping controller listeners. An advertised port
+ * follows if it matched the old one; a different one implies port forwarding and is kept.
  */
 function withPort(properties: Properties, port: number): Properties {
   const listeners = entriesOf(properties["listeners"] ?? DEFAULT_LISTENER);
   const controllers = entriesOf(properties["controller.listener.names"] ?? "").map(upper);
   const at = listeners.findIndex((listener) => !controllers.includes(nameOf(listener)));
   const ours = listeners[at];
-  // Without a listener for clients there is nothing to override; the configuration will be refused.
+  // There is no client listener to override. Validation rejects the configuration later.
   if (ours === undefined) return {};
   const changed = { listeners: listeners.with(at, replacePort(ours, port)).join(",") };
   const advertised = properties["advertised.listeners"];
@@ -48,7 +47,9 @@ function entriesOf(list: string): string[] {
     .filter((entry) => entry !== "");
 }
 
-/** `NAME` of `NAME://host:port`, by which listeners are told apart whatever their case. */
+/**
+ * Returns `NAME` of `NAME://host:port` in upper case, since listener names are case-insensitive.
+ */
 function nameOf(listener: string): string {
   return upper(listener.split("://", 1)[0] ?? "");
 }
@@ -57,7 +58,7 @@ function upper(name: string): string {
   return name.toUpperCase();
 }
 
-/** Digits behind the last colon: an address in brackets ends with its bracket. */
+/** Can't match inside an IPv6 address, which ends with a bracket. */
 const PORT = /:(\d+)$/;
 
 function portOf(listener: string): string | undefined {

@@ -1,5 +1,5 @@
-// What a program passes to `Gofka.start` and `Gofka.startCluster`, checked before anything is done with it:
-// JavaScript tells nobody of an option that is misspelt or of another type.
+// Validates the options of `Gofka.start` and `Gofka.startCluster`. Plain JavaScript callers would
+// otherwise get no error for a misspelled or mistyped option.
 
 import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 import { StartRefused } from "../base/start-refused.ts";
@@ -7,7 +7,7 @@ import { judgeBrokerKey } from "../config/known-keys.ts";
 import { directorySlip } from "../config/value-slips.ts";
 import { logLevels } from "./options.ts";
 
-/** What the value has to be, if it is not; undefined: it is right. */
+/** Returns the requirement that a value violates, or undefined if it is valid. */
 type Rule = (value: unknown) => string | undefined;
 
 const WORKERS_MAX = 256;
@@ -38,7 +38,7 @@ const common: Readonly<Record<string, Rule>> = {
 const functions: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   "Gofka.start": {
     ...common,
-    // A port from the environment is text, and has always been taken.
+    // Strings have always been accepted, because ports often come from the environment.
     port: (value) =>
       wholeNumber(0, PORT_MAX)(typeof value === "string" && value !== "" ? Number(value) : value),
     logLevel: (value) =>
@@ -78,7 +78,7 @@ function hint(called: string, name: string): string {
   return `; it is a setting, to be passed as config: { ${JSON.stringify(name)}: ... }`;
 }
 
-/** The settings as texts. One that is undefined has not been given. */
+/** Converts settings to strings, skipping undefined ones. */
 export function settingsOf(config: Readonly<Record<string, unknown>> = {}): [string, string][] {
   return Object.entries(config)
     .filter(([, value]) => value !== undefined)

@@ -1,5 +1,4 @@
-// A file of settings as somebody has saved it: read, decoded, and each line checked for what would silently
-// be taken for something else.
+// Reads a settings file in any common encoding, and rejects lines that would silently be misread.
 
 import { readFileSync, statSync } from "node:fs";
 import { decodeText } from "../../protocol/src/base/decode-text.ts";
@@ -13,9 +12,9 @@ export type SettingsFile =
   | { readonly settings: readonly GivenSetting[]; readonly warnings: readonly string[] }
   | { readonly problems: readonly string[] };
 
-/** Far more than all settings with their certificates take. */
+/** Far more than all settings need, even with inline certificates. */
 const BYTES_MAX = 4 * 1024 * 1024;
-/** From so many entries on that none of them is known means that the file is another one. */
+/** A file with at least this many entries, all of them unknown, is probably the wrong file. */
 const STRANGERS_MIN = 5;
 
 export function readSettingsFile(path: string): SettingsFile {
@@ -68,7 +67,7 @@ function isKnown(key: string): boolean {
   return brokerDefinitionOf(key) !== undefined || whyRemoved(key) !== undefined;
 }
 
-/** Those that stand on any of these lines, which are in their order as the entries are. */
+/** Returns the entries that span any of the lines. Both lists must be in line order. */
 function entriesAt(
   lines: readonly number[],
   entries: readonly PropertyEntry[],
@@ -83,9 +82,8 @@ function entriesAt(
 // ------------------------------------------------------------------ encodings
 
 /**
- * Kafka reads such a file as ISO-8859-1 (`Properties.load`). Letters of that are believed, but not three of
- * them in a row, which no language has that is written so; those, signs, and what only Windows has there mean
- * that the file is in yet another code page.
+ * Kafka reads the file as ISO-8859-1 (`Properties.load`), so accented letters from it are accepted.
+ * Symbols, Windows-only characters, or three accented letters in a row indicate another code page.
  */
 function isLatin1({ key, value }: PropertyEntry): boolean {
   const text = key + value;
@@ -103,13 +101,13 @@ function readAsLatin1(entry: PropertyEntry): string {
   return `line ${entry.line} is not UTF-8: read as ISO-8859-1, as Kafka does, it is ${shown(entry)}`;
 }
 
-/** Passwords are not; nor what may be one for all that is known. */
+/** Hides passwords, and the values of unknown keys, which could be passwords. */
 function shown({ key, value }: PropertyEntry): string {
   const type = brokerDefinitionOf(key)?.type;
   return type === undefined || type === "password" ? `the value of ${key}` : `${key}=${value}`;
 }
 
-// ------------------------------------------------------------------ repetitions
+// ---------------------------------------------------------------- duplicate keys
 
 function givenTwice(entries: readonly PropertyEntry[]): readonly string[] {
   const last = new Map(entries.map((entry) => [entry.key, entry]));

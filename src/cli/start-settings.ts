@@ -1,4 +1,5 @@
-// The settings of `gofka start`: its file, the environment, and what was typed, in this order.
+// Collects the settings of `gofka start` from its file, the environment and the command line, in
+// that order.
 
 import { directorySlip } from "../config/value-slips.ts";
 import type { StartArguments } from "./arguments.ts";
@@ -11,7 +12,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 export type StartSettings = {
   readonly resolved: ResolvedSettings;
-  /** Each with its source; none when the file could not be read. */
+  /** Each setting with its origin. Empty if the file couldn't be read. */
   readonly held: Gathered["held"];
 };
 

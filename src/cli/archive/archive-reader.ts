@@ -1,4 +1,4 @@
-// Finds the segments of an exported topic and reads their records. What is not whole is refused before anything is sent.
+// ---------------------------------------------------------------- reading
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync } from "node:fs";
@@ -13,7 +13,7 @@ import { LAYOUT_VERSION } from "./layout.ts";
 export type FoundSegment = SegmentFile & { readonly path: string };
 export type Archive = { readonly topic: TopicFile; readonly segments: readonly FoundSegment[] };
 
-/** `folder`: that with the `topic.json`, or one above it where there is only one topic. */
+/** `folder` holds topic.json, or is a parent directory that contains exactly one topic. */
 export function openArchive(folder: string): Archive {
   const own = folderOf(folder);
   const topic = readJson(join(own, "topic.json")) as TopicFile;
@@ -53,7 +53,7 @@ function readJson(path: string): unknown {
   throw new Complaint(`${path} was written by a newer gofka`);
 }
 
-/** Throws where the file is not what was exported. */
+/** Throws if the file's size or checksum doesn't match its metadata. */
 export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
   const found = statSync(path, { throwIfNoEntry: false })?.size;
   if (found !== bytes) throw new Complaint(`${path} has ${found ?? "no"} bytes, not ${bytes}`);
@@ -63,7 +63,7 @@ export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
     throw new Complaint(`${path} is damaged: its checksum differs`);
 }
 
-/** Without markers, and without what was aborted. */
+/** Skips transaction markers and aborted records. */
 export function* recordsIn(segment: FoundSegment): Generator<readonly FetchedRecord[]> {
   const aborted = new AbortedTransactions(segment.abortedTransactions);
   let offset = segment.startOffset;

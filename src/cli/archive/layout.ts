@@ -1,8 +1,10 @@
-// Where the parts of an exported topic lie, and what is written about them:
+// The file format of `topics export` and `topics import`, with its writer and reader:
 //
 //   <cluster id>/<topic>-<topic id>/topic.json
-//   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.log     batches as they were in the log
-//   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.json    written last: without it there is no segment
+//   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.log    raw batches
+//   <cluster id>/<topic>-<topic id>/<partition>/<first offset>-<segment id>.json   its metadata
+//
+// The .json file is written last. A segment without one is ignored.
 
 export const LAYOUT_VERSION = 1;
 
@@ -12,7 +14,7 @@ export type TopicFile = {
   readonly topicId: string;
   readonly clusterId: string;
   readonly partitions: number;
-  /** What somebody has set, by its name. */
+  /** Settings that were set on the topic itself. */
   readonly configs: Readonly<Record<string, string>>;
 };
 
@@ -21,13 +23,13 @@ export type SegmentFile = {
   readonly segmentId: string;
   readonly partition: number;
   readonly startOffset: number;
-  /** The last one that it covers; not every offset has a record. */
+  /** Last offset covered, inclusive. Offsets may have gaps. */
   readonly endOffset: number;
   readonly maxTimestamp: number;
   readonly bytes: number;
   readonly sha256: string;
   readonly leaderEpochs: readonly { readonly epoch: number; readonly startOffset: number }[];
-  /** Whose records in it do not count, from that offset up to the producer's next marker. */
+  /** Each producer's records are aborted from `firstOffset` up to its next marker. */
   readonly abortedTransactions: readonly {
     readonly producerId: number;
     readonly firstOffset: number;

@@ -1,4 +1,4 @@
-// Writes one exported partition: batches into files of a bounded size, each described when it is whole.
+// ---------------------------------------------------------------- writing
 
 import type { Hash } from "node:crypto";
 import { createHash, randomUUID } from "node:crypto";
@@ -49,7 +49,7 @@ export class SegmentWriter {
     mkdirSync(folder, { recursive: true });
   }
 
-  /** Whole batches only, in the order of the log. Answers with where it goes on. */
+  /** Appends whole batches in log order. Returns the next offset to fetch. */
   write(
     records: Uint8Array,
     fetchOffset: number,
@@ -89,7 +89,7 @@ export class SegmentWriter {
     };
   }
 
-  /** What has been written is a segment from now on. */
+  /** Syncs the open segment and writes its metadata file. */
   finish(): void {
     const { open } = this;
     if (open === undefined) return;
@@ -113,7 +113,7 @@ export class SegmentWriter {
   }
 }
 
-/** There is all of it, or nothing. */
+/** Writes a JSON file atomically. */
 export function writeWhole(path: string, value: object): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(value, null, 2)}\n`, { flush: true });
   renameSync(`${path}.new`, path);

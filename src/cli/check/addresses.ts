@@ -1,5 +1,5 @@
-// Whether a node could listen at an address, told from what the system shows of other sockets: nothing is
-// opened and nobody is called.
+// Predicts whether a node could listen on an address. Reads the system's socket tables instead of
+// opening or connecting to any port.
 
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
@@ -12,11 +12,11 @@ import {
   overlaps,
 } from "../../net/listen-addresses.ts";
 
-/** The sockets of this network namespace. */
+/** TCP sockets of this network namespace. */
 const TABLES = ["/proc/net/tcp", "/proc/net/tcp6"];
 const LISTENING = "0A";
 
-/** Why it would be refused; undefined: as far as can be seen it would not. */
+/** Returns the reason that listening would fail, or undefined if none is found. */
 export async function addressProblem(host: string, port: number): Promise<string | undefined> {
   const line = `cannot listen on ${bootstrapAddress({ host, port })}`;
   let addresses: readonly string[];
@@ -51,7 +51,7 @@ function isOwn(address: string, own: readonly string[]): boolean {
 
 type Listening = { readonly address: string; readonly port: number };
 
-/** None where the system does not tell. */
+/** Returns nothing on systems without /proc. */
 function listeners(): readonly Listening[] {
   return TABLES.flatMap((table) => {
     let text: string;
@@ -69,7 +69,7 @@ function listeners(): readonly Listening[] {
   });
 }
 
-/** The kernel prints words of four bytes, each in the order of the machine. */
+/** The kernel prints an address as 4-byte words in host byte order. */
 function addressOf(hex: string): string {
   const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) =>
     [...Buffer.from(word, "hex")].reverse(),

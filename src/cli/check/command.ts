@@ -1,5 +1,5 @@
-// `gofka start --check`: what a start would come to, for people to read. Nothing is started or written, and
-// no port is opened; the settings, directories and addresses are judged by what a start judges them by.
+// `gofka start --check`: reports what a start would do. Runs the same validation of settings,
+// directories and addresses as a real start, but writes nothing and opens no port.
 
 import { StartRefused } from "../../base/start-refused.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
@@ -14,7 +14,7 @@ import { lookAtDirectories } from "./directories.ts";
 import { settingsTable } from "./settings-table.ts";
 
 export type CheckReport = {
-  /** For stdout. */
+  /** Report for stdout. */
   readonly text: string;
   readonly problems: readonly string[];
 };

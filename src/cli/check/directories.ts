@@ -1,5 +1,5 @@
-// What a start would find in its data directories, and whether it would refuse them: the node's own
-// preparation, run over a disk that is looked at and never written to.
+// Predicts whether a node would accept its data directories, by running the node's own preparation
+// against a read-only view of the disk.
 
 import * as fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -18,7 +18,7 @@ export type SeenDirectory = { readonly path: string; readonly isNew: boolean };
 export type SeenDirectories = {
   readonly directories: readonly SeenDirectory[];
   readonly problems: readonly string[];
-  /** One that the node can do without would be offline. */
+  /** Problems with optional directories, which would be taken offline. */
   readonly warnings: readonly string[];
 };
 
@@ -82,7 +82,7 @@ function useProblem(path: string): Problem | undefined {
   return { line: `the data directory ${path} is in use by ${holder}`, isInUse: true };
 }
 
-// ------------------------------------------------------------------ a disk that is only looked at
+// ---------------------------------------------------------------- read-only disk
 
 function runOverLookedAt<T>(routine: Routine<T>): T {
   let step = routine.next();
@@ -93,7 +93,7 @@ function runOverLookedAt<T>(routine: Routine<T>): T {
   return step.value;
 }
 
-/** Writes are taken to have gone well. */
+/** Performs reads, and pretends that writes succeed. */
 function lookedAt({ operation, args }: DiskRequest): Outcome<unknown> {
   try {
     if (operation === "list") return success(entriesOf(args.path));
@@ -112,7 +112,7 @@ function bytesIn(chunks: readonly Uint8Array[]): number {
   return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
 }
 
-/** A directory that is not there would have been made. */
+/** A missing directory is reported as empty, because a real start would have created it. */
 function entriesOf(path: string): readonly DirectoryEntry[] {
   if (!fs.existsSync(path)) return [];
   return fs

@@ -1,4 +1,4 @@
-// The settings of a node as lines for people: each with its value and where that comes from.
+// ---------------------------------------------------------------- settings table
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerKeys } from "../../config/keys.ts";
@@ -14,7 +14,7 @@ type Held = ReadonlyMap<string, HeldSetting>;
 const HIDDEN = "(hidden)";
 const UNSET = "(unset)";
 const REMOVED = "(no effect)";
-/** Longer values stand in the way of reading the others. */
+/** Maximum column width, so one long value doesn't push out every row. */
 const VALUE_LENGTH = 60;
 
 export function settingsTable(settings: BrokerSettings, held: Held, given: StartArguments): string {
@@ -41,7 +41,7 @@ function sorted(rows: readonly Row[]): readonly Row[] {
   return [...rows].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** Passwords are never shown, nor what may hold one for all that is known. */
+/** Hides passwords, and the values of unknown keys, which could be passwords. */
 function shownValue(key: string, value: string | null): string {
   if (value === null) return UNSET;
   if (judgeBrokerKey(key).verdict === "removed") return REMOVED;
@@ -56,7 +56,7 @@ function sourceOf(key: string, value: string, held: Held, given: StartArguments)
     const { from, written } = setting;
     return written === undefined ? from : `${from}, ${written}`;
   }
-  // What is said beside the settings has been put into them.
+  // The value came from --data-dir, --port or their defaults.
   if (key === "log.dirs") return given.dataDirectory === null ? "default" : "--data-dir";
   return setting === undefined ? "--port" : `${setting.from}, with --port`;
 }

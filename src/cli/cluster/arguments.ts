@@ -1,4 +1,4 @@
-// What was typed after `gofka cluster`, made into plain data or one clear complaint.
+// Parses the arguments of the `gofka cluster` commands that manage local node processes.
 
 import type { OptionKinds } from "../options.ts";
 import { readWords, settingOf, wholeNumber } from "../options.ts";
@@ -17,13 +17,13 @@ export type ClusterCommand = (typeof clusterCommands)[number];
 
 export type ClusterArguments = {
   readonly command: ClusterCommand;
-  /** The one node that is meant; null: all of them. */
+  /** Node to act on. Null means all nodes. */
   readonly nodeId: number | null;
-  /** What `replicate` is to bring every partition to. */
+  /** Target replica count for `replicate`. */
   readonly replicas: number | null;
   readonly folder: string;
   readonly nodes: number | null;
-  /** Null: the usual one; 0: any that are free. */
+  /** First client port. Null means the default, and 0 means any free ports. */
   readonly port: number | null;
   readonly workers: number | null;
   readonly settings: Readonly<Record<string, string>>;
@@ -61,7 +61,7 @@ node does not run, no node leads the metadata, or a partition lacks a replica.
 
 export const DEFAULT_FOLDER = "./gofka-cluster";
 const WORKERS_MAX = 256;
-/** Room for the ports of all nodes. */
+/** Leaves room for the ports of all nodes. */
 const PORT_MAX = 65_535 - 20;
 
 type Draft = { -readonly [K in keyof ClusterArguments]: ClusterArguments[K] };
@@ -127,7 +127,7 @@ function takeNode(draft: Draft, word: string): string | undefined {
   return undefined;
 }
 
-/** What is wrong with it, if anything is. */
+/** Returns an error message if the option is invalid. */
 function takeOption(draft: Draft, name: string, value: string): string | undefined {
   if (name === "--dir") {
     draft.folder = value;

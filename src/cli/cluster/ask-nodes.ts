@@ -1,4 +1,5 @@
-// Asks the nodes of a local cluster over Kafka's protocol, all at once: the first that can tell is enough.
+// Queries the nodes of a local cluster for the state of its quorum and partitions. All nodes are
+// asked at once, and the first successful response wins.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure } from "../../../protocol/src/base/outcome.ts";
@@ -10,7 +11,7 @@ import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import type { NodePlan } from "./plan.ts";
 import { HOST } from "./plan.ts";
 
-/** A node that cannot reach the one that leads says so after a while; another may know better. */
+/** Short, because a node that can't reach the leader is slow to fail and another may respond. */
 const ASK_WITHIN_MS = 3_000;
 
 export async function askNodes<T>(

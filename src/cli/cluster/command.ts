@@ -1,5 +1,5 @@
-// Runs what was typed after `gofka cluster` and answers with the exit code. The cluster's folder says
-// which nodes there are; which of them run is looked up each time.
+// Runs the `gofka cluster` commands that manage local node processes. The cluster's directory lists
+// the nodes; whether each is running is looked up every time.
 
 import { StartRefused } from "../../base/start-refused.ts";
 import type { ClusterArguments } from "./arguments.ts";
@@ -15,7 +15,7 @@ const FIRST_PORT = 9092;
 const NODES = 3;
 const STOP_WITHIN_MS = 15_000;
 const SIGNALLED_WITHIN_MS = 5_000;
-/** A node that has taken its directory is on its way; without a majority it waits there. */
+/** Time for a node to lock its data directory. Without a majority, it gets no further than that. */
 const TAKEN_WITHIN_MS = 30_000;
 
 export async function runCluster(words: readonly string[]): Promise<number> {
@@ -61,7 +61,7 @@ async function run(given: ClusterArguments): Promise<number> {
   }
 }
 
-/** The nodes that a command is about. */
+/** Returns the nodes that the command applies to. */
 function meant({ nodes }: ClusterPlan, { nodeId, folder }: ClusterArguments): readonly NodePlan[] {
   if (nodeId === null) return nodes;
   const node = nodes.find((each) => each.nodeId === nodeId);
@@ -102,7 +102,7 @@ async function start(given: ClusterArguments): Promise<number> {
   return 0;
 }
 
-/** All or nothing: when one cannot start, the others go again. */
+/** All or nothing: if one node fails to start, the others are stopped again. */
 async function startAll(
   plan: ClusterPlan,
   nodes: readonly NodePlan[],
@@ -140,7 +140,7 @@ async function firstPlan(given: ClusterArguments): Promise<ClusterPlan> {
   return await newPlan(nodes ?? NODES, firstPort, { hosts: workers ?? 0, settings });
 }
 
-/** What only the first start takes says something else than what is there. */
+/** Rejects first-start options that differ from the existing cluster. */
 function refuseOtherPlan(plan: ClusterPlan, given: ClusterArguments): void {
   const { folder, nodes, port, workers, settings } = given;
   const differs = [
@@ -162,7 +162,7 @@ function refuseOtherPlan(plan: ClusterPlan, given: ClusterArguments): void {
 
 type Found = FoundProcess & { readonly node: NodePlan };
 
-/** Resolves when they are gone. */
+/** Signals the nodes and waits for them to exit. */
 async function end(
   found: readonly Found[],
   folder: string,

@@ -1,8 +1,8 @@
-// One node of a local cluster as a process of its own: how it is started, how one hears that it is
-// ready or why it is not, and what can be told of it from outside.
+// Launches one node of a local cluster as a process, waits until it is ready, and inspects its
+// state.
 //
-// Whose process it is, the lock of its data directory says: the node writes it, and it tells this
-// process from a later one of the same id. So there is no file of process ids that could be stale.
+// A node's PID comes from the lock in its data directory, which also detects a reused PID. There is
+// no PID file that could go stale.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn, spawnSync } from "node:child_process";
@@ -18,7 +18,7 @@ import { dataOf, logOf, wordsOf } from "./plan.ts";
 const LOOK_EVERY_MS = 20;
 const TOLD_LINES = 5;
 
-/** `dist/main.js` beside the compiled file; `src/main.ts` from the sources. */
+/** `dist/main.js` in the package, `src/main.ts` when running from source. */
 const main = fileURLToPath(
   new URL(import.meta.url.endsWith(".ts") ? "../../main.ts" : "./main.js", import.meta.url),
 );
@@ -26,15 +26,15 @@ const main = fileURLToPath(
 export type Launched = {
   readonly child: ChildProcess;
   readonly hasEnded: () => boolean;
-  /** Resolves when clients can connect; rejects with what the node said when it ended before. */
+  /** Resolves when clients can connect. Rejects with the node's error if it exits first. */
   readonly ready: () => Promise<void>;
-  /** Resolves when the process is gone. */
+  /** Resolves when the process has exited. */
   readonly ended: Promise<void>;
 };
 
 /**
- * `tied`: the node ends with this process, however this one ends. Otherwise it outlives it, and the
- * shell that it runs in.
+ * If `tied` is set, the node exits when this process does, even after a crash. Otherwise it
+ * outlives this process and its shell.
  */
 export function launch(
   plan: ClusterPlan,
@@ -51,7 +51,7 @@ export function launch(
     detached: !tied,
   });
   closeSync(log);
-  // The other side of a pipe that broke has ended, which is heard otherwise.
+  // A broken pipe means that the node exited, which the exit event reports.
   child.stdin?.on("error", () => {});
   let over = false;
   const ended = new Promise<void>((resolve) => {
@@ -82,7 +82,7 @@ async function untilReady(
   }
 }
 
-/** What the file has from this position on. */
+/** Reads the file from byte `from` to its end. */
 export function textFrom(path: string, from: number): string {
   const file = openSync(path, "r");
   try {
@@ -93,7 +93,7 @@ export function textFrom(path: string, from: number): string {
   }
 }
 
-/** What it complained of; or the end of its log, if it did not come to that. */
+/** Returns the node's error messages, or the end of its log if it printed none. */
 function lastWords(text: string): string {
   const lines = text.trim().split("\n");
   const complaints = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
@@ -113,12 +113,12 @@ export function findProcess(folder: string, nodeId: number): FoundProcess {
   return { state: letter === "T" ? "paused" : "running", pid };
 }
 
-/** As `ps` tells it: T is stopped. Undefined when there is no such process, or it has ended. */
+/** Returns the state letter that `ps` shows (T is stopped), or undefined if the process is gone. */
 function stateLetterOf(pid: number): string | undefined {
   if (process.platform !== "linux") {
     const words = ["-o", "state=", "-p", String(pid)];
     const { stdout, error } = spawnSync("ps", words, { encoding: "utf8" });
-    // Windows has no such command, and no processes that are halted.
+    // Windows has no `ps`, and no stopped processes either.
     if (error !== undefined) return "R";
     const letter = stdout.trim()[0];
     return letter === "Z" ? undefined : letter;
@@ -126,7 +126,7 @@ function stateLetterOf(pid: number): string | undefined {
   return statOf(pid)?.[0];
 }
 
-/** False when it is gone already. */
+/** Returns false if the process is already gone. */
 export function sendSignal(pid: number, signal: NodeJS.Signals): boolean {
   try {
     return process.kill(pid, signal);
@@ -135,7 +135,7 @@ export function sendSignal(pid: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** Whether it came to hold in that time. */
+/** Polls a condition. Returns whether it became true in time. */
 export async function within(timeoutMs: number, holds: () => boolean): Promise<boolean> {
   const until = monotonicMs() + timeoutMs;
   while (!holds()) {

@@ -1,5 +1,4 @@
-// The partitions of all topics, internal ones included, as a cluster's nodes tell them: who leads, who has a
-// replica, and whose is in sync.
+// ---------------------------------------------------------------- partitions
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
@@ -13,11 +12,13 @@ import type { NodePlan } from "./plan.ts";
 export type PartitionView = {
   readonly topic: string;
   readonly index: number;
-  /** -1: nobody. */
+  /** -1 if there is no leader. */
   readonly leaderId: number;
-  /** Who is to lead comes first. */
+  /** The preferred leader comes first. */
   readonly replicas: readonly number[];
-  /** Without offline replicas: an only one stays in the in-sync set while its directory is gone. */
+  /**
+   * Excludes offline replicas: a sole replica stays in the in-sync set while its directory is gone.
+   */
   readonly isr: readonly number[];
 };
 
@@ -48,7 +49,7 @@ export async function viewPartitions(nodes: readonly NodePlan[]): Promise<Outcom
   });
 }
 
-/** A replica is missing from the in-sync set, or nobody leads. */
+/** Also true for a partition without a leader. */
 export function isUnderReplicated({ leaderId, replicas, isr }: PartitionView): boolean {
   return leaderId < 0 || isr.length < replicas.length;
 }

@@ -1,5 +1,5 @@
-// What a local cluster is made of: for each node its number, its ports and its place in the cluster's
-// folder. Written down in that folder once, because the nodes know one another by these ports.
+// The layout of a local cluster: each node's ID, ports and directories. It is saved in
+// cluster.json, because the nodes find each other by these ports.
 
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -15,25 +15,25 @@ export type NodePlan = {
 
 export type ClusterPlan = {
   readonly nodes: readonly NodePlan[];
-  /** Host threads of each node; 0: all on its main thread. */
+  /** Worker threads per node. 0 runs everything on the main thread. */
   readonly hosts: number;
-  /** By their names in `server.properties`; the same for every node. */
+  /** `server.properties` settings, the same for every node. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Clients may come in at all addresses of this machine, not only at `HOST`. */
+  /** Listen for clients on all interfaces instead of only `HOST`. */
   readonly isOpen?: boolean;
 };
 
 export const NODES_MAX = 5;
 export const HOST = "127.0.0.1";
 const PLAN_FILE = "cluster.json";
-/** From the ports for clients to those on which the nodes speak with one another. */
+/** Offset from a node's client port to its controller port. */
 const CONTROLLERS_AT = 10;
 
 export function isNodeCount(count: number): boolean {
   return Number.isInteger(count) && count >= 1 && count <= NODES_MAX;
 }
 
-/** Ports one after another from `firstPort` on; null: any that are free. */
+/** Assigns consecutive ports from `firstPort`, or any free ports if it is null. */
 export async function newPlan(
   count: number,
   firstPort: number | null,
@@ -48,7 +48,7 @@ export async function newPlan(
   return { nodes, ...rest };
 }
 
-/** Ports that are free now: all held at once, so that no two are the same. */
+/** Holds all the ports at once while choosing them, so they are distinct. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports: number[] = [];
@@ -64,7 +64,7 @@ async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** What follows from the plan for each node, whatever the settings for all of them say. */
+/** Per-node settings that the plan determines. Users can't override them. */
 const ownSettings = [
   "node.id",
   "broker.id",
@@ -81,12 +81,12 @@ export function refuseOwnSettings(settings: Readonly<Record<string, string>>): v
   throw new StartRefused(sentence, "INVALID_SETTING");
 }
 
-/** The words of `gofka start` for this node. */
+/** Returns the `gofka start` arguments for a node. */
 export function wordsOf(plan: ClusterPlan, node: NodePlan, folder: string): string[] {
   const voters = plan.nodes.map(
     ({ nodeId, controllerPort }) => `${nodeId}@${HOST}:${controllerPort}`,
   );
-  // Nodes reach one another there, too.
+  // Nodes also use this address to reach each other.
   const client = `PLAINTEXT://${HOST}:${node.port}`;
   const open = { "advertised.listeners": client };
   const settings = {
@@ -131,7 +131,10 @@ export function writePlan(folder: string, plan: ClusterPlan): void {
   }
 }
 
-/** A cluster that did not come to be: its next attempt may take other ports, and so another name. */
+/**
+ * Removes a cluster that failed its first start. A retry may use other ports, and so get another
+ * ID.
+ */
 export function discardPlan(folder: string, plan: ClusterPlan): void {
   for (const { nodeId } of plan.nodes) {
     rmSync(dataOf(folder, nodeId), { recursive: true, force: true });
@@ -139,7 +142,7 @@ export function discardPlan(folder: string, plan: ClusterPlan): void {
   rmSync(join(folder, PLAN_FILE), { force: true });
 }
 
-/** Undefined: there is no cluster in the folder yet. */
+/** Returns undefined if the directory has no cluster yet. */
 export function readPlan(folder: string): ClusterPlan | undefined {
   const path = join(folder, PLAN_FILE);
   if (!existsSync(path)) return undefined;

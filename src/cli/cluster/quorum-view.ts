@@ -1,5 +1,4 @@
-// How a cluster's quorum is, as its nodes tell it over Kafka's protocol: who leads, how far each of the
-// others is behind, and which brokers are fenced.
+// ---------------------------------------------------------------- quorum
 
 import { existsSync } from "node:fs";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -29,21 +28,23 @@ export type MemberView = {
   readonly nodeId: number;
   readonly isVoter: boolean;
   readonly logEndOffset: number;
-  /** Records of the metadata log that the leader has and it has not; null: it is not heard of. */
+  /** Number of metadata records that this member is behind the leader. Null if unknown. */
   readonly lag: number | null;
 };
 
 export type QuorumView = {
   readonly clusterId: string;
   readonly leaderId: number;
-  /** When the leader was elected; -1: a node of an earlier release does not say. */
+  /**
+   * Time of the leader's election, in ms since the epoch. -1 if the leader runs an earlier release.
+   */
   readonly leaderSinceMs: number;
   readonly term: number;
   readonly highWatermark: number;
   readonly members: readonly MemberView[];
   /** The finalized level of `gofka.version`: 1 until every node has been upgraded. */
   readonly gofkaVersion: number;
-  /** Brokers that are registered and not fenced. */
+  /** IDs of the brokers that are registered and not fenced. */
   readonly aliveBrokers: readonly number[];
 };
 
@@ -55,7 +56,7 @@ const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse
 const software = { clientSoftwareName: "gofka", clientSoftwareVersion: "1" };
 const clusterApi = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 
-/** How the quorum is; asked again for `withinMs` while no node leads. */
+/** Describes the quorum, retrying for up to `withinMs` while there is no leader. */
 export async function viewQuorum(
   nodes: readonly NodePlan[],
   withinMs = 0,
@@ -112,8 +113,8 @@ function viewOf(
 }
 
 /**
- * When the leader was elected. Nodes of earlier releases do not tell it over the protocol, only in a
- * line of their log; undefined when that is not there either.
+ * Returns the time of the leader's election. Earlier releases only log it, so this falls back to
+ * the leader's log, and returns undefined if it isn't there either.
  */
 export function ledSince(
   folder: string,

@@ -1,5 +1,5 @@
-// `gofka cluster replicate N`: partitions that have fewer replicas get more, on the nodes that have the fewest,
-// and the command tells how far the copying is. The nodes copy by themselves: who ends the command stops nothing.
+// `gofka cluster replicate N`: adds replicas on the least loaded nodes and reports progress. The
+// nodes do the copying, so it continues if the command is interrupted.
 
 import { StartRefused } from "../../base/start-refused.ts";
 import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
@@ -22,7 +22,7 @@ const PER_REQUEST = 1_000;
 const CHANGED_WITHIN_MS = 60_000;
 const LOOK_EVERY_MS = 200;
 const TELL_EVERY_MS = 1_000;
-/** Nothing has been copied for so long: a node is away, or its disk is full. */
+/** Give up after this long without progress: a node is down or its disk is full. */
 const STANDS_STILL_MS = 60_000;
 const NOT_ALL_WELL = 3;
 

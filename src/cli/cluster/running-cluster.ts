@@ -1,5 +1,5 @@
-// A cluster inside another program: every node is a process of its own, a child of this one, so that it
-// can be killed, paused and started again as a real one can. No child outlives the program.
+// `Gofka.startCluster`: runs each node as a child process, so it can be killed, paused and
+// restarted like a real one. No child outlives the calling program.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -27,40 +27,41 @@ import type { QuorumView } from "./quorum-view.ts";
 import { viewQuorum } from "./quorum-view.ts";
 
 export type ClusterOptions = {
-  /** 1 to 5; 3 when left out. */
+  /** Number of nodes, 1 to 5. Default: 3. */
   readonly nodes?: number;
   /**
-   * Where data, logs and ports are kept; a cluster that is there already is started again as it was.
-   * Left out: a temporary directory that goes with the cluster.
+   * Directory for the cluster's data, logs and port assignments. If it already holds a cluster,
+   * that cluster is restarted. Default: a temporary directory that is removed when the cluster
+   * stops.
    */
   readonly dataDir?: string;
-  /** Settings by the names they have in `server.properties`, for every node. */
+  /** `server.properties` settings for every node. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
-  /** Worker threads of each node; 0 (the default here) runs a node on one thread. */
+  /** Worker threads per node. Default: 0, which runs each node on a single thread. */
   readonly workers?: number;
-  /** Another name of `workers`. */
+  /** Alias of `workers`. */
   readonly hosts?: number;
-  /** Whether the nodes keep this process running when nothing else does. Default: only with `dataDir`. */
+  /** Whether the nodes keep this process alive. Default: true if `dataDir` is set. */
   readonly keepAlive?: boolean;
 };
 
 export type ClusterPlace = {
-  /** Of the first node; the others get the next ones. Null: any that are free. */
+  /** Client port of the first node; the others follow. Null means any free ports. */
   readonly firstPort: number | null;
-  /** Clients may come in at all addresses of this machine. */
+  /** Listen for clients on all interfaces. */
   readonly isOpen: boolean;
 };
 
-/** Between two questions who leads. */
+/** Interval for polling which node leads. */
 const ASK_EVERY_MS = 50;
 const STOP_WITHIN_MS = 10_000;
 const CONTROLLER_WITHIN_MS = 30_000;
-/** Free ports may be taken before the nodes have them. */
+/** Another process can take a free port before a node binds it. */
 const ATTEMPTS = 5;
 
 export class GofkaClusterNode {
   readonly nodeId: number;
-  /** `host:port` for clients; it stays the same over restarts. */
+  /** `host:port` for clients. Stays the same across restarts. */
   readonly bootstrapServers: string;
   private readonly plan: ClusterPlan;
   private readonly own: NodePlan;
@@ -83,12 +84,14 @@ export class GofkaClusterNode {
     return this.guard === undefined ? "running" : "paused";
   }
 
-  /** Undefined when it does not run. */
+  /** Process ID, or undefined if the node is stopped. */
   get pid(): number | undefined {
     return this.state === "stopped" ? undefined : this.launched?.child.pid;
   }
 
-  /** Starts it where it stopped; resolves when clients can connect, which needs a majority. */
+  /**
+   * Restarts the node with its data. Resolves when clients can connect, which requires a majority.
+   */
   async start(): Promise<void> {
     if (this.state !== "stopped") throw new Error(`node ${this.nodeId} runs already`);
     this.launched = launch(this.plan, this.own, this.folder, { tied: true });
@@ -96,7 +99,7 @@ export class GofkaClusterNode {
     await this.launched.ready();
   }
 
-  /** In good order: another one takes over the lead, and what is in flight is answered. */
+  /** Stops the node gracefully: it hands over leadership and finishes requests in flight. */
   async stop(): Promise<void> {
     if (this.state === "stopped") return;
     this.resume();
@@ -106,7 +109,7 @@ export class GofkaClusterNode {
     clearTimeout(late);
   }
 
-  /** kill -9: as a crash of the process. */
+  /** Kills the node with SIGKILL, simulating a crash. */
   async kill(): Promise<void> {
     if (this.state === "stopped") return;
     this.signal("SIGKILL");
@@ -119,13 +122,12 @@ export class GofkaClusterNode {
     await this.launched?.ended;
   }
 
-  /** SIGSTOP: it is there and does nothing, its connections stay open. */
+  /** Freezes the node with SIGSTOP. Its connections stay open. */
   pause(): void {
     if (this.state !== "running" || this.pid === undefined) {
       throw new Error(`cannot pause node ${this.nodeId}: it is ${this.state}`);
     }
-    // One that is paused does not see its stdin close. So somebody waits for the end of this program
-    // on its behalf, and wakes it.
+    // A paused node can't see its stdin close, so a guard process wakes it when this program exits.
     const script = 'read _; kill -CONT "$1"';
     this.guard = spawn("/bin/sh", ["-c", script, "sh", String(this.pid)], {
       stdio: ["pipe", "ignore", "ignore"],
@@ -135,7 +137,7 @@ export class GofkaClusterNode {
     this.signal("SIGSTOP");
   }
 
-  /** Goes on after `pause`; nothing otherwise. */
+  /** Resumes a paused node. Does nothing in any other state. */
   resume(): void {
     if (this.state !== "paused") return;
     this.signal("SIGCONT");
@@ -154,11 +156,11 @@ export class GofkaClusterNode {
 
 export class GofkaCluster implements AsyncDisposable {
   readonly nodes: readonly GofkaClusterNode[];
-  /** All nodes as `host:port,host:port,...`, as clients want them. */
+  /** Client addresses of all nodes, as `host:port,host:port,...`. */
   readonly bootstrapServers: string;
-  /** Where the nodes speak with one another, likewise: `controller.quorum.bootstrap.servers`. */
+  /** Controller addresses in the same format, for `controller.quorum.bootstrap.servers`. */
   readonly controllerServers: string;
-  /** Holds the data and the logs of the nodes, `node-N.log`. */
+  /** Directory with the nodes' data and their logs, `node-N.log`. */
   readonly directory: string;
   private readonly plan: ClusterPlan;
   private readonly isTemporary: boolean;
@@ -176,7 +178,7 @@ export class GofkaCluster implements AsyncDisposable {
     if (this.isTemporary) process.once("exit", this.abandonAtExit);
   }
 
-  /** `place` is for new clusters; left out, they take any ports that are free. */
+  /** `place` applies only to a new cluster. By default, it uses any free ports. */
   static async start(options: ClusterOptions, place?: ClusterPlace): Promise<GofkaCluster> {
     checkOptions("Gofka.startCluster", options);
     const { nodes: count = 3, dataDir, hosts = 0, workers = hosts } = options;
@@ -215,10 +217,7 @@ export class GofkaCluster implements AsyncDisposable {
     }
   }
 
-  /**
-   * The node that leads the quorum, as soon as one does that is not paused or dead; rejects when
-   * there is none within that time.
-   */
+  /** Waits for a running node to lead the quorum and returns it. Rejects after `withinMs`. */
   async controller(withinMs = CONTROLLER_WITHIN_MS): Promise<GofkaClusterNode> {
     const until = monotonicMs() + withinMs;
     for (;;) {
@@ -231,14 +230,14 @@ export class GofkaCluster implements AsyncDisposable {
     }
   }
 
-  /** Who leads, since which term, how far each is behind; undefined when no node can say. */
+  /** Returns the leader, the term and each member's lag, or undefined if no node responds. */
   async describe(): Promise<QuorumView | undefined> {
     const running = this.plan.nodes.filter((_, at) => this.nodes[at]?.state === "running");
     const view = await viewQuorum(running);
     return view.ok ? view.value : undefined;
   }
 
-  /** Stops every node, and removes the data if it was temporary. May be called again. */
+  /** Stops every node and removes temporary data. Safe to call more than once. */
   async stop(): Promise<void> {
     this.stopped ??= this.stopAll();
     await this.stopped;
@@ -258,7 +257,7 @@ export class GofkaCluster implements AsyncDisposable {
     this.removeTemporary();
   }
 
-  /** Without this, each program that ends before `stop()` would leave a directory behind. */
+  /** Removes the temporary directory if the program exits without calling `stop()`. */
   private readonly abandonAtExit = (): void => {
     for (const node of this.nodes) void node.kill();
     this.removeTemporary();

@@ -1,5 +1,4 @@
-// `gofka cluster status`: a table of the nodes, with what their processes show from outside beside what
-// the quorum says of them.
+// `gofka cluster status`: shows each node's process state next to the quorum's view of it.
 
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
@@ -16,9 +15,9 @@ import type { QuorumView } from "./quorum-view.ts";
 import { ledSince, viewQuorum } from "./quorum-view.ts";
 
 const NOT_ALL_WELL = 3;
-/** The rest is counted. */
+/** Further partitions are only counted. */
 const PARTITIONS_SHOWN = 20;
-/** Most nodes run, so one leads in a moment if none does. */
+/** Time to wait for an election if a majority is running. */
 const ELECTION_WITHIN_MS = 5_000;
 const LOOK_WITHIN_MS = 3_000;
 
@@ -53,7 +52,7 @@ export async function showStatus(
   if (quorum === undefined) return NOT_ALL_WELL;
   const areReplicated = await showPartitions(plan, running);
   const isHealthy = await showProblems(running);
-  // Nodes that weren't asked about may be down.
+  // Don't fail because of stopped nodes that the user didn't ask about.
   const isWell = isHealthy || running.length < plan.nodes.length;
   return allRun && areReplicated && isWell ? 0 : NOT_ALL_WELL;
 }
@@ -74,7 +73,10 @@ async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
   return problems.length === 0;
 }
 
-/** Who leads how many, and those that lack a replica; says whether there are none of these. */
+/**
+ * Prints leader counts and under-replicated partitions. Returns true if there are none of the
+ * latter.
+ */
 async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): Promise<boolean> {
   const view = await viewPartitions(running);
   if (!view.ok) {

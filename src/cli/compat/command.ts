@@ -1,4 +1,4 @@
-// `gofka compat TOOL ...`: Kafka's own tools by their flags and with their output, for scripts that exist.
+// `gofka compat TOOL ...`: emulates the flags and output of Kafka's own tools for existing scripts.
 
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
@@ -30,7 +30,7 @@ gofka compat TOOL --help lists the options that work.
 `;
 
 const connection: JavaSpec = { "bootstrap-server": "value", "command-config": "value" };
-/** The names that the tools have for a file of properties, and for a single one. */
+/** Option names that the tools use for a properties file and for a single property. */
 const files = ["command-config", "consumer.config", "producer.config"];
 const singles = ["command-property", "consumer-property", "producer-property"];
 

@@ -1,4 +1,4 @@
-// `--reset-offsets` of kafka-consumer-groups.sh.
+// ---------------------------------------------------------------- reset-offsets
 
 import { describeGroups } from "../../../clients/node/src/admin/describe-groups.ts";
 import { setGroupOffsets } from "../../../clients/node/src/admin/group-offsets.ts";
@@ -44,7 +44,7 @@ export async function resetOffsets(call: ToolCall, groups: readonly string[]): P
   terminal.write(options.has("export") ? exported(plan, groups.length === 1) : shown(plan));
 }
 
-/** A file for `--from-file`; of one group without its name. */
+/** Formats a file for `--from-file`. The group column is omitted for a single group. */
 function exported(plan: readonly PlannedOffset[], isOneGroup: boolean): string {
   const lines = plan.map(({ group, topic, partition, offset }) => {
     return [...(isOneGroup ? [] : [group]), topic, partition, offset].join();

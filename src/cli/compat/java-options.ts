@@ -1,8 +1,10 @@
-// Words as Kafka's own tools read them: `--topic orders`, `--topic=orders`, `--top orders` where nothing else begins so.
+// ---------------------------------------------------------------- options
+//
+// Kafka's tools accept `--topic orders`, `--topic=orders`, and unique prefixes like `--top orders`.
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 
-/** `maybe`: its value may be left out. */
+/** `maybe` means that the value is optional. */
 export type JavaSpec = Readonly<Record<string, "value" | "flag" | "maybe">>;
 
 export class JavaOptions {
@@ -16,7 +18,7 @@ export class JavaOptions {
     return this.values.has(name);
   }
 
-  /** The last one given. */
+  /** Returns the option's last value. */
   text(name: string): string | undefined {
     return this.values.get(name)?.at(-1);
   }
@@ -32,7 +34,7 @@ export class JavaOptions {
     throw notUnderstood(`Cannot parse argument '${text}' of option ${name}`);
   }
 
-  /** `key=value`, as often as given. */
+  /** Collects all `key=value` values of an option. */
   pairs(name: string): Readonly<Record<string, string>> {
     const pairs = this.all(name).map((text) => {
       const equals = text.indexOf("=");

@@ -1,5 +1,7 @@
-// Tables as Kafka's tools print them: each column as wide as its longest cell, and at least as its format says. The
-// last one is not filled up.
+// ---------------------------------------------------------------- tables
+//
+// Each column is as wide as its longest cell, and at least `least`. A `least` of 0 means no
+// padding.
 
 export type Column = { readonly head: string; readonly least: number };
 

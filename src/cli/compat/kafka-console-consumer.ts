@@ -19,7 +19,7 @@ export const tool: Tool = {
     ...{ "from-beginning": "flag", "max-messages": "value", "timeout-ms": "value" },
     ...{ "formatter-property": "value", property: "value", "isolation-level": "value" },
     ...{ "command-property": "value", "consumer-property": "value", "consumer.config": "value" },
-    // Taken, and without effect on what is read.
+    // Accepted, but ignored.
     "skip-message-on-error": "flag",
     ...{ "key-deserializer": "value", "value-deserializer": "value" },
   },
@@ -114,7 +114,7 @@ function groupReader({ options, properties, requests }: ToolCall, readCommitted:
     throw new Complaint(`--group is ${options.text("group")}, and group.id is ${group}`);
   }
   const groupId = group ?? own;
-  // Its own group is nobody's next time.
+  // A generated group ID is never reused, so its offsets aren't committed.
   const commits = group !== undefined && properties["enable.auto.commit"] !== "false";
   const isFromBeginning =
     options.has("from-beginning") || properties["auto.offset.reset"] === "earliest";
@@ -144,7 +144,7 @@ function groupReader({ options, properties, requests }: ToolCall, readCommitted:
   };
 }
 
-/** DefaultMessageFormatter. */
+/** Emulates Kafka's DefaultMessageFormatter. */
 function formatterOf(options: JavaOptions): (record: ConsumedRecord) => Uint8Array {
   const given = { ...options.pairs("property"), ...options.pairs("formatter-property") };
   const has = (name: string, fallback = false): boolean =>

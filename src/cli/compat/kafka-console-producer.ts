@@ -15,7 +15,7 @@ export const tool: Tool = {
     ...{ "compression-codec": "maybe", "request-required-acks": "value", sync: "flag" },
     ...{ timeout: "value", "batch-size": "value", "message-send-max-retries": "value" },
     ...{ "command-property": "value", "producer-property": "value", "producer.config": "value" },
-    // Taken, and without effect on what is written.
+    // Accepted, but ignored.
     "max-block-ms": "value",
     ...{
       "retry-backoff-ms": "value",
@@ -69,7 +69,7 @@ type Parts = {
   readonly headers: readonly Header[];
 };
 
-/** LineMessageReader: headers, key and value, each with a separator of its own. */
+/** Emulates Kafka's LineMessageReader: headers, key and value, each with its own separator. */
 function readerOf(options: JavaOptions): (line: string, number: number) => Parts {
   const given = { ...options.pairs("property"), ...options.pairs("reader-property") };
   const has = (name: string): boolean => given[name]?.toLowerCase() === "true";

@@ -38,7 +38,7 @@ export const tool: Tool = {
     },
   },
   complains: (reason) => `\nError: Executing consumer group command failed due to ${reason}`,
-  // So it does there, and a script may go on.
+  // Kafka's tool exits with 0 on errors, and scripts may rely on that.
   failsWith: ExitCode.DONE,
   async run(call) {
     const asked = actions.filter((action) => call.options.has(action));
@@ -62,7 +62,7 @@ export const tool: Tool = {
   },
 };
 
-/** `--group` may be given several times. */
+/** `--group` can be repeated. */
 async function namedGroups({ options, requests }: ToolCall): Promise<readonly string[]> {
   if (!options.has("all-groups")) {
     const groups = options.all("group");
@@ -150,7 +150,7 @@ function offsetsOf({ groupId, partitions }: GroupProgress): readonly string[] | 
   return javaTable(columns, rows);
 }
 
-/** As Java shows an address without a name. */
+/** Java prints an address without a host name with a leading slash. */
 function hostOf(member: DescribedMember | null): string {
   return member === null ? MISSING : `/${member.host}`;
 }
@@ -164,7 +164,7 @@ function membersOf(group: GroupProgress, isVerbose: boolean): readonly string[] 
   const columns = [
     ...[column("GROUP", 15), column("CONSUMER-ID", 15), column("HOST", 15)],
     ...[column("CLIENT-ID", 15), column("#PARTITIONS", 15)],
-    // Classic groups have no epochs of their members.
+    // Members of classic groups have no epochs.
     ...(isVerbose ? [column("CURRENT-EPOCH", 15), column("CURRENT-ASSIGNMENT", 20)] : []),
     ...(isVerbose ? [column("TARGET-EPOCH", 15), column("TARGET-ASSIGNMENT", 20)] : []),
   ];
@@ -217,7 +217,7 @@ async function remove(call: ToolCall): Promise<number> {
   return ExitCode.DONE;
 }
 
-/** GROUP_ID_NOT_FOUND is GroupIdNotFoundException there. */
+/** Maps GROUP_ID_NOT_FOUND to GroupIdNotFoundException. */
 function classOf(code: string): string {
   const words = code.toLowerCase().split("_").map(capital);
   return `org.apache.kafka.common.errors.${words.join("")}Exception`;

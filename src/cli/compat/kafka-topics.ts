@@ -46,9 +46,9 @@ export const tool: Tool = {
   },
 };
 
-// ---------------------------------------------------------------- which topics
+// ---------------------------------------------------------------- topic selection
 
-/** Names as `--topic` takes them: a regular expression, and commas between several. */
+/** `--topic` is a comma-separated list of regular expressions. */
 async function chosen(
   { options, requests }: ToolCall,
   { mustExist }: { readonly mustExist: boolean },
@@ -117,7 +117,7 @@ async function create({ options, requests, terminal }: ToolCall): Promise<void> 
   if (error.code !== "TOPIC_ALREADY_EXISTS" || !options.has("if-not-exists")) throw error;
 }
 
-/** `1:2,2:3`: the brokers of each partition. */
+/** Parses `1:2,2:3`, the brokers of each partition. */
 function assignmentOf(options: JavaOptions): readonly (readonly number[])[] | undefined {
   return options
     .text("replica-assignment")
@@ -151,7 +151,7 @@ type Told = {
   readonly leader: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** Null: the cluster does not tell. */
+  /** Null if the cluster doesn't report it. */
   readonly elr: readonly number[] | null;
   readonly lastKnownElr: readonly number[] | null;
 };
@@ -229,7 +229,7 @@ const describeApi = {
   response: DescribeTopicPartitionsResponse,
 };
 
-/** Some at a time, as the broker tells where to go on. */
+/** Pages through the partitions with the broker's cursor. */
 async function describePartitions(
   requests: AdminRequests,
   names: readonly string[],

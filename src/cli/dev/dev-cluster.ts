@@ -1,4 +1,4 @@
-// What `gofka dev` starts: one node in this process, or several in processes of their own that end with it.
+// Starts the nodes of `gofka dev`: one in this process, or several child processes.
 
 import { isStartRefused, StartRefused } from "../../base/start-refused.ts";
 import type { LogLevel } from "../../runtime/ports.ts";
@@ -8,31 +8,31 @@ import { startEmbedded } from "../embedded-node.ts";
 
 export type DevPlan = {
   readonly nodes: number;
-  /** Null: 9092, or the next one that is free. */
+  /** Null means 9092, or the next free port. */
   readonly port: number | null;
   readonly dataDir: string | undefined;
-  /** Not only at localhost. */
+  /** Listen on all interfaces instead of only localhost. */
   readonly isOpen: boolean;
   readonly advertised: string | undefined;
   readonly settings: Readonly<Record<string, string>>;
   readonly logLevel: LogLevel | "silent";
-  /** A node had to end by itself. */
+  /** Called when a node fails. */
   readonly onFailed: () => void;
 };
 
 export type DevCluster = {
   readonly bootstrapServers: string;
-  /** The first one's. */
+  /** Port of the first node. */
   readonly port: number;
-  /** Ports before it are in use. */
+  /** The default port was in use, so a later one was chosen. */
   readonly isNext: boolean;
   stop(): Promise<void>;
 };
 
 const FIRST_PORT = 9092;
-/** Behind it there have to be those of all nodes and of their controllers. */
+/** Leaves room for the client and controller ports of all nodes. */
 const LAST_PORT = 65_535 - 20;
-/** Some programs take all ports of a range; then a sentence helps more than another try. */
+/** Some programs reserve whole port ranges, so the search has to end somewhere. */
 const TRIES = 50;
 const STOP_WITHIN_MS = 4_000;
 
@@ -50,7 +50,10 @@ export async function startDevCluster(plan: DevPlan): Promise<DevCluster> {
   }
 }
 
-/** Several nodes know one another by their ports, which are written down beside their data. */
+/**
+ * Returns the first port of an existing cluster. Its nodes find each other by port, so it can't
+ * change.
+ */
 function keptPort({ nodes, dataDir, port }: DevPlan): number | undefined {
   const kept = nodes === 1 || dataDir === undefined ? undefined : readPlan(dataDir)?.nodes[0]?.port;
   if (kept === undefined || port === null || port === 0 || port === kept) return kept;

@@ -1,4 +1,4 @@
-// The batches of a segment or of a snapshot, one after another, however large the file is.
+// Reads the batches of a segment or snapshot one at a time, so files of any size work.
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import {
@@ -11,7 +11,7 @@ import { Complaint } from "../frame/exit-codes.ts";
 
 export type PlacedBatch = { readonly position: number; readonly batch: Uint8Array };
 
-/** Ends with a `Complaint` that names the place where something else begins. */
+/** Throws a `CommandError` with the byte position if it finds anything but a batch. */
 export function* batchesIn(path: string): Generator<PlacedBatch> {
   const file = open(path);
   try {
@@ -19,7 +19,7 @@ export function* batchesIn(path: string): Generator<PlacedBatch> {
     for (let position = 0; position < end;) {
       const left = end - position;
       const head = read(file, position, Math.min(left, recordsAt));
-      // A file that is written to has zeros behind what is in it.
+      // An active segment may be preallocated with zeros.
       if (head.every((byte) => byte === 0)) return;
       if (isOldMessage(head) && batchSizeOf(head) <= left) {
         throw new Complaint(
@@ -60,7 +60,7 @@ function read(file: number, position: number, length: number): Uint8Array {
   let done = 0;
   while (done < length) {
     const count = readSync(file, bytes, done, length - done, position + done);
-    // It was cut off meanwhile.
+    // The file was truncated while being read.
     if (count === 0) break;
     done += count;
   }

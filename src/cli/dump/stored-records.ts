@@ -1,4 +1,4 @@
-// What is in the records that a cluster keeps for itself, by the topic that they lie in: metadata, groups, transactions.
+// Decodes the records of internal topics: metadata, groups, transactions and share groups.
 
 import { basename, dirname, resolve } from "node:path";
 import { exactJson } from "../../../protocol/src/kafka/json/convert.ts";
@@ -14,7 +14,7 @@ import { textOf } from "../records/json-record.ts";
 export const storedKinds = ["text", "metadata", "groups", "transactions", "share"] as const;
 export type StoredKind = (typeof storedKinds)[number];
 
-/** By the name of its folder; snapshots are the metadata's. */
+/** Infers the kind from the directory name. Snapshots always hold metadata. */
 export function kindOfFile(path: string): StoredKind {
   const folder = basename(dirname(resolve(path)));
   if (path.endsWith(".checkpoint") || /^(__cluster|gofka)[-_]metadata-\d+$/.test(folder)) {
@@ -26,7 +26,7 @@ export function kindOfFile(path: string): StoredKind {
   return "text";
 }
 
-/** `type`: the name of the record, null where it is somebody's own. */
+/** `type` is the record's type name, or null for a user's record. */
 export type Read = { readonly type: string | null; readonly key: Value; readonly value: Value };
 
 export function readStored({ key, value }: RecordView, kind: StoredKind, isControl: boolean): Read {
@@ -35,7 +35,7 @@ export function readStored({ key, value }: RecordView, kind: StoredKind, isContr
     if (kind === "metadata") return readMetadata(value);
     if (kind !== "text" && key !== null) return readCoordinators(key, value, kind);
   } catch (error) {
-    // Of a newer version, or damaged: then its bytes are what can be told.
+    // Fall back to raw bytes for a damaged record or a newer version.
     if (!(error instanceof WireError)) throw error;
   }
   return { type: null, key: shown(key), value: shown(value) };
@@ -78,7 +78,7 @@ const keysOf: Readonly<Record<string, readonly string[]>> = {
 };
 const elsewhere = new Set(Object.values(keysOf).flat());
 
-/** Key and value begin with the record's type and the value's version (KIP-915). */
+/** The key starts with the record type, and the value with its version (KIP-915). */
 function readCoordinators(key: Uint8Array, value: Uint8Array | null, kind: StoredKind): Read {
   const type = new Reader(key).int16();
   const message = [...messagesByName.values()].find(({ name, apiKey }) => {
@@ -105,7 +105,7 @@ function decode(name: string, version: number, bytes: Uint8Array): Value {
   return plain(exactJson(message, version).toJson(decoded));
 }
 
-/** Whoever has these can log in as somebody else. */
+/** Fields that are masked, because they would allow logging in as another user. */
 const secrets = new Set(["salt", "storedKey", "serverKey", "hmac"]);
 
 function plain(json: Json): Value {

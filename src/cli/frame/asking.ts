@@ -1,13 +1,13 @@
-// One question on the terminal, and the line that is typed for an answer.
+// Interactive prompts. Loaded on demand, because most commands never ask anything.
 
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 
-/** Empty when the terminal is closed instead, by Ctrl-D. Ctrl-C ends the process as everywhere. */
+/** Reads one line from the terminal. Returns "" on Ctrl-D; Ctrl-C ends the process as usual. */
 export function ask(question: string, { isSecret = false } = {}): Promise<string> {
   const silence = new Writable({ write: (_chunk, _encoding, done) => done() });
   const output = isSecret ? silence : process.stderr;
-  // First the terminal stops to show what is typed, then it is asked for.
+  // Turn off echo before printing the question, so a fast typist's password is never shown.
   const lines = createInterface({ input: process.stdin, output, terminal: true, prompt: "" });
   process.stderr.write(question);
   return new Promise((resolve) => {

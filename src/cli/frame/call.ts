@@ -1,5 +1,5 @@
-// What a command is given when it runs, and how it answers. Answers go to stdout in the format that was asked for;
-// all else goes to stderr.
+// The context that a command runs with: its arguments, its output and its connection. Results go to
+// stdout in the requested format; everything else goes to stderr.
 
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { csvOf, jsonOf, yamlOf } from "./data-forms.ts";
@@ -15,21 +15,21 @@ export type Call<F extends Fields = Fields> = {
   readonly given: Given;
   readonly format: Format;
   readonly terminal: Terminal;
-  /** The whole answer; called once. */
+  /** Prints the whole result. Call it once. */
   readonly show: (rows: readonly RowOf<F>[]) => void;
-  /** One of several answers, as they come: in JSON a line each. */
+  /** Prints the next part of a streamed result. In JSON, each part is one line. */
   readonly showNext: (rows: readonly RowOf<F>[]) => void;
-  /** For whoever sits there: a line on stderr. */
+  /** Prints a status line to stderr. */
   readonly say: (line: string) => void;
-  /** What is done now, told as soon as it takes longer than a second. */
+  /** Sets the progress text, which appears once the command has run for a second. */
   readonly progress: (what: string) => void;
-  /** Says what is about to be done. Throws unless somebody agrees, or `--yes` was given. */
+  /** Describes a destructive action. Throws unless the user confirms it or passed `--yes`. */
   readonly confirm: (what: string) => Promise<void>;
-  /** Connects when it is called first. */
+  /** Connects on the first call. */
   readonly requests: () => Promise<AdminRequests>;
 };
 
-/** What ends with the command. */
+/** A resource that is closed when the command ends. */
 export type Closable = { close(): void };
 
 export function makeCall(
@@ -71,7 +71,7 @@ export function makeCall(
       try {
         return await connected;
       } catch (error) {
-        // Who waits for a cluster asks again.
+        // Don't cache the failure: `cluster wait` retries.
         connected = undefined;
         throw error;
       }
@@ -85,7 +85,7 @@ type Form = {
   readonly isOne: boolean;
   readonly columns: number;
   readonly isStream?: boolean;
-  /** Others of the same stream came before. */
+  /** Earlier parts of this stream have been printed, so the CSV header is omitted. */
   readonly isBegun?: boolean;
 };
 

@@ -1,12 +1,10 @@
-// What came of several changes: a row for each, the reason beside those that were refused, and an exit code.
-
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import type { Call } from "./call.ts";
 import { ExitCode } from "./exit-codes.ts";
 import { hintFor } from "./explain-error.ts";
 import type { Fields, RowOf, Value } from "./verb.ts";
 
-/** The last field of every command that changes several things. */
+/** The last field of every command that makes several changes. */
 export const errorField = {
   error: {
     what: "why it was not done, with Kafka's name of the error; null: it is done",
@@ -18,6 +16,7 @@ export type Change<F extends Fields> = {
   readonly [K in Exclude<keyof F, "error">]: Value;
 } & { readonly error: ClientError | null };
 
+/** Prints one row per change, with the error of each that failed. Returns the exit code. */
 export function showChanges<F extends Fields>(
   call: Pick<Call<F>, "show" | "say">,
   changes: readonly Change<F>[],

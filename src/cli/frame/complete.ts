@@ -1,4 +1,4 @@
-// What a shell offers behind `gofka ...` when somebody presses Tab.
+// Computes tab completions for `gofka __complete`, which the shell scripts call.
 
 import type { OptionKinds } from "../options.ts";
 import { logLevels } from "../options.ts";
@@ -10,14 +10,14 @@ import { optionsOf, readGiven, shortNames } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
 import type { Named, OptionSpec, Verb } from "./verb.ts";
 
-/** The shell looks for files itself. */
+/** Makes the shell complete file names itself. */
 export const FILES = ":files";
 
-/** What a shell would run or expand if it stood in its line; anybody may have named a group so. */
+/** Names that are safe to insert unquoted. Any client can create a group called `$(reboot)`. */
 const harmless = /^[\p{L}\p{N}_.,@%+/=:-]+$/u;
 const ANSWER_WITHIN_SECONDS = "2";
 
-/** `words`: those before the cursor; the last one is being typed. */
+/** `words` is the command line up to the cursor; the last word is the one being completed. */
 export async function candidatesFor(
   words: readonly string[],
   terminal: Terminal,
@@ -63,7 +63,7 @@ async function offeredAt(
   return before.length > 2 ? offered : [...offered, ...longer.map((name) => name.split(" ")[1]!)];
 }
 
-/** One that reads its words itself, as far as its options tell what it takes. */
+/** Describes a command that has its own parser as a `Verb`, so it can be completed like one. */
 function olderCommand(kinds: OptionKinds): Verb {
   const options = Object.entries(kinds).map(([name, kind]): [string, OptionSpec] => [
     name,
@@ -117,7 +117,7 @@ async function namesOf(
     const { listGroups } = await import("../../../clients/node/src/admin/groups.ts");
     return (await listGroups(requests)).groups.map(({ groupId }) => groupId);
   } catch {
-    // Nobody wants to read of a broker that is away while he types.
+    // An error message would garble the line that is being typed.
     return [];
   } finally {
     for (const closable of closables) closable.close();
@@ -126,7 +126,7 @@ async function namesOf(
 
 const asking: Verb = { what: "", run: async () => {} };
 
-/** Where the cluster is may have been typed already. */
+/** Picks out the connection options that have been typed so far. */
 function connectionWords(before: readonly string[]): readonly string[] {
   const names = ["--bootstrap-server", "-b", "--command-config"];
   const found = before.flatMap((word, at) => {

@@ -1,10 +1,9 @@
-// Asks before something is done that cannot be taken back.
-
 import { Complaint, notUnderstood } from "./exit-codes.ts";
 import type { Given } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
 import { visibleLines } from "./visible.ts";
 
+/** Asks before an irreversible action. Throws unless the user agrees or passed `--yes`. */
 export async function confirm(terminal: Terminal, given: Given, what: string): Promise<void> {
   if (given.has("--yes")) return;
   terminal.tell(`${visibleLines(what)}\n`);

@@ -1,4 +1,4 @@
-// From `--bootstrap-server` and `--command-config` to a cluster that can be asked.
+// Connects to the cluster named by `--bootstrap-server` and `--command-config`.
 
 import { readFileSync } from "node:fs";
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
@@ -15,17 +15,17 @@ import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
 import type { Given } from "./given.ts";
 
 const DEFAULT_SERVER = "127.0.0.1:9092";
-/** Somebody waits in front of it. */
+/** Kept short, because a person is waiting. */
 const CONNECT_WITHIN_MS = 10_000;
 
-/** What `new Kafka()` takes, too. */
+/** Builds client options, as `new Kafka()` accepts them, from the command line. */
 export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
   const timeoutMs = given.durationMs("--timeout") ?? 30_000;
   const own = {
     clientId: "gofka",
     requestTimeout: timeoutMs,
     connectionTimeout: Math.min(timeoutMs, CONNECT_WITHIN_MS),
-    // A cluster that is about to start is what `cluster wait` is for.
+    // Fail fast. Scripts use `cluster wait` for a cluster that is still starting.
     retry: { retries: 0 },
   };
   const servers = given.text("--bootstrap-server");
@@ -34,7 +34,7 @@ export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
   const { kafkaOptionsFrom } = await import("../../../clients/node/src/client-properties.ts");
   const { tokensFrom } = await import("../../../protocol/src/adapters/oauth-tokens.ts");
   const properties = readProperties(file);
-  // Who names a file means its brokers, whatever a variable says that was set long ago.
+  // Brokers in an explicitly named file override GOFKA_BOOTSTRAP_SERVER.
   const isWeaker = given.isTyped("--command-config") && !given.isTyped("--bootstrap-server");
   const brokers = isWeaker ? (properties["bootstrap.servers"] ?? servers) : servers;
   return understood(file, () => {
@@ -44,7 +44,7 @@ export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
   });
 }
 
-/** A file of Kafka's client properties. */
+/** Reads a Kafka client properties file. */
 export function readProperties(file: string): Readonly<Record<string, string>> {
   let text: string;
   try {
@@ -57,7 +57,7 @@ export function readProperties(file: string): Readonly<Record<string, string>> {
   throw notUnderstood(`${file}: ${parsed.problems.join("; ")}`);
 }
 
-/** The client tells of wrong options by a `TypeError`. */
+/** The client reports invalid options with a `TypeError`. Turns that into a usage error. */
 function understood<T>(where: string, read: () => T): T {
   try {
     return read();
@@ -84,7 +84,9 @@ export async function connectWith(options: KafkaOptions): Promise<AdminRequests>
   }
 }
 
-/** The client names the options of `new Kafka()`; whoever types has others. */
+/**
+ * The client's messages name options of `new Kafka()`. These are their command-line equivalents.
+ */
 const names: readonly (readonly [RegExp, string])[] = [
   [/^\w+: /, ""],
   [/correct brokers$/, "name others with --bootstrap-server"],

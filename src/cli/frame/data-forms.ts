@@ -1,18 +1,18 @@
-// Rows for programs: JSON, YAML and CSV. All fields are there, under the names that the command declares.
-
 import type { Row } from "./text-form.ts";
 import type { Fields, Value } from "./verb.ts";
 import { fieldOf } from "./verb.ts";
 import { visibleLines } from "./visible.ts";
 
-/** Digits that a number cannot hold stay digits, as text. */
+// ---------------------------------------------------------------- JSON
+
+/** Converts a bigint to a number, or to a string if it would lose precision. */
 function plain(value: Value): Value {
   if (typeof value !== "bigint") return value;
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : String(value);
 }
 
-/** What JSON leaves as it is and a terminal obeys all the same. */
+/** Control characters that JSON.stringify doesn't escape but terminals interpret. */
 const leftByJson = /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 export function jsonOf(value: Value, indent = 2): string {
@@ -25,7 +25,7 @@ export function jsonOf(value: Value, indent = 2): string {
 
 // ------------------------------------------------------------ YAML
 
-/** Letters first, and nothing in it that YAML could take for something else than text. */
+/** Strings that YAML can't mistake for another type, and that need no quotes. */
 const plainText = /^(?!(?:true|false|yes|no|on|off|null|y|n|nan|inf)$)[a-z_][\w./-]*$/i;
 
 export function yamlOf(value: Value): string {
@@ -33,14 +33,14 @@ export function yamlOf(value: Value): string {
   return text.startsWith("\n") ? text.slice(1) : `${text.trimStart()}\n`;
 }
 
-/** A scalar with a space before it, or lines with their ends, the first of them empty. */
+/** Returns a scalar with a leading space, or a block of lines that starts with a newline. */
 function yamlBlock(given: Value, indent: string): string {
   const value = plain(given);
   if (Array.isArray(value)) {
     if (value.length === 0) return " []";
     const items = (value as readonly Value[]).map((each) => {
       const text = yamlBlock(each, `${indent}  `);
-      // The first line of a block stands beside its dash.
+      // The first line of a block goes on the same line as its dash.
       return `${indent}-${text.startsWith("\n") ? ` ${text.slice(indent.length + 3)}` : `${text}\n`}`;
     });
     return `\n${items.join("")}`;
@@ -64,8 +64,8 @@ function yamlScalar(value: Value): string {
 // ------------------------------------------------------------ CSV
 
 /**
- * One line for each row; one with rows of its own has a line for each of those, which repeats what the row
- * itself has. Further lists are JSON in their cell.
+ * Prints one line per row. A row with nested rows gets one line per nested row, with its own fields
+ * repeated. Any other nested list becomes JSON in its cell.
  */
 export function csvOf(
   fields: Fields,
@@ -99,7 +99,7 @@ function csvCell(given: Value | undefined): string {
   const isSimple = Array.isArray(value) && value.every((each) => typeof each !== "object");
   const text = isSimple ? value.join(" ") : typeof value === "string" ? value : jsonOf(value, 0);
   const shown = visibleLines(text);
-  // A spreadsheet would compute it; behind an apostrophe it is text.
+  // A leading apostrophe stops spreadsheets from evaluating the cell as a formula.
   const isFormula = /^[=+\-@\t\r]/.test(text) && !/^-?\d+(?:\.\d+)?$/.test(text);
   const safe = isFormula ? `'${shown}` : shown;
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;

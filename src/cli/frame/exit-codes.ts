@@ -1,4 +1,4 @@
-// With what a command ends, and what it says where it does not do what it was asked to.
+// Exit codes and error messages of commands, with hints for the errors that brokers return.
 
 export const ExitCode = {
   DONE: 0,
@@ -19,7 +19,7 @@ export const exitCodes: readonly (readonly [code: number, what: string])[] = [
   [ExitCode.NO_CLUSTER, "no broker can be reached, or none lets the client in"],
 ];
 
-/** Ends a command with one sentence, which says what to type next where there is something. */
+/** Ends a command with a message and an exit code. The message should say what to do next. */
 export class Complaint extends Error {
   override readonly name = "Complaint";
   readonly exitCode: number;

@@ -1,9 +1,7 @@
-// From an error of the client to a sentence that says what to type next.
-
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { Complaint, ExitCode } from "./exit-codes.ts";
 
-/** By Kafka's name of the error. */
+/** Hints by Kafka error name. */
 const next: Readonly<Record<string, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: "gofka topics list shows which there are",
   TOPIC_ALREADY_EXISTS: "gofka topics describe shows what it is like",
@@ -26,20 +24,20 @@ const unreachable = new Set([
   "corrupt",
 ]);
 
-/** What to type next; undefined: there is nothing that would always help. */
+/** Suggests a next step, or returns undefined if none would always help. */
 export function hintFor({ code }: ClientError): string | undefined {
-  // The first broker has answered, so it may be the address that it gives for itself or for another.
+  // The bootstrap broker responded, so an advertised address is the likely cause.
   if (unreachable.has(code)) return "gofka doctor looks at every address that the brokers give";
   return next[code];
 }
 
-/** Without codes such as "stopped", which aren't names of Kafka's errors and say less than what follows them. */
+/** Strips internal codes such as "stopped", which aren't Kafka error names and add nothing. */
 export function messageOf({ code, message }: ClientError): string {
   const isOurs = unreachable.has(code) && message.startsWith(`${code}: `);
   return isOurs ? message.slice(code.length + 2) : message;
 }
 
-/** Brokers end their messages with a full stop. */
+/** Appends advice, dropping the period that brokers end their messages with. */
 export function withAdvice(message: string, advice: string): string {
   return `${message.replace(/\.$/, "")}; ${advice}`;
 }

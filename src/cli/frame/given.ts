@@ -1,4 +1,4 @@
-// What was typed behind a command, checked against what the command declares.
+// Parses a command's arguments and validates them against its declaration.
 
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
@@ -10,7 +10,7 @@ import type { Options, OptionSpec, Verb } from "./verb.ts";
 export const formats = ["text", "wide", "json", "yaml", "csv"] as const;
 export type Format = (typeof formats)[number];
 
-/** Every command that talks with a cluster takes them. The variable is used where the option is not given. */
+/** Options of every command that connects to a cluster. */
 export const clusterOptions = {
   "--bootstrap-server": {
     what: "any brokers of the cluster, with commas between them (default 127.0.0.1:9092)",
@@ -39,7 +39,7 @@ export const yesOption = {
   "--yes": { what: "does not ask whether to go on" },
 } as const satisfies Options;
 
-/** `--bootstrap-server` is GOFKA_BOOTSTRAP_SERVER in the environment. */
+/** Environment variables that apply when the option isn't on the command line. */
 export const variables: Readonly<Record<string, string>> = {
   "--bootstrap-server": "GOFKA_BOOTSTRAP_SERVER",
   "--command-config": "GOFKA_COMMAND_CONFIG",
@@ -47,24 +47,26 @@ export const variables: Readonly<Record<string, string>> = {
   "--format": "GOFKA_FORMAT",
 };
 
-/** What may be typed instead. */
 export const shortNames: Readonly<Record<string, string>> = {
   "-b": "--bootstrap-server",
   "-y": "--yes",
 };
 
-/** As help shows an option: `-b, --bootstrap-server HOST:PORT`. */
+/** Formats an option for help pages: `-b, --bootstrap-server HOST:PORT`. */
 export function optionText(name: string, { value }: OptionSpec): string {
   const short = Object.keys(shortNames).find((each) => shortNames[each] === name);
   return `${short === undefined ? "" : `${short}, `}${name}${value === undefined ? "" : ` ${value}`}`;
 }
 
-/** The variable that says the same as an option of the command; those with a format of their own have none for it. */
+/**
+ * Returns an option's environment variable. GOFKA_FORMAT doesn't apply to a command's own
+ * `--format`.
+ */
 export function variableOf(command: Verb, name: string): string | undefined {
   return name === "--format" && command.gives === undefined ? undefined : variables[name];
 }
 
-/** All that a command takes. */
+/** Returns a command's own options plus the common ones. */
 export function optionsOf(command: Verb): Options {
   return {
     ...command.options,
@@ -75,11 +77,11 @@ export function optionsOf(command: Verb): Options {
 }
 
 export class Given {
-  /** As it was called: `gofka topics create`. */
+  /** Full command name, such as `gofka topics create`. */
   readonly called: string;
   readonly words: readonly string[];
   private readonly values: ReadonlyMap<string, readonly (string | null)[]>;
-  /** By the names of the options that were not typed. */
+  /** For options that came from the environment: the variable's name. */
   private readonly variables: ReadonlyMap<string, string>;
 
   constructor(
@@ -94,12 +96,12 @@ export class Given {
     this.variables = variables;
   }
 
-  /** On the command line, not by a variable. */
+  /** Whether the option is on the command line rather than in the environment. */
   isTyped(name: `--${string}`): boolean {
     return this.values.has(name) && !this.variables.has(name);
   }
 
-  /** The option, or the variable that speaks for it: what somebody has to change. */
+  /** Name to use in error messages: the option, or the variable that supplied it. */
   nameOf(name: `--${string}`): string {
     return this.variables.get(name) ?? name;
   }
@@ -108,7 +110,7 @@ export class Given {
     return this.values.has(name);
   }
 
-  /** The last one given. */
+  /** Returns the option's last value. */
   text(name: `--${string}`): string | undefined {
     return this.values.get(name)?.at(-1) ?? undefined;
   }
@@ -122,7 +124,7 @@ export class Given {
     return text === undefined ? undefined : wholeNumberOf(this.nameOf(name), text, { min, max });
   }
 
-  /** A number without a unit is seconds. At most a day. */
+  /** Parses a duration of at most one day. A bare number means seconds. */
   durationMs(name: `--${string}`): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
@@ -134,7 +136,7 @@ export class Given {
     );
   }
 
-  /** Options of `KEY=VALUE`. */
+  /** Parses every value of a `KEY=VALUE` option. */
   pairs(name: `--${string}`): readonly (readonly [key: string, value: string])[] {
     return this.all(name).map((text) => {
       const equals = text.indexOf("=");
@@ -209,7 +211,7 @@ function checkValue(name: string, value: string, { among }: OptionSpec): void {
   throw notUnderstood(`${name} takes ${among.join(", ")}, not "${value}"`);
 }
 
-/** `takes` says how many there may be. */
+/** Checks the number of positional arguments against the usage string in `takes`. */
 function checkWords(called: string, takes: string, words: readonly string[]): void {
   const wanted = takes.split(" ").filter((each) => each !== "");
   const least = wanted.filter((each) => !each.startsWith("[")).length;

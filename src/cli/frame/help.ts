@@ -1,4 +1,4 @@
-// The help pages, made from what the commands declare.
+// Generates help pages from the commands' declarations.
 
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles } from "../nouns.ts";
@@ -10,7 +10,7 @@ import { fieldOf } from "./verb.ts";
 const NAME_COLUMNS = 14;
 const LINE_COLUMNS = 100;
 
-/** What stands behind `gofka`, as far as it is known. */
+/** Returns the most specific help page that matches the arguments. */
 export async function helpFor(words: readonly string[]): Promise<string> {
   const [first = "", second = ""] = words;
   const single = Object.hasOwn(singles, first) ? singles[first] : undefined;

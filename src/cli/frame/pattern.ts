@@ -1,11 +1,9 @@
-// Names with `*` for any letters and `?` for one, as in a shell.
-
-/** Whether a name is one of these or fits one of them; without any all do. */
+/** Matches names and shell-style patterns with `*` and `?`. An empty list matches everything. */
 export function patternOf(words: readonly string[]): (name: string) => boolean {
   if (words.length === 0) return () => true;
   const exact = new Set(words);
   const patterns = words.filter(isPattern).map((word) => {
-    // Several stars are one, or a long name would be tried in ever more ways.
+    // Collapse runs of `*` to avoid catastrophic backtracking on long names.
     const text = word
       .replace(/[\\^$.|+()[\]{}]/g, "\\$&")
       .replace(/\*+/g, ".*")

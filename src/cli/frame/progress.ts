@@ -1,5 +1,3 @@
-// Tells what a command is at once that takes longer than a second: on a terminal in one line that goes again, elsewhere
-// in a line now and then.
 
 import { clearInterval, monotonicMs, setInterval } from "../../../protocol/src/base/timers.ts";
 import type { Terminal } from "./terminal.ts";
@@ -8,9 +6,13 @@ import { visible } from "./visible.ts";
 const FIRST_MS = 1_000;
 const REDRAW_MS = 200;
 const LINE_EVERY_MS = 10_000;
-/** Longer lines could not be taken back on a narrow terminal. */
+/** A line that wraps can't be erased. */
 const COLUMNS_MAX = 80;
 
+/**
+ * Shows progress once a command has run for a second: as one self-erasing line on a terminal, and
+ * as a new line every 10 seconds elsewhere.
+ */
 export class Progress {
   private readonly terminal: Terminal;
   private readonly beganMs = monotonicMs();

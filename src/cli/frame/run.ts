@@ -1,4 +1,4 @@
-// Runs what was typed after `gofka`, where it is a command of the table in nouns.ts, and answers with the exit code.
+// Finds a command in the table in nouns.ts, runs it and returns its exit code.
 
 import { isStartRefused } from "../../base/start-refused.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
@@ -55,7 +55,7 @@ function asksForHelp(word: string | undefined): boolean {
 async function find(words: readonly string[]): Promise<Found | "help"> {
   const [first = "help", second, ...rest] = words;
   if (asksForHelp(first)) return "help";
-  // Behind `--` all are names.
+  // Everything after `--` is a positional argument.
   const options = words.slice(0, words.includes("--") ? words.indexOf("--") : words.length);
   const isHelp = options.some((word) => word === "--help" || word === "-h");
   const single = Object.hasOwn(singles, first) ? singles[first] : undefined;
@@ -97,7 +97,7 @@ async function run({ called, command, typed }: Found, terminal: Terminal): Promi
     return (await command.run(makeCall(command, given, terminal, closables))) ?? ExitCode.DONE;
   } finally {
     for (const closable of closables.toReversed()) closable.close();
-    // What V8 has compiled by now the next command will need.
+    // Save the code that V8 has compiled, so the next command starts faster.
     startIsOver.publish(undefined);
   }
 }

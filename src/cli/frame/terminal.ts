@@ -1,4 +1,5 @@
-// Where a command writes to and asks. The real one is the process's; tests have their own.
+// A command's standard streams and environment, and its progress line. Tests substitute their own
+// `Terminal`.
 
 import { once } from "node:events";
 import { isatty } from "node:tty";
@@ -6,23 +7,23 @@ import { ExitCode } from "./exit-codes.ts";
 
 export type Terminal = {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** How wide a line of stdout may be; Infinity: nobody wraps it. */
+  /** Width of stdout. Infinity if lines aren't wrapped. */
   readonly columns: number;
-  /** Somebody sits there who can be asked. */
+  /** Whether a person is there to answer prompts. */
   readonly isManned: boolean;
-  /** stdout: the answer. */
+  /** Writes to stdout. */
   write(text: string | Uint8Array): void;
-  /** stderr: all else. */
+  /** Writes to stderr. */
   tell(text: string): void;
-  /** One line of stdin, empty when there is none any more. `isSecret`: it is not shown. */
+  /** Prompts for one line. Returns "" at the end of input. `isSecret` turns off echo. */
   ask(question: string, options?: { readonly isSecret?: boolean }): Promise<string>;
-  /** All of stdin. */
+  /** Reads all of stdin. */
   readAll(): Promise<Uint8Array>;
-  /** stdin as it comes. */
+  /** Streams stdin. */
   input(): AsyncIterable<Uint8Array>;
-  /** stdout is a screen, which obeys control characters. */
+  /** Whether stdout is a terminal, which interprets control characters. */
   readonly isSeen: boolean;
-  /** Resolves when stdout takes more. */
+  /** Resolves when stdout can accept more data. */
   drained(): Promise<void>;
 };
 
@@ -31,7 +32,7 @@ export const processTerminal: Terminal = {
   get columns() {
     const given = Number(process.env["COLUMNS"]);
     if (Number.isInteger(given) && given > 0) return given;
-    // Some terminals have 0, and mean that they do not know.
+    // Some terminals report a width of 0, meaning unknown.
     return (isatty(1) && process.stdout.columns) || Infinity;
   },
   get isManned() {
@@ -57,7 +58,7 @@ export const processTerminal: Terminal = {
   },
 };
 
-/** A reader that has had enough ends a command that only reads. What changes something goes on. */
+/** When stdout's reader exits, a read-only command ends and one that makes changes continues. */
 export function outliveLostOutput(command: { readonly changes: boolean }): void {
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "EPIPE") {
@@ -67,6 +68,6 @@ export function outliveLostOutput(command: { readonly changes: boolean }): void 
     process.stderr.write(`gofka: the output cannot be written: ${error.message}\n`);
     process.once("exit", () => (process.exitCode = ExitCode.FAILED));
   });
-  // There is nobody left to tell.
+  // There is nowhere left to report this error.
   process.stderr.on("error", () => {});
 }

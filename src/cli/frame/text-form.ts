@@ -1,5 +1,7 @@
-// Rows for people: a table, or one line for each field where the terminal is too narrow for the table or
-// a row has rows of its own.
+// Formats a command's rows as text, JSON, YAML or CSV.
+//
+// Text is a table, or one line per field if the table doesn't fit the terminal or a row has nested
+// rows. The other formats are for programs and always include every declared field.
 
 import type { Fields, FieldSpec, Value } from "./verb.ts";
 import { fieldOf } from "./verb.ts";
@@ -8,7 +10,7 @@ import { visible } from "./visible.ts";
 export type Row = Readonly<Record<string, Value>>;
 export type TextOptions = {
   readonly isWide: boolean;
-  /** Of the terminal; Infinity: nobody wraps lines. */
+  /** Terminal width. Infinity if lines aren't wrapped. */
   readonly columns: number;
 };
 
@@ -39,7 +41,7 @@ function isNothing(value: Value | undefined): boolean {
   return typeof value === "object" && Object.keys(value).length === 0;
 }
 
-/** Column by column: a list of all topics has tens of thousands of cells. */
+/** Works column by column for speed: a list of all topics can have tens of thousands of cells. */
 function tableText(shown: Shown, rows: readonly Row[], options: TextOptions): string {
   const columns = shown.map(([name, spec]) => {
     const head = headText(name);
@@ -67,7 +69,7 @@ function isNumeric(value: Value | undefined): boolean {
   return value === null || typeof value === "number" || typeof value === "bigint";
 }
 
-/** A line for each field. */
+/** Prints one line per field. */
 function linesText(shown: Shown, row: Row): string {
   const width = Math.max(...shown.map(([name]) => name.length)) + GAP;
   return shown
@@ -76,7 +78,7 @@ function linesText(shown: Shown, row: Row): string {
     .join("");
 }
 
-/** Its own fields line by line, then its rows as a table. */
+/** Prints the row's own fields one per line, then its nested rows as a table. */
 function blockText(shown: Shown, row: Row, options: TextOptions): string {
   const own = shown.filter(([, { of }]) => of === undefined);
   const tables = shown.flatMap(([name, { of }]) => {
@@ -92,7 +94,7 @@ function blockText(shown: Shown, row: Row, options: TextOptions): string {
   return linesText(own, row) + tables.join("");
 }
 
-/** `replicationFactor` is `replication factor` to a reader. */
+/** Turns `replicationFactor` into `replication factor`. */
 export function wordsOf(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
@@ -101,7 +103,7 @@ function headText(name: string): string {
   return wordsOf(name).toUpperCase();
 }
 
-/** Most names are harmless: then one look at all of them is enough. */
+/** Few cells need escaping, so check them all at once first. */
 function visibleCells(cells: readonly string[]): readonly string[] {
   const all = cells.join("");
   return visible(all) === all ? cells : cells.map((cell) => visible(cell));

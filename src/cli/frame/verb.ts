@@ -1,36 +1,35 @@
-// What a command of `gofka` is made of, as data: what it takes, what it gives, and what it runs. Help,
-// completion, the reference in docs/ and the checks of what was typed all follow from it.
+// The declaration of a command: its arguments, its output fields and its code. Help, completion,
+// argument validation and docs/COMMAND-LINE.md are all derived from it.
 
 import type { Call } from "./call.ts";
 
-/** One option. Without `value` it takes none. */
+/** An option. Without `value`, it is a flag. */
 export type OptionSpec = {
   readonly what: string;
-  /** What stands for its value on the help page: `N`, `FILE`, `KEY=VALUE`. */
+  /** Placeholder for the value in help: `N`, `FILE`, `KEY=VALUE`. */
   readonly value?: string;
-  /** The only values that it takes. */
+  /** Allowed values. */
   readonly among?: readonly string[];
-  /** It may be given several times. */
+  /** The option can be repeated. */
   readonly isMany?: true;
-  /** What a shell offers for its value. */
+  /** Source of tab completions for the value. */
   readonly names?: Named;
 };
 
 export type Options = Readonly<Record<`--${string}`, OptionSpec>>;
 
-/** What exists in the cluster, or on the disk, and can be completed. */
 export type Named = "topics" | "groups" | "files";
 
-/** What a field of the answer is; a text alone is `{ what }`. */
+/** An output field. In `Fields`, a plain string is shorthand for `{ description }`. */
 export type FieldSpec = {
   readonly what: string;
-  /** `--format text` leaves it out. */
+  /** Hidden in `--format text`. */
   readonly isWide?: true;
-  /** `--format text` leaves it out where it is null, 0 or empty in all rows. */
+  /** Hidden in `--format text` if it is null, 0 or empty in every row. */
   readonly isRare?: true;
-  /** It holds rows of its own. */
+  /** Fields of the nested rows that this field holds. */
   readonly of?: Fields;
-  /** How people read it; programs get bytes, and times as ISO 8601. */
+  /** Text output shows the value as KiB, MiB and so on. Other formats keep bytes. */
   readonly unit?: "bytes";
 };
 
@@ -48,32 +47,32 @@ export type Value =
 export type RowOf<F extends Fields> = { readonly [K in keyof F]: Value };
 
 export type Verb<F extends Fields = Fields> = {
-  /** One line, as in "gofka topics list: shows the topics". */
+  /** One-line summary in the imperative, such as "list topics". */
   readonly what: string;
-  /** What stands behind the command: `TOPIC...` (one or more), `[GROUP]` (one or none), `TOPIC COUNT`. */
+  /** Positional arguments: `TOPIC...` (one or more), `[GROUP]` (optional), `TOPIC COUNT`. */
   readonly takes?: string;
-  /** What a shell offers for it. */
+  /** Source of tab completions for the positional arguments. */
   readonly names?: Named;
   readonly options?: Options;
-  /** The fields of each row that it gives, in their order. */
+  /** Output fields, in column order. */
   readonly gives?: F;
-  /** There is one row, and in JSON it is not in a list. */
+  /** The result is a single row, so JSON output is an object instead of an array. */
   readonly isOne?: true;
-  /** It changes something, so it goes on when nobody reads its output any more. */
+  /** The command makes changes, so it keeps running if stdout is closed. */
   readonly changes?: true;
-  /** It asks before it begins, or does so with this option alone: `--yes` answers. */
+  /** The command asks for confirmation, always or only with the named option. Adds `--yes`. */
   readonly asksFirst?: true | `--${string}`;
-  /** It has nothing to do with a cluster that runs: no `--bootstrap-server` and the like. */
+  /** The command doesn't connect to a cluster, so it has no connection options. */
   readonly isLocal?: true;
-  /** What more there is to know; paragraphs of plain text. */
+  /** Extra paragraphs for the help page. */
   readonly more?: string;
-  /** Lines to copy, without `gofka`. */
+  /** Example command lines, without the leading `gofka`. */
   readonly examples?: readonly string[];
-  /** Answers with the exit code if it is not 0 (exit-codes.ts). */
+  /** Returns the exit code, or nothing for 0. */
   run(call: Call<F>): Promise<number | void>;
 };
 
-/** Gives a command the type of its own fields. */
+/** Identity function that infers the type of the command's rows from its fields. */
 export function verb<const F extends Fields>(command: Verb<F>): Verb<F> {
   return command;
 }

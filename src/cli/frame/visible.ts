@@ -1,15 +1,17 @@
-// Text of others (names, messages, reasons) as it may be shown: a terminal obeys what it is sent, and anybody
-// who can name a group could send it something.
+// Helpers for text that people read: escaping, plurals and lists of names.
 
-/** Control characters, and those that turn the direction of what follows. */
+/** Control characters and bidirectional overrides. */
 const obeyed = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 
-/** Each as `\u001b`: seen, and without effect. */
+/**
+ * Escapes control characters as `\u001b`. Names and messages come from other clients, which could
+ * otherwise send escape sequences to the user's terminal.
+ */
 export function visible(text: string): string {
   return text.replace(obeyed, escaped);
 }
 
-/** The same where lines may end and tabs may stand. */
+/** Like `visible`, but keeps newlines and tabs. */
 export function visibleLines(text: string): string {
   return text.replace(obeyed, (letter) =>
     letter === "\n" || letter === "\t" ? letter : escaped(letter),

@@ -1,4 +1,6 @@
-// Puts changes of partitions that have one cause into one line. A node that stops changes every partition that it has.
+// ---------------------------------------------------------------- grouping by cause
+//
+// A stopping node changes every partition that it hosts. Those changes are shown as one line.
 
 import type { HistoryEvent, PartitionsChanged } from "../../../protocol/src/kafka/history-event.ts";
 import { rangesOf } from "../../../protocol/src/kafka/history-event.ts";
@@ -35,14 +37,17 @@ export function byCause(events: readonly HistoryEvent[]): (readonly HistoryEvent
   return groups;
 }
 
-/** Changes of the in-sync set that a leader asks for name no cause. They are grouped by the nodes that come or go. */
+/**
+ * In-sync set changes that a leader requests have no cause, so they are grouped by the nodes
+ * involved.
+ */
 function causeKeyOf(event: PartitionsChanged & HistoryEvent): string {
   const { because, by, topic, leader } = event;
   if (leader.includes(null)) return JSON.stringify([because, by, topic, leader.indexOf(null)]);
   return JSON.stringify([because ?? inSyncParts(event), by]);
 }
 
-/** Subject and sentence for a group of `byCause`. */
+/** Returns the subject and sentence for one group from `byCause`. */
 export function summaryOf(group: readonly HistoryEvent[]): { about: string; what: string } {
   const changes = group.filter((event) => event.what === "partitions");
   if (changes.length <= 1) return { about: subjectOf(group[0]!), what: sentenceOf(group[0]!) };

@@ -1,11 +1,11 @@
-// How the lag of a group has gone over the last hour, in a sentence.
+// ---------------------------------------------------------------- lag over the last hour
 
 import type { Curves } from "../../../protocol/src/kafka/curves.ts";
 import { spans } from "../../../protocol/src/kafka/curves.ts";
 import { counted } from "../frame/counted.ts";
 import { spanText } from "../verbs/times.ts";
 
-/** What a group is behind from moment to moment, while it keeps up. */
+/** A group that is at most this many seconds behind is keeping up. */
 const FEW_SECONDS = 5;
 
 export function lagSentences(curves: Curves | undefined): readonly string[] {

@@ -1,4 +1,4 @@
-// Moments as people name them: a time of day, a date, or how long ago; and back as text.
+// ---------------------------------------------------------------- local times of day
 
 import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
@@ -6,7 +6,9 @@ import { durationOf, isoTime, timeOf } from "../verbs/times.ts";
 
 const TIME_OF_DAY = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/;
 
-/** `10:00` is the last time that it was ten here; `90m` is that long ago. */
+/**
+ * `10:00` is the most recent 10:00 local time, and `90m` is 90 minutes ago. Also accepts a date.
+ */
 export function momentOf(name: string, text: string, nowMs: number): number {
   if (TIME_OF_DAY.test(text)) {
     const today = timeOnDay(name, text, nowMs);
@@ -16,7 +18,10 @@ export function momentOf(name: string, text: string, nowMs: number): number {
   return timeOf(name, text);
 }
 
-/** `--from` and `--to`. A time of day in `--to` is today's, or the next one after a time of day in `--from`. */
+/**
+ * Parses `--from` and `--to`. A time of day in `--to` is today's, or the next one after a time of
+ * day in `--from`.
+ */
 export function periodOf(
   from: string | undefined,
   to: string | undefined,
@@ -49,7 +54,10 @@ function timeOnDay(name: string, text: string, dayMs: number, daysLater = 0): nu
   return new Date(day.getFullYear(), day.getMonth(), date, hours, minutes, seconds).getTime();
 }
 
-/** Local time for people, ISO 8601 for programs. A date comes with its zone, because options read one without as UTC. */
+/**
+ * Formats local time for people and ISO 8601 for programs. A date includes its zone, because
+ * options read a date without one as UTC.
+ */
 export function momentText(atMs: number, nowMs: number, isForPeople: boolean): string {
   if (!isForPeople) return isoTime(atMs) ?? "";
   const [date, time, zone] = localParts(atMs);

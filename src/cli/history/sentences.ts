@@ -1,4 +1,4 @@
-// Events of the history in sentences for people who do not know the code.
+// Describes history events in plain sentences.
 
 import type {
   HistoryEvent,
@@ -11,7 +11,7 @@ import { counted } from "../frame/counted.ts";
 import { namesInLine } from "../verbs/choose.ts";
 import { spanText } from "../verbs/times.ts";
 
-/** What it is about. */
+/** Returns the partitions, group or node that an event concerns. */
 export function subjectOf(event: HistoryEvent): string {
   switch (event.what) {
     case "partitions":
@@ -49,7 +49,7 @@ export function sentenceOf(event: HistoryEvent): string {
   }
 }
 
-/** Null where the sentence says it all. */
+/** Returns the event's cause, or null if its sentence needs none. */
 export function reasonOf(event: HistoryEvent): string | null {
   const isPlain = event.what === "setting" || (event.what === "node" && event.is !== "away");
   return isPlain ? null : (event.because ?? null);
@@ -114,7 +114,7 @@ export const whoOf = ({
   return `${client === "" ? "a client without a name" : client}${address === "" ? "" : ` on ${address}`}`;
 };
 
-/** Why a group began to share anew, in a sentence without its beginning. */
+/** Returns the cause of a rebalance as a clause that can follow "because". */
 export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan): string {
   const who = whoOf({ client, host });
   const by = cause === "assignment not stored" ? "" : "it says: ";
@@ -141,10 +141,13 @@ export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan)
   return `${known[cause] ?? cause}${said}`;
 }
 
-/** To wait so long for one is worth a word, if most others were much faster. */
+/** Shortest wait for one member that is worth reporting, if most others were much faster. */
 const LONG_WAIT_MS = 1_500;
 
-/** Members that were slow to join again. If one timed out, the group waited for that one; a new one has nothing to poll. */
+/**
+ * Returns the members that were slow to rejoin. If a member timed out, it caused the delay instead.
+ * New members are excluded, because they have no records to process.
+ */
 export function heldUpBy({ halfMs, last, changes }: RebalanceOver) {
   if (changes.some(({ did }) => did === "timed out")) return [];
   const isNew = (id: string): boolean =>

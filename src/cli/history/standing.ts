@@ -1,4 +1,4 @@
-// What held at a moment in the past, worked out from what changed before and after it.
+// Reconstructs the state of partitions at a past time from the changes before and after it.
 
 import type { HistoryEvent, PartitionsChanged } from "../../../protocol/src/kafka/history-event.ts";
 import { isInRanges } from "../../../protocol/src/kafka/history-event.ts";
@@ -7,15 +7,15 @@ export type PartitionStanding = {
   readonly partition: number;
   readonly leader: number | null;
   readonly inSync: readonly number[];
-  /** The change that made it the leader; undefined: it came before the history begins. */
+  /** The change that elected this leader. Undefined if it predates the history. */
   readonly by: HistoryEvent | undefined;
 };
 
 type Changed = PartitionsChanged & HistoryEvent;
 
 /**
- * Of each partition of a topic. `now`: what holds today, for those of which nothing is told. One that was not there has
- * no leader (null).
+ * Returns the state of each partition of a topic at `atMs`. Partitions without recorded changes
+ * take their current state from `now`. A partition that didn't exist yet has a null leader.
  */
 export function partitionsAt(
   events: readonly HistoryEvent[],
@@ -43,7 +43,7 @@ export function partitionsAt(
     });
 }
 
-/** 0, 1, 2, 3, 7 for `0-3,7`. */
+/** Expands `0-3,7` to 0, 1, 2, 3, 7. */
 export function numbersIn(ranges: string): number[] {
   return ranges.split(",").flatMap((part) => {
     const [first = "", last = first] = part.split("-");

@@ -1,4 +1,4 @@
-// The story of a group as people read it: paragraphs, no table.
+// ---------------------------------------------------------------- text output
 
 import { visible } from "../frame/visible.ts";
 import { counted } from "../frame/counted.ts";
@@ -36,7 +36,7 @@ export function storyText(story: Story, columns: number): string {
   return parts.join("\n");
 }
 
-/** Lines of words, each after the first behind `next`. */
+/** Wraps text. The first line is indented by `first` and the others by `next`. */
 function wrapped(text: string, first: string, width: number, next = first): string {
   const lines: string[] = [];
   let line = first;

@@ -1,5 +1,5 @@
-// The rebalances of a group as a story: those that follow each other closely are one episode, as a deploy makes them. It
-// says what happened, who held it up, and what to do.
+// The report of `gofka groups explain`. Rebalances in quick succession, as in a deploy, form one
+// episode. Each episode says what happened, which member caused delays, and what to do.
 
 import type {
   HistoryEvent,
@@ -12,10 +12,10 @@ import { namesInLine } from "../verbs/choose.ts";
 import { spanText } from "../verbs/times.ts";
 import { causeOf, heldUpBy, whoOf } from "./sentences.ts";
 
-/** Rebalances that are further apart have nothing to do with each other. */
+/** Rebalances that are further apart belong to separate episodes. */
 const PAUSE_MS = 3 * 60_000;
 const SLOW_SHOWN = 3;
-/** With fewer it says nothing to be among the last three. */
+/** In a smaller group, being among the last three to rejoin means nothing. */
 const MANY_MEMBERS = 8;
 const MANY_REBALANCES = 5;
 const TOO_LARGE_ADVICE =
@@ -29,19 +29,19 @@ export type Episode = {
   readonly fromMs: number;
   readonly toMs: number;
   readonly rebalances: number;
-  /** In sentences. */
+  /** Sentences that describe the episode. */
   readonly what: readonly string[];
   readonly advice: readonly string[];
 };
 
-/** The newest first. */
+/** Returns the episodes, newest first. */
 export function episodesOf(events: readonly HistoryEvent[]): Episode[] {
   const runs: HistoryEvent[][] = [];
   for (const event of events) {
     if (event.what !== "rebalance" && event.what !== "shared") continue;
     const run = runs.at(-1);
     const isClose = run !== undefined && event.atMs - run.at(-1)!.atMs <= PAUSE_MS;
-    // However long it took, a rebalance belongs to its beginning.
+    // The end of a rebalance belongs with its start, however long it took.
     if (isClose || (run !== undefined && event.what === "shared")) run.push(event);
     else runs.push([event]);
   }
@@ -68,7 +68,7 @@ function episodeOf(run: readonly HistoryEvent[]): Episode {
     toMs: run.at(-1)!.atMs,
     rebalances: Math.max(began.length, over.length),
   };
-  // Members of such a group come and go because of the error, so nothing else is to blame.
+  // This error makes members leave and rejoin, so any other diagnosis would mislead.
   const unstored = began.find(({ cause, reason }) => cause === "assignment not stored" && reason);
   if (unstored !== undefined) {
     const what = `The assignment couldn't be written to __consumer_offsets: ${unstored.reason}`;
@@ -94,7 +94,7 @@ type Facts = {
   readonly changes: readonly MemberChange[];
   readonly joined: number;
   readonly left: number;
-  /** Members that said they were leaving, as they do in a deploy. */
+  /** Members that left cleanly, as they do in a deploy. */
   readonly leftInOrder: number;
   /** Members whose session expired. */
   readonly silent: readonly string[];
@@ -143,7 +143,7 @@ function mainSentence(facts: Facts): string {
   return `The group shared its partitions anew ${times}: ${why}. ${end}`;
 }
 
-/** Members that all others waited for, the longest first. */
+/** Returns the members that the group waited for, longest wait first. */
 function longWaits(over: readonly Over[]): Waiting[] {
   const waits = new Map<string, { ms: number; times: number }>();
   for (const late of over.flatMap(heldUpBy)) {
@@ -154,7 +154,9 @@ function longWaits(over: readonly Over[]): Waiting[] {
   return [...waits].map(([who, wait]) => ({ who, ...wait })).sort((a, b) => b.ms - a.ms);
 }
 
-/** Who is among the last again and again, though nobody may stand out in a single rebalance. */
+/**
+ * Finds a member that is repeatedly among the last to rejoin, even if no single wait stands out.
+ */
 function laggardOf(over: readonly Over[]): Laggard | undefined {
   const shared = over.filter(({ members, last }) => members >= MANY_MEMBERS && last.length > 1);
   if (shared.length < MANY_REBALANCES) return undefined;

@@ -1,4 +1,4 @@
-// Rows of CSV as records: the value is a JSON object with the names of the columns.
+// Converts CSV rows to records. Each value is a JSON object keyed by column name.
 
 import { CsvReader, separatorIn } from "../../base/csv.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
@@ -7,7 +7,7 @@ import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Line } from "./lines.ts";
 
 export type CsvOptions = {
-  /** The column with the record's key. */
+  /** Column that holds the record's key. */
   readonly key: string | undefined;
   /** Columns whose cells become JSON numbers. */
   readonly numbers: readonly string[];
@@ -24,7 +24,7 @@ export type CsvRow = { readonly number: number; readonly bytes: Uint8Array } & (
 
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 const windows1252 = new TextDecoder("windows-1252");
-/** Bytes without a letter in Windows-1252. Texts in other code pages have some of them. */
+/** Bytes that Windows-1252 doesn't use. They indicate another code page. */
 const unused = /[\x81\x8d\x8f\x90\x9d]/;
 const encoder = new TextEncoder();
 
@@ -33,7 +33,7 @@ export class CsvRecords {
   private reader: CsvReader | undefined;
   private separator = ",";
   private columns: Columns | undefined;
-  /** Counts a carriage return alone as an end, too, as old programs for the Mac write it. */
+  /** Current line number. A lone carriage return also ends a line, as in old Mac files. */
   private line = 0;
   private rowLine = 0;
   private rowText: string[] = [];
@@ -44,13 +44,13 @@ export class CsvRecords {
     this.options = options;
   }
 
-  /** Ends with the first row that can't be read. */
+  /** Stops at the first invalid row. */
   read(lines: readonly Line[]): readonly CsvRow[] {
     const rows = this.rowsIn(lines);
     const last = rows.at(-1);
     const isTitled = this.isFirst && this.columns?.names.length === 1;
     this.isFirst = false;
-    // Titles above the table were taken for a column and its rows.
+    // A title above the table was mistaken for a one-column header, so drop the rows read under it.
     return last !== undefined && "problem" in last && isTitled ? [last] : rows;
   }
 
@@ -67,7 +67,7 @@ export class CsvRecords {
     return rows;
   }
 
-  /** The input is over. */
+  /** Call at the end of the input. */
   end(): readonly CsvRow[] {
     return this.reader?.isOpen === true ? [this.row({ problem: "a quote is not closed" })] : [];
   }
@@ -103,7 +103,7 @@ export class CsvRecords {
       }
     }
     this.rowText.push(text);
-    // A title without a separator may stand above the header; the rows behind it show that it isn't one.
+    // The first line may be a title without a separator, so keep detecting it until a row has one.
     if (this.reader === undefined || (!isOpen && this.columns?.names.length === 1)) {
       this.reader = new CsvReader((this.separator = separatorIn(text) ?? this.separator));
     }
@@ -165,7 +165,7 @@ class Columns {
     throw notUnderstood(`${option}: line ${line} has no column "${name}"; ${hint}`);
   }
 
-  /** Returns what is wrong with the row as a text. */
+  /** Returns the record, or an error message. */
   recordOf(
     cells: readonly string[],
     separator: string,
@@ -180,7 +180,7 @@ class Columns {
     const members: string[] = [];
     for (const [at, name] of names.entries()) {
       const cell = cells[at] ?? "";
-      // Index columns of pandas and R have no name.
+      // Only the first column may be unnamed, like the index column from pandas or R.
       if (name === "" && at > 0) {
         if (cell === "") continue;
         return `"${cell.slice(0, 40)}" is in column ${at + 1}, which has no name in line ${line}; name it, or remove lines above the names`;
@@ -200,10 +200,13 @@ class Columns {
 }
 
 const plainNumber = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
-/** One thousand two hundred, or a little more than one. */
+/** `1,200` and `1.200` can each mean 1200 or 1.2. */
 const ambiguous = /^-?[1-9]\d{0,2}[.,]\d{3}$/;
 
-/** With all its digits. Files with semicolons come from countries with a decimal comma. Undefined: it isn't clear. */
+/**
+ * Returns the cell as a JSON number with all its digits, or undefined if it is invalid or
+ * ambiguous. Files separated by semicolons are assumed to use a decimal comma.
+ */
 function numberOf(cell: string, separator: string): string | undefined {
   if (cell === "") return "null";
   const usual = separator === ";" ? "," : ".";

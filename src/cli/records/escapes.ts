@@ -1,8 +1,9 @@
-// Backslash escapes in delimiters and format strings, as kcat reads them, and `\uXXXX`.
-
 const letters: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "0": "\0" };
 
-/** `\xfe` is one byte; everything else is UTF-8. A backslash at the end stays. */
+/**
+ * Resolves kcat's backslash escapes and `\uXXXX`. `\xfe` is one byte; everything else is UTF-8. A
+ * trailing backslash is kept.
+ */
 export function unescaped(text: string): Buffer {
   const pieces = text.matchAll(/\\x([\da-fA-F]{2})|((?:\\u[\da-fA-F]{4})+)|\\(.)|[^\\]+|\\/gsu);
   return Buffer.concat(

@@ -1,11 +1,9 @@
-// Ctrl-C while a command has something to bring to an end. The second one ends it at once.
-
 import { constants } from "node:os";
 
 const signals = ["SIGINT", "SIGTERM"] as const;
 
+/** Lets a command finish cleanly after Ctrl-C. A second Ctrl-C ends the process at once. */
 export class Interruption {
-  /** Aborted when somebody wants the command to end. */
   private readonly controller = new AbortController();
   private code = 0;
   private readonly heard = (signal: NodeJS.Signals): void => {
@@ -22,12 +20,12 @@ export class Interruption {
     return this.controller.signal;
   }
 
-  /** As a shell tells a process that a signal has ended; 0: none has come. */
+  /** The shell's exit code for the signal (128 + its number), or 0 if none has arrived. */
   get exitCode(): number {
     return this.code;
   }
 
-  /** From now on a signal ends the process. */
+  /** Restores the default, so the next signal ends the process. */
   stop(): void {
     for (const signal of signals) process.removeListener(signal, this.heard);
   }

@@ -1,15 +1,15 @@
-// Splits JSON that isn't one value a line: the elements of arrays, and objects that spread over many lines. A file may be
-// larger than memory, so each element is passed on once it is whole.
+// Splits JSON arrays and multi-line objects into elements. It streams, because the input may be
+// larger than memory.
 
 import { Complaint } from "../frame/exit-codes.ts";
 import { LINE_BYTES_MAX } from "./lines.ts";
 
 export type Element = {
-  /** From 1 on. */
+  /** 1-based position. */
   readonly number: number;
-  /** The line that it begins in, from 1 on. */
+  /** 1-based line on which the element starts. */
   readonly line: number;
-  /** A text says why nothing behind this place can be read. */
+  /** A string is an error message. Nothing after it can be read. */
   readonly bytes: Uint8Array | string;
 };
 
@@ -31,7 +31,7 @@ class Splitter {
   private line = 1;
   private isInArray = false;
   private needsComma = false;
-  /** What the scan is inside of. Undefined: it is between elements. */
+  /** Kind of token being scanned. Undefined between elements. */
   private inside: "text" | "word" | "nested" | undefined;
   private depth = 0;
   private isEscaped = false;
@@ -58,14 +58,14 @@ class Splitter {
     return found;
   }
 
-  /** The input is over. */
+  /** Call at the end of the input. */
   end(): readonly Element[] {
     if (this.inside === "word") return [this.take(new Uint8Array(0)), ...this.end()];
     const isCut = this.inside !== undefined || this.isInArray;
     return isCut && !this.isBroken ? [this.broken("the input ends before the JSON does")] : [];
   }
 
-  /** Returns what is wrong with a byte between two elements. */
+  /** Handles a byte between elements. Returns an error message if it is invalid there. */
   private between(mark: number): string | undefined {
     if (blank.has(mark)) return undefined;
     if (mark === COMMA && this.needsComma) {
@@ -129,7 +129,9 @@ class Splitter {
   }
 }
 
-/** Yields elements as they come. If `signal` has ended the chunks, the last one is left out. */
+/**
+ * Yields elements as they arrive. If `signal` aborted the input, an unfinished element is dropped.
+ */
 export async function* elementsOf(
   chunks: AsyncIterable<Uint8Array>,
   signal?: AbortSignal,

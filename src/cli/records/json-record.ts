@@ -1,8 +1,9 @@
-// A record as one line of JSON, the same for reading and for writing:
+// The JSON form of a record, used by both `gofka consume` and `gofka produce`:
 //
 //   {"topic":"orders","partition":0,"offset":7,"timestamp":1767225600000,"key":"k","value":"v","headers":[]}
 //
-// Bytes that are no text stand as base64, in `keyBase64`, `valueBase64` and a header's `valueBase64`.
+// Bytes that aren't UTF-8 are base64-encoded in `keyBase64`, `valueBase64` or a header's
+// `valueBase64`.
 
 import { isRawNumber, parseExactJson } from "../../../protocol/src/base/exact-json.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
@@ -20,7 +21,7 @@ export type ShownRecord = {
   readonly headers: readonly Header[];
 };
 
-/** What a line says; the rest is for whoever sends it to decide. */
+/** The sender fills in the partition and timestamp if they are undefined. */
 export type RecordToSend = {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
@@ -32,7 +33,7 @@ export type RecordToSend = {
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
-/** Undefined: the bytes are no UTF-8. */
+/** Returns undefined if the bytes aren't valid UTF-8. */
 export function textOf(bytes: Uint8Array): string | undefined {
   try {
     return strict.decode(bytes);
@@ -60,22 +61,22 @@ function field(name: string, bytes: Uint8Array | null): Record<string, string | 
   return { [`${name}Base64`]: Buffer.from(bytes).toString("base64") };
 }
 
-/** An object with one of these is a record. */
+/** An object with one of these fields is a record rather than a value. */
 const telling = ["key", "keyBase64", "value", "valueBase64", "payload", "headers"];
 const known = [
   ...["key", "keyBase64", "value", "valueBase64", "headers", "partition", "timestamp"],
-  // Where it came from says nothing of where it goes.
+  // Accepted so that consumed records can be piped back in, but ignored.
   ...["topic", "offset"],
 ];
 
 export type JsonOptions = {
-  /** Whether every JSON value is a record's value, also one that looks like a whole record. */
+  /** Treat every JSON value as a record's value, even if it looks like a whole record. */
   readonly areValues?: boolean;
-  /** Path of the key in a value. Undefined: it has none. */
+  /** Extracts the key from a value. Returns undefined if the field is missing. */
   readonly keyIn?: ((value: unknown) => unknown) | undefined;
 };
 
-/** Reads a record from JSON. Returns what is wrong with it as a text. */
+/** Parses a record, or returns an error message. */
 export function fromJson(text: string, options: JsonOptions = {}): RecordToSend | string {
   let parsed: unknown;
   try {
@@ -97,12 +98,12 @@ function isObject(value: unknown): value is JsonObject {
   );
 }
 
-/** An object without a key, a value and headers is a value itself, as in most exports. */
+/** An object without a key, value or headers is itself a value, as in most exports. */
 function looksLikeRecord(fields: JsonObject): boolean {
   const names = Object.keys(fields);
   return (
     names.some((name) => telling.includes(name)) ||
-    // All of them may be slips, such as "valeu".
+    // Catch typos such as "valeu".
     names.every((name) => known.includes(name) || nearestName(name, known) !== undefined)
   );
 }
@@ -142,7 +143,7 @@ function recordIn(fields: JsonObject): RecordToSend | string {
   };
 }
 
-/** 2.0 and 1.7e12 are whole numbers, too. */
+/** Accepts integers written as 2.0 or 1.7e12. */
 function plainNumber(value: unknown): unknown {
   return isRawNumber(value) ? Number(value.rawJSON) : value;
 }
@@ -155,7 +156,7 @@ function unknownField(name: string): string {
   return `a record has no field ${JSON.stringify(name)}${hint} (${whole})`;
 }
 
-/** Anything but text is written as JSON, with the digits that it had: `{"value": {"id": 7}}`. */
+/** Encodes non-strings as JSON, preserving the digits of numbers. */
 function bytesOf(value: unknown): Uint8Array | null {
   if (value === undefined || value === null) return null;
   return encoder.encode(typeof value === "string" ? value : JSON.stringify(value));
@@ -172,7 +173,7 @@ function bytesIn(fields: JsonObject, name: string): Uint8Array | null | string {
   return Buffer.from(coded, "base64");
 }
 
-/** `[{"name": "a", "value": "b"}]`, or `{"a": "b"}` where each name is there once. */
+/** Accepts `[{"name": "a", "value": "b"}]`, or `{"a": "b"}` if names are unique. */
 function headersIn(given: unknown): readonly Header[] | string {
   if (given === undefined || given === null) return [];
   if (typeof given !== "object") return "its headers are neither a list nor an object";

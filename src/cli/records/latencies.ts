@@ -1,4 +1,4 @@
-// How long things took, by whole milliseconds as Kafka's performance tools tell it: memory does not grow with them.
+// A latency histogram in whole milliseconds, like that of Kafka's performance tools.
 
 export class Latencies {
   private readonly counts = new Map<number, number>();
@@ -22,7 +22,7 @@ export class Latencies {
     return this.largest;
   }
 
-  /** `part` from 0 to 1. */
+  /** Returns the quantile for `part`, from 0 to 1. */
   at(part: number): number {
     let left = Math.max(1, Math.ceil(part * this.count));
     for (const [ms, count] of [...this.counts].sort(([a], [b]) => a - b)) {

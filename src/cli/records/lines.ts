@@ -1,22 +1,23 @@
-// Splits a pipe or a file into lines. They stay bytes, because a record may hold anything.
+// Turns a pipe or file into lines: converts it to UTF-8 if needed, then splits it. Lines stay
+// bytes, and input without a byte order mark is left unchanged, because a record may hold anything.
 
 import { Complaint } from "../frame/exit-codes.ts";
 
-/** From 1 on. */
+/** `number` is 1-based. */
 export type Line = { readonly number: number; readonly bytes: Uint8Array };
 
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
-/** Far more than any broker takes as one record. */
+/** Far larger than any record that a broker accepts. */
 export const LINE_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Yields lines as they come. If `signal` has ended the chunks, the last line may lack its end and is left out. */
+/** Yields lines as they arrive. If `signal` aborted the input, an unfinished line is dropped. */
 export async function* linesOf(
   chunks: AsyncIterable<Uint8Array>,
   signal?: AbortSignal,
 ): AsyncGenerator<readonly Line[]> {
   let number = 0;
-  /** The beginning of a line whose end has not come yet. */
+  /** Pieces of the current, unfinished line. */
   let open: Uint8Array[] = [];
   let openBytes = 0;
   for await (const chunk of chunks) {

@@ -1,4 +1,5 @@
-// Where reading begins and ends, as people write it: `beginning`, `end`, an offset, a time, or how long ago.
+// Resolves where reading starts and ends (`beginning`, `end`, an offset, a time, or the last N
+// records) to offsets for each partition.
 
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";

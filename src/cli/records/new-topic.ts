@@ -1,4 +1,5 @@
-// Creates a topic for records that exist already, from a backup or another topic, and writes them to it.
+// Creates a topic modeled on another and fills it with records, for `topics copy` and `topics
+// import`.
 
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { createTopics } from "../../../clients/node/src/admin/topics.ts";
@@ -16,7 +17,7 @@ export type MovedRecords = readonly (Pick<RecordToSend, "key" | "value" | "heade
   readonly timestamp: number;
 })[];
 
-/** The topic that the records come from. */
+/** Partition count and settings of the source topic. */
 export type Model = {
   readonly partitions: number;
   readonly configs: Readonly<Record<string, string>>;

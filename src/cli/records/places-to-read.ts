@@ -1,5 +1,3 @@
-// From "the last ten of each partition, until now" to offsets.
-
 import type { Assignment } from "../../../clients/node/src/consumer.ts";
 import type { OffsetAt } from "../../../clients/node/src/admin/offsets.ts";
 import { listOffsets } from "../../../clients/node/src/admin/offsets.ts";
@@ -10,10 +8,13 @@ import type { Moment } from "./moments.ts";
 
 export type Reading = {
   readonly topics: readonly string[];
-  /** Empty: all. */
+  /** Empty means all partitions. */
   readonly partitions: readonly number[];
   readonly from: Moment | { readonly last: number };
-  /** Undefined: it goes on. A time stands for the end, because a record before that time may follow any later one. */
+  /**
+   * Undefined means no end. A time reads to the end of the log, because timestamps can be out of
+   * order.
+   */
   readonly until: Moment | undefined;
   readonly readCommitted: boolean;
 };
@@ -32,7 +33,7 @@ export async function placesToRead(
     });
   };
   const [starts, ends] = await Promise.all([find("earliest"), find("latest")]);
-  /** No record is that young: what comes next is. */
+  /** A time after the last record resolves to the end of the log. */
   const resolve = async (moment: Moment): Promise<readonly number[]> => {
     if ("offset" in moment) return wanted.map(() => moment.offset);
     if ("at" in moment) return moment.at === "earliest" ? starts : ends;
@@ -42,7 +43,7 @@ export async function placesToRead(
     "last" in from ? ends.map((end) => Math.max(0, end - from.last)) : await resolve(from);
   const stop = until === undefined ? undefined : "timeMs" in until ? ends : await resolve(until);
   return wanted.map((place, at) => {
-    // What is gone by now is passed over; beyond the end nothing can be read yet.
+    // Clamp the start to the offsets that exist.
     const offset = Math.min(Math.max(first[at]!, starts[at]!), ends[at]!);
     const last = stop?.[at];
     return { ...place, offset, ...(last === undefined ? {} : { until: last }) };

@@ -1,4 +1,4 @@
-// Which records somebody wants to see: by key, by header, by what stands at a path in the value's JSON.
+// The filters of `gofka consume`: by key, by header, or by a field of the JSON value.
 
 import {
   isRawNumber,
@@ -15,7 +15,7 @@ export function keyFilter(wanted: string): RecordFilter {
   return ({ key }) => key !== null && textOf(key) === wanted;
 }
 
-/** `NAME`, `NAME=VALUE` */
+/** Accepts `NAME` or `NAME=VALUE`. */
 export function headerFilter(text: string): RecordFilter {
   const equals = text.indexOf("=");
   const name = equals < 0 ? text : text.slice(0, equals);
@@ -26,7 +26,7 @@ export function headerFilter(text: string): RecordFilter {
     });
 }
 
-/** `user.id`, `items[0].price=7`, `state!=done`; a leading `$.` or `.` may stand there. */
+/** Accepts `user.id`, `items[0].price=7` or `state!=done`, with an optional leading `$.` or `.`. */
 export function valueFilter(text: string): RecordFilter {
   const [, path = "", sign, wanted = ""] = /^([^=!]*)(?:(!?=)(.*))?$/s.exec(text) ?? [];
   const steps = stepsOf(path.trim());
@@ -41,7 +41,7 @@ export function valueFilter(text: string): RecordFilter {
   };
 }
 
-/** `["items", "0", "price"]` */
+/** Splits `items[0].price` into `["items", "0", "price"]`. */
 export function stepsOf(path: string): readonly string[] | undefined {
   const whole = path.replace(/^\$?\.?/, "");
   if (whole === "") return undefined;
@@ -68,7 +68,7 @@ export function fieldAt(value: unknown, steps: readonly string[]): unknown {
   return found;
 }
 
-/** Numbers are compared by value, with all their digits; anything else as text. */
+/** Compares numbers by exact value, and everything else as text. */
 function isEqual(found: unknown, wanted: string): boolean {
   if (typeof found === "string") return found === wanted;
   const text = JSON.stringify(found);

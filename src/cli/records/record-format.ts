@@ -1,4 +1,4 @@
-// kcat's format strings: `%t [%p] at %o: %k = %s\n`.
+// ---------------------------------------------------------------- format strings
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import { unescaped } from "./escapes.ts";

@@ -1,4 +1,4 @@
-// The input of `gofka produce` as records: lines of text, JSON in lines or arrays, or CSV.
+// Parses the input of `gofka produce` into records: lines of text, JSON lines or arrays, or CSV.
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Given } from "../frame/given.ts";
@@ -17,10 +17,10 @@ export const inputFormats = ["text", "json", "values", "csv"] as const;
 export const encodings = ["text", "base64", "hex"] as const;
 
 export type InputItem = {
-  /** Counts lines, or the elements of an array, from 1 on. */
+  /** 1-based number of the line or array element. */
   readonly number: number;
   readonly bytes: Uint8Array;
-  /** A text says what is wrong with it. Undefined: it is blank. */
+  /** A string is an error message. Undefined for a blank line. */
   readonly record: RecordToSend | string | undefined;
 };
 
@@ -36,7 +36,7 @@ type Source = {
   readonly say: (line: string) => void;
 };
 
-/** Options that make no sense with a format. */
+/** Options that conflict with each format. */
 const unfit: Readonly<Record<string, readonly `--${string}`[]>> = {
   text: ["--number"],
   json: ["--key-delimiter", "--encoding", "--number"],
@@ -44,7 +44,7 @@ const unfit: Readonly<Record<string, readonly `--${string}`[]>> = {
   csv: ["--key-delimiter", "--encoding"],
 };
 
-/** Checks the options, and returns the function that opens the input. */
+/** Validates the options and returns a function that opens the input. */
 export function inputAsked(given: Given): (source: Omit<Source, "given">) => Promise<RecordInput> {
   const format = given.text("--format") ?? "text";
   for (const option of unfit[format] ?? []) {
@@ -61,7 +61,7 @@ export function inputAsked(given: Given): (source: Omit<Source, "given">) => Pro
   return async (source) => await openJson({ ...source, given }, common);
 }
 
-// ------------------------------------------------------------ what all records have
+// ---------------------------------------------------------------- options for all formats
 
 type Common = { readonly headers: readonly Header[]; readonly emptyIsNull: boolean };
 
@@ -151,13 +151,13 @@ async function openJson({ given, chunks, signal }: Source, common: Common): Prom
   };
   const read = (bytes: Uint8Array | string): InputItem["record"] => {
     const text = typeof bytes === "string" ? bytes : textOf(bytes);
-    // Many programs end such a file with an empty line.
+    // Many programs end a JSON Lines file with an empty line.
     if (text?.trim() === "") return undefined;
     const why = "it isn't UTF-8; --charset names another encoding, such as windows-1252";
     const record = text === undefined ? why : fromJson(text, options);
     return typeof record === "string" ? record : completed(record, common);
   };
-  // An object that begins on a line of its own goes on in the next ones.
+  // An array, or a brace alone on its line, means that elements span lines.
   if (!/^\s*(?:\[|\{\s*[\r\n])/.test(start)) {
     const items = jsonLines(linesOf(whole, signal), read);
     return { unit: "line", items };
@@ -192,13 +192,13 @@ async function* jsonElements(
   }
 }
 
-/** `id` or `user.id`, as `--where` takes it. */
+/** Accepts `id` or `user.id`, like `--where`. */
 function keyFinder(path: string): (value: unknown) => unknown {
   const steps = stepsOf(path) ?? [path];
   return (value) => fieldAt(value, [path]) ?? fieldAt(value, steps);
 }
 
-/** Reads as far as the first line that isn't blank. `whole` has everything. */
+/** Peeks at the first non-blank line. `whole` replays the entire input. */
 async function beginningOf(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly start: string; readonly whole: AsyncIterable<Uint8Array> }> {

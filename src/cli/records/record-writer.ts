@@ -1,4 +1,5 @@
-// Records as `gofka consume` writes them to stdout.
+// Writes records to stdout for `gofka consume`: as text, as JSON, or with one of kcat's format
+// strings, such as `%t [%p] at %o: %k = %s\n`.
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 import type { Terminal } from "../frame/terminal.ts";
@@ -9,7 +10,7 @@ import { compileFormat } from "./record-format.ts";
 
 export type WriteRecords = (records: readonly ShownRecord[]) => Promise<void>;
 
-/** `format`: `text`, `json`, or one of kcat's format strings. */
+/** `format` is `text`, `json` or a format string. */
 export function writerOf(
   format = "text",
   encoding: string | undefined,
@@ -28,7 +29,7 @@ export function writerOf(
   return async (records) => {
     if (records.length === 0) return;
     const bytes = Buffer.concat(records.map((record) => lineOf(encode(record))));
-    // A pipe gets what is there; a terminal would obey some of it.
+    // A pipe gets the raw bytes. For a terminal, control characters are escaped.
     terminal.write(terminal.isSeen ? visibleLines(textOf(bytes) ?? bytes.toString()) : bytes);
     await terminal.drained();
   };

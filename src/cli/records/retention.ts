@@ -1,5 +1,5 @@
-// Protects old records that are written to a topic again. Retention goes by their timestamps, so without this the brokers
-// would delete a restored backup at their next check.
+// Protects old records that are written to a topic again. Retention uses their timestamps, so
+// brokers would otherwise delete a restored backup at their next check.
 
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import { alterConfigs, describeConfigs } from "../../../clients/node/src/admin/configs.ts";
@@ -12,7 +12,7 @@ import { spanText } from "../verbs/times.ts";
 export const RETENTION_KEY = "retention.ms";
 const keys = [RETENTION_KEY, "cleanup.policy", "message.timestamp.type"];
 
-/** The age in milliseconds at which the topic's records are deleted. Infinity: never. */
+/** Returns the age in milliseconds at which the topic deletes records, or Infinity. */
 export async function retentionOf(requests: AdminRequests, topic: string): Promise<number> {
   const [described] = await describeConfigs(requests, [{ type: "topic", name: topic, keys }]);
   if (described?.error) throw described.error;
@@ -23,17 +23,17 @@ export async function retentionOf(requests: AdminRequests, topic: string): Promi
   return deletes && !isStamped && retentionMs >= 0 ? retentionMs : Infinity;
 }
 
-/** Records that are younger aren't worth a question to the brokers. */
+/** Younger records aren't worth an extra request. */
 const SUSPICIOUS_MS = unitsMs.m;
 
-/** Says that records will be deleted because of their timestamps, the oldest of which is `oldestMs`. */
+/** Returns a warning if retention will delete records, the oldest of which is from `oldestMs`. */
 export async function deletionWarning(
   requests: AdminRequests,
   topic: string,
   oldestMs: number,
 ): Promise<string | undefined> {
   const ageMs = requests.cluster.ports.clock.wallMs() - oldestMs;
-  // -1 stands for no timestamp.
+  // -1 means no timestamp.
   if (oldestMs < 0 || ageMs < SUSPICIOUS_MS) return undefined;
   try {
     const retentionMs = await retentionOf(requests, topic);
@@ -41,19 +41,19 @@ export async function deletionWarning(
     const why = `some records are older than the topic's retention of ${spanText(retentionMs)}`;
     return `${why} and will be deleted; gofka topics alter ${topic} --set ${RETENTION_KEY}=-1 keeps them`;
   } catch (error) {
-    // The records are written. Many producers may not read the topic's settings.
+    // The records are already written, and many producers aren't allowed to read topic settings.
     if (error instanceof ClientError) return undefined;
     throw error;
   }
 }
 
-/** The age of the oldest record in milliseconds, 0 if none has a timestamp. */
+/** Returns the age of the oldest record in milliseconds, or 0 if none has a timestamp. */
 export function ageOf(records: readonly { readonly timestamp: number }[], nowMs: number): number {
   const ages = records.map(({ timestamp }) => (timestamp < 0 ? 0 : nowMs - timestamp));
   return ages.reduce((max, ageMs) => Math.max(max, ageMs), 0);
 }
 
-/** Raises the retention of a new topic before records are written that it would delete. */
+/** Raises a new topic's retention before writing records that it would delete. */
 export class Retention {
   private readonly requests: AdminRequests;
   private readonly topic: string;
@@ -62,7 +62,7 @@ export class Retention {
   private raisedMs: number;
   private ageMs = 0;
 
-  /** `isFixed`: somebody has chosen it for this topic, so it stays. */
+  /** `isFixed` means that the user chose the retention, so it is never raised. */
   constructor(requests: AdminRequests, topic: string, retentionMs: number, isFixed: boolean) {
     this.requests = requests;
     this.topic = topic;
@@ -71,12 +71,12 @@ export class Retention {
     this.isFixed = isFixed;
   }
 
-  /** The oldest record stays for as long as a new one would have. */
+  /** Raises the retention so the oldest record is kept as long as a new one would have been. */
   async makeRoomFor(records: readonly { readonly timestamp: number }[]): Promise<void> {
     const ageMs = ageOf(records, this.requests.cluster.ports.clock.wallMs());
     this.ageMs = Math.max(this.ageMs, ageMs);
     if (ageMs < this.raisedMs || this.isFixed) return;
-    // Whole days, so that a slightly older record needs no further change.
+    // Round up to whole days, so a slightly older record needs no further change.
     this.raisedMs = Math.ceil((ageMs + this.ownMs) / unitsMs.d) * unitsMs.d;
     const configs = [
       { name: RETENTION_KEY, value: String(this.raisedMs), operation: "set" },
@@ -92,7 +92,7 @@ export class Retention {
     );
   }
 
-  /** Undefined: no record is older than the topic's own retention. */
+  /** Message for the user, or undefined if no record exceeded the original retention. */
   get report(): string | undefined {
     if (this.ageMs < this.ownMs) return undefined;
     const { topic, ownMs } = this;

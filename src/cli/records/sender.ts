@@ -1,4 +1,4 @@
-// Sends the records of a command, and holds it back while too much is on its way.
+// Sends a command's records, with backpressure when too many bytes are in flight.
 
 import { accept } from "../../../clients/node/src/admin/answers.ts";
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
@@ -24,7 +24,10 @@ const notToBe: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ]);
 
-/** A broker may create topics that are written to (auto.create.topics.enable). */
+/**
+ * Triggers automatic topic creation if the broker allows it. Throws if the topic is invalid or
+ * unauthorized.
+ */
 export async function mayBeCreated(requests: AdminRequests, topic: string): Promise<void> {
   const body = { topics: [{ name: topic }], allowAutoTopicCreation: true };
   const { topics } = await requests.any(metadataApi, body, { mayRepeat: true });
@@ -32,22 +35,22 @@ export async function mayBeCreated(requests: AdminRequests, topic: string): Prom
   if (refused !== undefined) accept(refused, topic);
 }
 
-/** `failure` is undefined once the broker has the record. */
+/** `failure` is undefined if the record was written. */
 export type Told = (failure: ClientError | undefined, offset: number) => void;
 
 const UNDER_WAY_BYTES_MAX = 32 * 1024 * 1024;
-/** What a record takes beside its bytes. */
+/** Estimated memory per record, in addition to its key and value. */
 const RECORD_OVERHEAD_BYTES = 100;
 const LINGER_MS = 5;
-/** Shorter trouble, such as a new leader, isn't worth a message. */
+/** Shorter disruptions, such as a leader change, aren't reported. */
 const TROUBLE_MS = 2_000;
 
 export type SenderOptions = ProducerOptions & {
-  /** Called with the reason once records have been retried for a while, and again after a recovery. */
+  /** Called once records have been retried for a while. Called again only after a recovery. */
   readonly retried?: (failure: ClientError) => void;
 };
 
-/** Retries passing errors until `--timeout`, which is the cluster's request timeout. */
+/** Retries transient errors until `--timeout`, which is the cluster's request timeout. */
 export class RecordSender {
   private readonly cluster: Cluster;
   private readonly producer: Producer;
@@ -56,7 +59,7 @@ export class RecordSender {
   private underWayBytes = 0;
   private troubleSinceMs: number | undefined;
   private stopping: TimerHandle | undefined;
-  /** The one written to last. */
+  /** The most recently used topic, for error messages. */
   private topic = "";
   private wake: (() => void)[] = [];
 
@@ -94,7 +97,7 @@ export class RecordSender {
     this.router.send(topic, record, delivered, partition);
   }
 
-  /** From then on, records that can't be delivered fail instead of being retried. */
+  /** After `delayMs`, undelivered records fail instead of being retried. */
   stopWithin(delayMs: number): void {
     const { clock } = this.cluster.ports;
     this.stopping = clock.startTimer(delayMs, () => this.producer.abandon("interrupted"));

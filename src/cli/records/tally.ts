@@ -1,4 +1,4 @@
-// Counts which lines of an input have been written, so that a command that fails can say where to continue.
+// Tracks which input lines have been written, so a failed command can say where to resume.
 
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { ErrorCode, errorDescriptions } from "../../../protocol/src/kafka/error-codes.ts";
@@ -7,15 +7,14 @@ import { ExitCode } from "../frame/exit-codes.ts";
 import { explained, hintFor, messageOf } from "../frame/explain-error.ts";
 import { visible } from "../frame/visible.ts";
 
-/** The lines that failed with one message. */
+/** Lines that failed with the same message. */
 type Failure = { readonly error: ClientError; first: number; last: number; count: number };
 
 const SHOWN_MAX = 10;
 
 export class Tally {
-  /** What the input is counted in. */
   unit: "line" | "element" = "line";
-  /** The last one that was read. */
+  /** Number of the last line read. */
   read: number;
   written = 0;
   private readonly skipped: number;
@@ -23,17 +22,17 @@ export class Tally {
   private begun = 0;
   /** All records before this one are written. */
   private firstOpen = 0;
-  /** Written records behind `firstOpen`: partitions don't wait for each other. */
+  /** Written records after `firstOpen`. Partitions complete independently. */
   private readonly ahead = new Set<number>();
   private readonly failures = new Map<string, Failure>();
 
-  /** `skipped`: how many lines were left out at the beginning. */
+  /** `skipped` is the value of `--skip`. */
   constructor(skipped = 0) {
     this.skipped = skipped;
     this.read = skipped;
   }
 
-  /** Nothing behind this line can be read. */
+  /** Records that line `at` can't be read, which ends the input. */
   stop(at: number, why: string): void {
     this.unreadable = { at, why };
   }
@@ -43,7 +42,7 @@ export class Tally {
     return this.failures.size > 0 || this.unreadable !== undefined;
   }
 
-  /** Returns the function to call with the result of the line's record. */
+  /** Returns the callback for the result of the line's record. */
   begin(line: number): (error: ClientError | undefined) => void {
     const at = this.begun++;
     return (error) => {
@@ -70,7 +69,7 @@ export class Tally {
     known.count += 1;
   }
 
-  /** That of the first line that failed. */
+  /** Exit code for the first line that failed. */
   get exitCode(): number {
     const [first] = this.inOrder();
     return first === undefined ? ExitCode.FAILED : explained(first.error).exitCode;
@@ -80,7 +79,7 @@ export class Tally {
     return [...this.failures.values()].sort((a, b) => a.first - b.first);
   }
 
-  /** Undefined if all records have been written. */
+  /** Returns the error report, or undefined if all records were written. */
   complaint(): string | undefined {
     if (!this.isOver) return undefined;
     const { unit, unreadable } = this;
@@ -100,7 +99,7 @@ export class Tally {
 
   private next(): string {
     const first = this.inOrder()[0]?.first ?? this.unreadable?.at ?? 1;
-    // Lines that have been passed over, such as titles, may be removed before the next try.
+    // Don't suggest --skip before any record: the user may remove title lines before retrying.
     const isBegun = this.begun > 0 && first - 1 > this.skipped;
     const again = this.ahead.size;
     const twice = again === 0 ? "" : `; that writes ${counted(again, "record")} a second time`;
@@ -124,7 +123,7 @@ function placeOf(unit: string, { first, last, count }: Omit<Failure, "error">): 
   return isWhole ? `${unit}s ${first} to ${last}` : `${count} ${unit}s from ${first} to ${last}`;
 }
 
-/** Undefined: another try would end the same way. */
+/** Returns undefined if a retry would fail the same way. */
 function passingHint({ code }: ClientError): string | undefined {
   const codes: Readonly<Record<string, number>> = ErrorCode;
   const isPassing = code === "no leader" || errorDescriptions.get(codes[code] ?? 0)?.retriable;

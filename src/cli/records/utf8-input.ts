@@ -1,19 +1,18 @@
-// Input as UTF-8, whatever encoding editors and spreadsheets have saved it in. Bytes without a byte order mark pass
-// unchanged, because a record may hold anything.
+// ---------------------------------------------------------------- encodings
 
 import { notUnderstood } from "../frame/exit-codes.ts";
 
 type Decoder = InstanceType<typeof TextDecoder>;
 
 export type Decoding = {
-  /** The encoding's name, such as `shift_jis`. Undefined: the first bytes tell. */
+  /** Encoding name, such as `shift_jis`. Default: detected from the first bytes. */
   readonly charset?: string | undefined;
-  /** The input can't be anything but text, so zeros show that it is UTF-16 without a mark. */
+  /** The input must be text, so zero bytes indicate UTF-16 without a byte order mark. */
   readonly isText?: boolean;
 };
 
 const utf8Mark = [0xef, 0xbb, 0xbf];
-/** Enough for a byte order mark, or for two letters of UTF-16. */
+/** Enough for a byte order mark or two UTF-16 characters. */
 const START_BYTES = 4;
 
 export function decoderFor(charset: string): Decoder {
@@ -52,7 +51,7 @@ function converter(decoder: Decoder): Convert {
   return (bytes) => encoder.encode(decoder.decode(bytes, { stream: true }));
 }
 
-/** `start` is what the input begins with. */
+/** Chooses a converter from the first bytes of the input. */
 function converterFor(start: Uint8Array, isText: boolean): Convert {
   const wide = wideDecoder(start, isText);
   if (wide !== undefined) return converter(wide);

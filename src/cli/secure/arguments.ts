@@ -1,4 +1,4 @@
-// What was typed after `gofka secure`.
+// Parses the arguments of `gofka secure`.
 
 import { withoutBrackets } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { OptionKinds } from "../options.ts";
@@ -8,9 +8,9 @@ export type SecureArguments = {
   readonly folder: string;
   readonly nodeId: number;
   readonly port: number;
-  /** By which clients find the node, beside those that this machine knows of itself. */
+  /** Extra names and addresses for the certificate, beyond this machine's own. */
   readonly hosts: readonly string[];
-  /** As in `controller.quorum.voters`; null: the node is alone. */
+  /** In the format of `controller.quorum.voters`. Null for a single node. */
   readonly voters: string | null;
 };
 
@@ -41,7 +41,7 @@ const VOTERS = /^\d+@[^,\s]+:\d+(,\d+@[^,\s]+:\d+)*$/;
 const PORT_MAX = 65_535;
 const NODE_ID_MAX = 2_147_483_647;
 
-/** Or what is wrong. */
+/** Returns the arguments, or an error message. */
 export function parseSecureArguments(words: readonly string[]): SecureArguments | string {
   const read = readWords(words, secureOptions, "gofka secure --help");
   if (typeof read === "string") return read;

@@ -1,5 +1,5 @@
-// Makes certificates (X.509, RFC 5280) with nothing but what Node has: keys on the curve P-256, which every client
-// knows, and the few extensions that an authority, a node and a client need.
+// Creates X.509 certificates (RFC 5280) using only node:crypto. Keys use the P-256 curve, which
+// every client supports.
 
 import type { KeyObject } from "node:crypto";
 import { createHash, createPublicKey, generateKeyPairSync, randomBytes, sign } from "node:crypto";
@@ -16,32 +16,32 @@ import {
 
 export type Identity = {
   readonly key: KeyObject;
-  /** Of its certificate's subject. */
+  /** The certificate's subject. */
   readonly name: readonly NamePart[];
   readonly certificate: string;
 };
 export type NamePart = readonly [type: "CN" | "O" | "OU", value: string];
 
 export type CertificateWish = {
-  /** The widest part first, as certificates have it. */
+  /** Subject, from the most general part to the most specific. */
   readonly name: readonly NamePart[];
   readonly days: number;
-  /** Names and addresses that it is for. */
+  /** Host names and IP addresses that the certificate is valid for. */
   readonly hosts?: readonly string[];
   readonly uri?: string;
-  /** Whether it signs others. */
+  /** Whether it can sign other certificates. */
   readonly isAuthority?: boolean;
 };
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-/** Clocks differ, and a certificate is used as soon as it is there. */
+/** Certificates are backdated, because they are used immediately and clocks differ. */
 const EARLIER_MS = DAY_MS;
 const ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
 const nameTypes = { CN: "2.5.4.3", O: "2.5.4.10", OU: "2.5.4.11" } as const;
 const SERVER_AND_CLIENT = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 const yes = writeDer(Tag.BOOLEAN, Uint8Array.of(0xff));
 
-/** Signed by `issuer`; without one it is its own. */
+/** Creates a key and a certificate signed by `issuer`, or a self-signed one. */
 export function makeIdentity(wish: CertificateWish, issuer?: Identity, nowMs = wallMs()): Identity {
   const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const signer = issuer ?? { key, name: wish.name };
@@ -85,7 +85,7 @@ function extensions(
   signerKey: Uint8Array,
 ): readonly Uint8Array[] {
   const constraints = writeDer(Tag.SEQUENCE, ...(isAuthority ? [yes] : []));
-  // An authority signs certificates and lists of revoked ones; others sign handshakes.
+  // An authority signs certificates and revocation lists. Other keys sign handshakes.
   const usage = isAuthority ? bitString(Uint8Array.of(0x06), 1) : bitString(Uint8Array.of(0x80), 7);
   const purposes = writeDer(Tag.SEQUENCE, ...SERVER_AND_CLIENT.map(objectId));
   const keyId = (of: Uint8Array): Uint8Array => {
@@ -143,7 +143,7 @@ function bitString(bytes: Uint8Array, unusedBits = 0): Uint8Array {
   return writeDer(Tag.BIT_STRING, Uint8Array.of(unusedBits), bytes);
 }
 
-/** The short form ends with 2049 (RFC 5280, 4.1.2.5). */
+/** UTCTime is only valid through 2049 (RFC 5280, 4.1.2.5). */
 function time(ms: number): Uint8Array {
   const digits = new Date(ms).toISOString().replaceAll(/\.\d+|\D/g, "");
   const text = `${digits}Z`;

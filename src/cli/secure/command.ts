@@ -1,9 +1,9 @@
-// `gofka secure`: authorities for clients and for nodes, their certificates, and an admin who can log in. Nothing that is
-// there is replaced: called again for another node, it signs by the same authorities.
+// `gofka secure`: creates certificate authorities for clients and nodes, node certificates, and an
+// admin user. It never overwrites files; a run for another node reuses the same authorities.
 //
-//   DIR/authorities/   the keys that sign; they belong on no node
-//   DIR/node-1/        what node 1 needs
-//   DIR/client-*       what clients need
+//   DIR/authorities/   signing keys, which must not be copied to nodes
+//   DIR/node-1/        files for node 1
+//   DIR/client-*       files for clients
 
 import { createPrivateKey, randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -22,7 +22,7 @@ import { keyPem, makeIdentity } from "./certificates.ts";
 import { clientFiles, MECHANISM, nodeProperties } from "./settings-files.ts";
 
 const AUTHORITY_DAYS = 3650;
-/** Apple's systems take none that are good for longer. */
+/** Apple platforms reject certificates that are valid for longer. */
 const NODE_DAYS = 825;
 const ADMIN = "admin";
 const PASSWORD_BYTES = 24;
@@ -54,7 +54,7 @@ function complain(line: string): number {
   return 1;
 }
 
-/** Answers what to do next. */
+/** Writes the files and returns instructions for the user. */
 function secure(
   { folder, nodeId, port, voters }: SecureArguments,
   hosts: readonly string[],
@@ -96,7 +96,7 @@ ${root}/authorities signs certificates: keep it where no node runs.
 `;
 }
 
-/** One word to a shell, also with blanks in it. */
+/** Quotes a path for the shell if it contains spaces. */
 function quoted(path: string): string {
   return /\s/.test(path) ? `"${path}"` : path;
 }
@@ -105,7 +105,7 @@ function both(identity: Identity): string {
   return keyPem(identity) + identity.certificate;
 }
 
-/** Files that nobody else may read. */
+/** Files that only their owner can read. */
 class Secrets {
   readonly #root: string;
 
@@ -120,7 +120,7 @@ class Secrets {
     return path;
   }
 
-  /** Made when it is first asked for. */
+  /** Loads the authority, creating it on first use. */
   authority(whose: "clients" | "nodes"): Identity {
     const name: readonly NamePart[] = [
       ["O", "Gofka"],
@@ -141,7 +141,7 @@ class Secrets {
     return { key: createPrivateKey(text), name: stored as readonly NamePart[], certificate };
   }
 
-  /** The same for all nodes of the cluster. */
+  /** Loads the admin user that all nodes share, creating it on first use. */
   admin(): InitialUser {
     const file = join(this.#root, "authorities", ADMIN_FILE);
     if (existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as InitialUser;

@@ -1,5 +1,4 @@
-// What `gofka secure` writes for those who do not read certificates: settings of a node, and of clients in the terms of
-// each.
+// The settings files that `gofka secure` writes: one for the node, and one per client library.
 
 import type { InitialUser } from "../../config/initial-users.ts";
 import { initialUserText } from "../../config/initial-users.ts";
@@ -17,7 +16,9 @@ export type NodePlaces = {
 
 export const MECHANISM = "SCRAM-SHA-512";
 
-/** As a .properties file has it: a path of Windows is full of what begins an escape there, and Java reads Latin-1. */
+/**
+ * Escapes a path for a .properties file, where a backslash starts an escape and Java reads Latin-1.
+ */
 function escaped(path: string): string {
   return path
     .replaceAll("\\", "\\\\")
@@ -57,7 +58,10 @@ function quorumProperties(nodeId: number, voters: string | null): string {
   return `controller.quorum.voters=${voters}\n${isVoter ? "" : "process.roles=broker\n"}`;
 }
 
-/** By file name. `authority`: the path of its certificate; `pem`: the certificate itself. */
+/**
+ * Returns the contents by file name. `authority` is the CA certificate's path, and `pem` its
+ * contents.
+ */
 export function clientFiles(
   { name, password }: Admin,
   authority: string,

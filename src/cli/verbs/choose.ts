@@ -1,11 +1,14 @@
-// From what was typed to what there is: names, patterns, partitions.
+// Resolves names, patterns and partition lists from the command line to what exists in the cluster.
 
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
 import { wholeNumberOf } from "../frame/given.ts";
 import { isPattern, patternOf } from "../frame/pattern.ts";
 
-/** Those that are meant, in the order there is. A name that does not exist is refused, with what it may have been. */
+/**
+ * Returns the matching names in the order of `existing`. Throws with a suggestion for an unknown
+ * name.
+ */
 export function chooseNames(
   kind: string,
   words: readonly string[],
@@ -30,11 +33,11 @@ export function chooseNames(
 
 export type ChosenPartitions = {
   readonly topic: string;
-  /** Null: all of them. */
+  /** Null means all partitions. */
   readonly partitions: readonly number[] | null;
 };
 
-/** `orders` or `orders:0,3`, as Kafka's tools have it. */
+/** Parses `orders` or `orders:0,3`, the syntax of Kafka's tools. */
 export function partitionsOf(word: string): ChosenPartitions {
   const colon = word.lastIndexOf(":");
   if (colon < 0) return { topic: word, partitions: null };
@@ -47,7 +50,10 @@ export function partitionsOf(word: string): ChosenPartitions {
 
 type WithPartitions<P> = { readonly name: string; readonly partitions: readonly P[] };
 
-/** The partitions that are meant by words like `orders`, `ord*` and `orders:0,3`, each once; by none: all. */
+/**
+ * Resolves arguments like `orders`, `ord*` and `orders:0,3`, without duplicates. No arguments means
+ * all.
+ */
 export function choosePartitions<P extends { readonly partition: number }>(
   words: readonly string[],
   topics: readonly WithPartitions<P>[],
@@ -77,24 +83,21 @@ export function choosePartitions<P extends { readonly partition: number }>(
   });
 }
 
-/** Ids of brokers, with commas between them. */
+/** Parses a comma-separated list of broker IDs. */
 export function brokersOf(name: string, text: string): readonly number[] {
   const ids = text.split(",").map((each) => wholeNumberOf(name, each.trim(), { max: 0x7fff_ffff }));
   if (new Set(ids).size < ids.length) throw notUnderstood(`${name} names a broker twice: ${text}`);
   return ids;
 }
 
-/** States as Kafka writes them, from whatever case: a broker passes over those that it does not know. */
+/**
+ * Matches state names case-insensitively. Brokers silently ignore unknown states, so they are
+ * rejected here.
+ */
 export function statesIn(typed: readonly string[], known: readonly string[]): readonly string[] {
   return typed.map((text) => {
     const state = known.find((each) => each.toLowerCase() === text.toLowerCase());
     if (state !== undefined) return state;
     throw notUnderstood(`--state takes ${known.join(", ")}, not "${text}"`);
   });
-}
-
-/** The first few by name, the rest counted. */
-export function namesInLine(names: readonly string[], max = 10): string {
-  const rest = names.length - max;
-  return rest <= 0 ? names.join(", ") : `${names.slice(0, max).join(", ")} and ${rest} more`;
 }

@@ -3,9 +3,9 @@
 import { verb } from "../frame/verb.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";
 
-/** Each asks `gofka __complete` with what stands before the cursor. */
+/** Each script passes the words before the cursor to `gofka __complete`. */
 const scripts: Readonly<Record<string, string>> = {
-  // Bash cuts words at : and = as well, and replaces only what stands behind them.
+  // Bash also splits words at : and =, and replaces only the part after them.
   bash: `_gofka() {
   local line="\${COMP_LINE:0:COMP_POINT}" behind="\${COMP_WORDS[COMP_CWORD]}" words typed word
   read -ra words <<< "$line"

@@ -99,7 +99,7 @@ export const command = verb({
 
 type Part = {
   readonly records: readonly ConsumedRecord[];
-  /** Told of each that was looked at, so that its group goes on behind it. */
+  /** Called for each record examined, so the group commits exactly up to it. */
   readonly taken?: (record: ConsumedRecord) => void;
 };
 
@@ -117,7 +117,7 @@ function filterOf(given: Given): RecordFilter {
   return (record) => filters.every((filter) => filter(record));
 }
 
-/** Names as they are; of what fits a pattern nothing that the cluster keeps for itself. */
+/** Expands patterns. Internal topics are included only when named exactly. */
 async function topicsIn(
   requests: AdminRequests,
   words: readonly string[],
@@ -157,7 +157,7 @@ async function readPlaces(
   return inParts(new Consumer(requests.cluster, places, { readCommitted }), reading, signal);
 }
 
-/** Producers' clocks differ, so a partition's records aren't in the order of their timestamps. */
+/** Filters by timestamp. Producers' clocks differ, so timestamps in a partition aren't ordered. */
 function inPeriod(
   records: readonly ConsumedRecord[],
   { from, until }: Reading,
@@ -204,7 +204,7 @@ async function* readGroup(
   if (from !== "beginning" && from !== "end") {
     throw notUnderstood("a group without offsets begins at the beginning or at the end");
   }
-  // A group would wait without a word for what is not there, or may not be read.
+  // Check up front: a group consumer would silently wait for a missing or unauthorized topic.
   const described = await describeTopics(requests, topics);
   for (const { error } of [...described, ...(await fetchGroupOffsets(requests, [groupId]))]) {
     if (error !== null) throw error;

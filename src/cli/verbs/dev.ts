@@ -1,4 +1,4 @@
-// gofka dev: a node, or a few, for a developer's day.
+// `gofka dev`.
 
 import { createRequire } from "node:module";
 import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
@@ -73,7 +73,7 @@ export const command = verb({
       await create(topics, running.bootstrapServers, plan.nodes);
       terminal.write(screen(plan, topics, running.bootstrapServers));
       if (running.isNext) say(`port 9092 is in use, so this node has ${running.port}`);
-      // What the node died of is in the log already.
+      // The cause of a failure has already been logged.
       return (await ending.heard) === "failed" ? ExitCode.FAILED : ExitCode.DONE;
     } finally {
       await running.stop();
@@ -102,7 +102,7 @@ function planOf(given: Given, onFailed: () => void): DevPlan {
   };
 }
 
-/** `host`, `host:port`, `::1` or `[::1]:port`. */
+/** Accepts `host`, `host:port`, `::1` or `[::1]:port`. */
 function addressOf(text: string, port: number): string {
   if (/[\s,/]/.test(text)) throw notUnderstood(`--advertise takes HOST[:PORT], not "${text}"`);
   const colons = text.split(":").length - 1;
@@ -117,7 +117,7 @@ function topicOf(text: string): WantedTopic {
   return { topic, partitions: wholeNumberOf(`--topic ${topic}:`, count, range) };
 }
 
-/** Those that are there already, in a data directory, stay as they are. */
+/** Topics that already exist in the data directory are left unchanged. */
 async function create(
   topics: readonly WantedTopic[],
   servers: string,
@@ -137,7 +137,7 @@ async function create(
   await Promise.all(servers.split(",").map(async (server) => await untilServed(names, server)));
 }
 
-/** Each node hears of a topic a moment after the one that was asked for it. */
+/** Waits until this node serves the topics. Nodes learn about a new topic at different times. */
 async function untilServed(names: readonly string[], server: string): Promise<void> {
   const requests = await connectWith({ brokers: server });
   try {

@@ -1,4 +1,4 @@
-// `gofka doctor`: connects as a client does, and follows every address that the brokers tell it.
+// `gofka doctor`: connects like a client, then tries every address that the brokers advertise.
 
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { AdminRequests, Metadata } from "../../../clients/node/src/admin/requests.ts";
@@ -10,7 +10,7 @@ import { verb } from "../frame/verb.ts";
 
 type Finding = {
   readonly address: string;
-  /** Null: it was named by whoever asks. */
+  /** Null for a bootstrap address. */
   readonly broker: number | null;
   readonly reached: boolean;
   readonly found: string;
@@ -73,7 +73,7 @@ function findingOf({ address, requests }: Tried): Finding {
   return { address, broker: null, reached: isReached, found, next: null };
 }
 
-/** Every address that clients are sent to, tried from here. */
+/** Tries every advertised address from this machine. */
 async function follow(
   options: KafkaOptions,
   { address, requests }: Tried,
@@ -98,7 +98,7 @@ async function follow(
 type Sent = {
   readonly nodeId: number;
   readonly cluster: Metadata;
-  /** Where a client has got in. */
+  /** The bootstrap address that worked. */
   readonly reachedBy: string;
 };
 

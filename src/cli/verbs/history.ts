@@ -97,7 +97,7 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
 
 type About = Pick<HistoryQuery, "topic" | "group" | "node">;
 
-/** One of them at most; for --at it takes one. */
+/** Reads --topic, --group or --node. At most one is allowed, and --at requires one. */
 function aboutIn(given: Given): About {
   const [topic, group, node] = [
     given.text("--topic"),
@@ -137,7 +137,9 @@ function rowOf(event: HistoryEvent, timeText: TimeText) {
   };
 }
 
-/** Who led each partition and had all of it, and the settings that had been changed by then. */
+/**
+ * Returns each partition's leader and in-sync replicas at `atMs`, and the settings changed by then.
+ */
 async function standing(
   requests: AdminRequests,
   topic: string,
@@ -169,7 +171,7 @@ const units = {
   records: "records written in",
 } as const;
 
-/** What was measured at that time, if it is not longer ago than a day. */
+/** Returns the metrics sampled at `atMs`. Nodes keep them for one day. */
 function measured(
   curves: Curves | undefined,
   atMs: number,

@@ -1,4 +1,4 @@
-// Files that people write or that spreadsheets save: any encoding that editors use, any end of line, `-` for stdin.
+// Reads text and CSV files in any common encoding and with any line endings. `-` means stdin.
 
 import { readFileSync } from "node:fs";
 import { CsvReader, separatorIn } from "../../base/csv.ts";
@@ -17,7 +17,7 @@ export async function readText(file: string, terminal: Terminal): Promise<string
 
 export type CsvLine = { readonly number: number; readonly cells: readonly string[] };
 
-/** Reads rows with any separator. Leaves out empty rows, lines with `#`, and the one that tells Excel the separator. */
+/** Detects the separator. Skips empty rows, `#` comments and Excel's `sep=` line. */
 export function csvLines(file: string, text: string): readonly CsvLine[] {
   const lines = text.split(/\r\n|\r|\n/);
   const isPassedOver = (line: string): boolean => /^[\s,;]*$|^#|^sep=.$/i.test(line);
@@ -46,7 +46,7 @@ function rowIn(reader: CsvReader, line: string, where: string): readonly string[
   }
 }
 
-/** Removes the apostrophe that our own CSV has before text that a spreadsheet would compute. */
+/** Removes the apostrophe that our CSV output puts before text that looks like a formula. */
 function withoutGuard(cell: string): string {
   return cell.replace(/^'(?=[=+\-@\t\r])/, "");
 }

@@ -59,7 +59,7 @@ export const command = verb({
   },
 });
 
-/** A directory would just seem to have nothing of a topic whose name is misspelt. */
+/** Validates names, because a misspelled topic would otherwise just show no replicas. */
 async function topicsIn(
   requests: AdminRequests,
   words: readonly string[],

@@ -16,7 +16,7 @@ import { Tally } from "../records/tally.ts";
 import { counted } from "../frame/counted.ts";
 
 const acks: Readonly<Record<string, number>> = { all: -1, leader: 1, none: 0 };
-/** How long Ctrl-C lets records be retried. */
+/** Time that records are still retried after Ctrl-C. */
 const GRACE_MS = 2_000;
 
 export const command = verb({
@@ -149,7 +149,7 @@ async function* inputOf(
     if (code === undefined) throw error;
     throw new Complaint(`cannot read ${path ?? "stdin"}: ${message}`);
   } finally {
-    // Somebody may hold the other end of the pipe open, and this process with it.
+    // An open pipe would keep the process alive.
     if (source instanceof Readable) source.destroy();
   }
 }

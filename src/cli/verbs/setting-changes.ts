@@ -1,4 +1,4 @@
-// The options that change settings, which topics, brokers and groups have in common.
+// Options for changing settings, shared by `topics alter` and `cluster alter`.
 
 import type { ConfigChange } from "../../../clients/node/src/admin/configs.ts";
 import { notUnderstood } from "../frame/exit-codes.ts";

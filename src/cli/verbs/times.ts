@@ -1,4 +1,4 @@
-// Times and durations, as people and Kafka's tools write them.
+// Parses and formats times and durations, in the forms that people and Kafka's tools use.
 
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
@@ -7,11 +7,11 @@ import { notUnderstood } from "../frame/exit-codes.ts";
 const DATE =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?) ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?)?$/i;
 
-/** ISO 8601, in UTC where it names no zone, as with Kafka's tools. Undefined: it isn't a date. */
+/** Parses ISO 8601, defaulting to UTC like Kafka's tools. Returns undefined if it isn't a date. */
 export function dateOf(text: string): number | undefined {
   const [, day, time = "00:00", zoneHours = "+00", zoneMinutes = "00"] = DATE.exec(text) ?? [];
   if (day === undefined) return undefined;
-  // V8 takes the 31st of February for a day in March.
+  // V8 would roll February 31 over into March.
   const dayMs = Date.parse(`${day}T00:00Z`);
   if (Number.isNaN(dayMs) || !new Date(dayMs).toISOString().startsWith(day)) return undefined;
   const timeMs = Date.parse(`${day}T${time.replace(",", ".")}${zoneHours}:${zoneMinutes}`);
@@ -21,7 +21,10 @@ export function dateOf(text: string): number | undefined {
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\b/i;
 const ZONE = /\b(?:UTC?|GMT|[ECMP][SD]T)\b|\d ?Z$|:\d\d(?:\.\d+)? ?[+-]\d/i;
 
-/** A time in exported data, in UTC where it names no zone. Undefined: it isn't one, or is ambiguous like 01/02/2027. */
+/**
+ * Parses a time in exported data, defaulting to UTC. Returns undefined if it is invalid or
+ * ambiguous, like 01/02/2027.
+ */
 export function exportedTimeOf(text: string): number | undefined {
   if (/^\d{11,15}$/.test(text)) return Number(text);
   if (DATE.test(text)) return dateOf(text);
@@ -30,7 +33,7 @@ export function exportedTimeOf(text: string): number | undefined {
   return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
-/** A date, or milliseconds since 1970. */
+/** Parses a date, or milliseconds since the epoch. */
 export function timeOf(name: string, text: string): number {
   if (/^\d{10}$/.test(text)) {
     throw notUnderstood(`${name} ${text} looks like seconds; give milliseconds, as in ${text}000`);
@@ -42,7 +45,7 @@ export function timeOf(name: string, text: string): number {
 
 const partsMs = [unitsMs.d, unitsMs.h, unitsMs.m, unitsMs.s] as const;
 
-/** `PT1H30M`, as Kafka's tools want it, or `90m`. */
+/** Parses `90m`, or `PT1H30M` as Kafka's tools use. */
 export function durationOf(name: string, text: string): number {
   const short = /^(\d{1,12})(ms|s|m|h|d)$/.exec(text);
   if (short !== null) return Number(short[1]) * unitsMs[short[2] as TimeUnit];
@@ -60,7 +63,7 @@ export function isoTime(timeMs: number | null): string | null {
   return Number.isNaN(time.getTime()) ? String(timeMs) : time.toISOString();
 }
 
-/** How long ago, or how long it takes, in its two largest units. */
+/** Formats a duration in its two largest units. */
 export function spanText(ms: number): string {
   const units = [
     [unitsMs.d, "d"],

@@ -1,4 +1,4 @@
-// What was typed after `gofka wire`, made into plain data or one clear complaint.
+// Parses the arguments of `gofka wire`.
 
 import type { OptionKinds } from "../options.ts";
 import { readWords } from "../options.ts";
@@ -7,10 +7,10 @@ export type BytesForm = "hex" | "base64";
 
 export type ConvertArguments = {
   readonly command: "decode" | "encode";
-  /** `null`: a record batch. */
+  /** Null means a record batch. */
   readonly message: string | null;
   readonly version: number | null;
-  /** How the bytes are, or are to be, written. `null`: as they look; encoded as hex. */
+  /** Encoding of the bytes. If null, input is detected and output is hex. */
   readonly form: BytesForm | null;
   readonly compact: boolean;
   readonly unknownTags: boolean;
@@ -18,7 +18,7 @@ export type ConvertArguments = {
 
 export type FrameArguments = {
   readonly command: "frame";
-  /** Given: the frame is a response to this API, by name or key. */
+  /** If set, the frame is a response of this API, given by name or key. */
   readonly api: string | null;
   readonly version: number | null;
   readonly form: BytesForm | null;
@@ -75,7 +75,7 @@ const options = {
 } as const;
 type Option = keyof typeof options;
 
-/** What each command knows. */
+/** Options of each subcommand. */
 const known: Readonly<Record<string, readonly Option[]>> = {
   decode: ["--message", "--version", "--hex", "--base64", "--compact", "--unknown-tags"],
   encode: ["--message", "--version", "--hex", "--base64"],
@@ -121,7 +121,7 @@ function toArguments(
   return { command: command as "decode" | "encode", message, unknownTags, ...common };
 }
 
-/** Options and their values, flags with an empty one; or what is wrong. */
+/** Returns the options with their values ("" for flags), or an error message. */
 function collect(
   words: readonly string[],
   takes: readonly Option[],

@@ -1,5 +1,6 @@
-// The batches inside a field of records: in full, or what each is in a few words. A fetch may end in
-// a part of a batch.
+// ---------------------------------------------------------------- batches in a frame
+//
+// Shown in full or summarized. A fetch response may end with a partial batch.
 
 import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
 import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";

@@ -1,16 +1,15 @@
-// Bytes as people have them at hand: hex with or without anything between, the dumps of xxd, hexdump,
-// tcpdump and Wireshark, base64, or the bytes themselves.
+// ---------------------------------------------------------------- bytes
 
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import type { BytesForm } from "./arguments.ts";
 import { InputError } from "./input-error.ts";
 
-/** `00000000: 0000 0012  ....` of xxd and tcpdump -X: up to two blanks it is hex. */
+/** `00000000: 0000 0012  ....` from xxd and tcpdump -X. The hex ends at the first double space. */
 const colonDump =
   /^\s*(?:0x)?[0-9a-f]{4,16}:\s+((?:[0-9a-f]{2})+(?: (?:[0-9a-f]{2})+)*)(?:\s{2}.*|\s*)$/i;
-/** `00000000  00 00 00 12  ...  |....|` of hexdump -C and Wireshark: pairs. */
+/** `00000000  00 00 00 12  ...  |....|` from hexdump -C and Wireshark. */
 const pairDump = /^\s*[0-9a-f]{4,16}\s{2,}([0-9a-f]{2}(?:\s{1,2}[0-9a-f]{2})*)(?:\s.*)?$/i;
-/** hexdump's last line, and what it prints instead of lines that repeat. */
+/** hexdump's final offset line, and its marker for repeated lines. */
 const lastOffset = /^\s*[0-9a-f]{4,16}\s*$/i;
 const repeated = /^\*\s*$/;
 
@@ -23,7 +22,7 @@ export function bytesFromInput(input: Buffer, form: BytesForm | null): Uint8Arra
   return bytesFromText(text, form);
 }
 
-/** Of such a text nobody would say that it is bytes; of bytes nobody that they are text. */
+/** Printable ASCII is treated as text, and anything else as raw bytes. */
 function isPlain(text: string): boolean {
   return /^[\t-\r -~]*$/.test(text);
 }
@@ -44,7 +43,7 @@ export function bytesFromText(text: string, form: BytesForm | null = null): Uint
   return bytesOfBase64(text);
 }
 
-/** The hex in the lines of a dump; `undefined` when the text is none. */
+/** Extracts the hex from a dump. Returns undefined if the text isn't one. */
 function hexOfDump(text: string): string | undefined {
   const lines = text.split(/\r?\n/).filter((line) => line.trim() !== "");
   const dump = [colonDump, pairDump].find((pattern) => pattern.test(lines[0] ?? ""));

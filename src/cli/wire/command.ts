@@ -1,5 +1,4 @@
-// Runs what was typed after `gofka wire` and answers with the exit code. Results go to stdout,
-// complaints to stderr.
+// Runs `gofka wire` and returns the exit code. Results go to stdout and errors to stderr.
 
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import type { Json } from "../../../protocol/src/kafka/json/text.ts";
@@ -17,7 +16,7 @@ const BAD_INPUT = 1;
 const BAD_COMMAND = 2;
 
 export async function runWire(words: readonly string[]): Promise<number> {
-  // Whoever has read enough has closed the pipe.
+  // EPIPE means that the reader closed the pipe, which needs no message.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     const isRead = error.code === "EPIPE";
     process.exit(isRead ? BAD_INPUT : complain(`cannot write: ${error.message}`, BAD_INPUT));

@@ -1,4 +1,4 @@
-// Bytes into JSON and JSON into bytes, of one message or of record batches.
+// Converts one message, or a sequence of record batches, between bytes and JSON.
 
 import { batchFromJson, batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
 import type { JsonObject } from "../../../protocol/src/kafka/json/text.ts";
@@ -10,7 +10,7 @@ import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";
 import { namedMessage } from "./named.ts";
 
-/** As people may call what has no name among Kafka's messages. */
+/** Name accepted for record batches, which aren't one of Kafka's messages. */
 const BATCH = "RecordBatch";
 
 export type Asked = { readonly message: string | null; readonly version: number | null };
@@ -51,7 +51,7 @@ function batchesOf(bytes: Uint8Array): JsonObject[] {
   const shown: JsonObject[] = [];
   for (let at = 0; at === 0 || at < bytes.byteLength;) {
     const size = batchSizeAt(bytes, at);
-    // What is no whole batch is refused there, with the reason.
+    // For an incomplete batch, `batchToJson` throws with the reason.
     const end = size > 0 ? at + size : bytes.byteLength;
     shown.push(batchToJson(bytes.subarray(at, end)));
     at = end;

@@ -1,5 +1,5 @@
-// Captured frames: which API and version they are of, their header and body as JSON. A frame may come
-// with its length in front or without, and several may follow one another.
+// Decodes captured frames to JSON. The input may be one frame without a length prefix, or one or
+// more frames with it.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
@@ -16,7 +16,7 @@ import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";
 import { namedMessage } from "./named.ts";
 
-/** Of what the frames are responses. */
+/** The request that the frames respond to. */
 export type Answered = { readonly api: string; readonly version: number };
 export type FrameOptions = { readonly answered: Answered | null; readonly records: boolean };
 
@@ -38,7 +38,7 @@ export function framesToJson(bytes: Uint8Array, options: FrameOptions): Json[] {
   }
 }
 
-/** Where the frames' contents begin and end, if lengths and contents fill the bytes. */
+/** Returns each frame's byte range, or undefined if the length prefixes don't add up. */
 function splitFrames(bytes: Uint8Array): [from: number, end: number][] | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const frames: [number, number][] = [];
@@ -54,7 +54,7 @@ function splitFrames(bytes: Uint8Array): [from: number, end: number][] | undefin
   return frames.length > 0 ? frames : undefined;
 }
 
-/** The trouble may be that there is a length in front which does not fit. */
+/** Explains why the first four bytes weren't taken as a length, which may be the real problem. */
 function whyNoLength(bytes: Uint8Array): string {
   const taken = "it was read as one frame without a length in front";
   if (bytes.byteLength < FRAME_LENGTH_BYTES) return taken;
@@ -96,7 +96,7 @@ function requestToJson(reader: Reader, options: FrameOptions): JsonObject {
 
 function responseToJson(reader: Reader, { api, version }: Answered, options: FrameOptions) {
   const { key, response } = findApi(api);
-  // Says what there is when the version is not.
+  // Throws with the supported range if the version doesn't exist.
   namedMessage(response.name, version);
   const header = namedMessage("ResponseHeader", responseHeaderVersion(key, version));
   const body = isRefusal(reader, key) ? 0 : version;
@@ -106,7 +106,7 @@ function responseToJson(reader: Reader, { api, version }: Answered, options: Fra
 const API_VERSIONS = 18;
 const CORRELATION_ID_BYTES = 4;
 
-/** A node that does not know the version of an ApiVersions request answers in version 0 (KIP-511). */
+/** A broker responds to an unsupported ApiVersions version in version 0 (KIP-511). */
 function isRefusal({ bytes, at, end }: Reader, key: number): boolean {
   if (key !== API_VERSIONS || end - at < CORRELATION_ID_BYTES + 2) return false;
   const body = new Reader(bytes, at + CORRELATION_ID_BYTES, end);

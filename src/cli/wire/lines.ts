@@ -1,4 +1,4 @@
-// Lines out of a stream of bytes, however it is cut into chunks, and of any length.
+// ---------------------------------------------------------------- lines
 
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 
@@ -19,7 +19,7 @@ export async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<st
   if (pieces.length > 0) yield textOf(Buffer.concat(pieces));
 }
 
-/** UTF-16, which PowerShell's `>` writes, as UTF-8: a line feed is two bytes there. */
+/** Converts UTF-16, which PowerShell's `>` writes, to UTF-8 so that a line feed is one byte. */
 async function* narrow(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let first: Buffer | undefined = Buffer.alloc(0);
   let wide: InstanceType<typeof TextDecoder> | undefined;

@@ -1,4 +1,4 @@
-// What was asked for by name and version, found or refused in words that help.
+// ---------------------------------------------------------------- message lookup
 
 import type { JsonCodec, Value } from "../../../protocol/src/kafka/json/convert.ts";
 import { exactJson } from "../../../protocol/src/kafka/json/convert.ts";
@@ -6,7 +6,7 @@ import { messagesByName } from "../../../protocol/src/kafka/registry.ts";
 import type { Codec, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
 import { InputError } from "./input-error.ts";
 
-/** One version of a message: its bytes and its JSON. */
+/** The binary and JSON codecs of one version of a message. */
 export type Named = {
   readonly title: string;
   readonly codec: Codec<Value>;

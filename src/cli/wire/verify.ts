@@ -1,7 +1,7 @@
-// Whether bytes and JSON are the same message: decoded the bytes give the JSON, encoded the JSON gives
-// the bytes. One line at a time, as another implementation has written them.
+// Verifies test vectors from another implementation: the bytes must decode to the JSON, and the
+// JSON must encode to the bytes. Each line is one vector:
 //
-//   {"message":"FetchRequest","version":12,"json":{...},"hex":"..."}    other names are ignored
+//   {"message":"FetchRequest","version":12,"json":{...},"hex":"..."}    other fields are ignored
 //   {"json":{...},"hex":"..."}                                          a record batch
 
 import type { HeaderKeys } from "../../../protocol/src/kafka/json/batch.ts";
@@ -17,7 +17,7 @@ import { InputError } from "./input-error.ts";
 import type { Named } from "./named.ts";
 import { namedMessage } from "./named.ts";
 
-/** What is different, in words; `undefined` for nothing. */
+/** Describes the first difference, or returns undefined if there is none. */
 export function verifyLine(text: string): string | undefined {
   let title = "";
   try {
@@ -41,7 +41,7 @@ export function verifyLine(text: string): string | undefined {
   }
 }
 
-/** What is wrong with the input; anything else is thrown on. */
+/** Returns the message of an input error. Rethrows any other error. */
 export function whatIsWrong(error: unknown, title = ""): string {
   if (error instanceof JsonError) return `${title}${error.message}`;
   if (error instanceof SyntaxError) return `this is not JSON: ${error.message}`;
@@ -71,7 +71,7 @@ function verifyMessage(
   const decoded = differs(converter.toJson(value, { unknownTags: !hidesTags }), json);
   if (decoded !== undefined) return decoded;
   const writer = new Writer();
-  // Tags that the JSON does not show can only come out of the bytes.
+  // Tags that the JSON omits can only be re-encoded from the decoded bytes.
   codec.encode(writer, hidesTags ? value : converter.fromJson(json));
   return differentBytes(writer.finish(), bytes, (again) =>
     differs(toJson(again), converter.toJson(value, { unknownTags: true })),
@@ -81,7 +81,7 @@ function verifyMessage(
   }
 }
 
-/** Header keys are text; lines that have them as base64 are taken as well. */
+/** Header keys are normally text, but base64 is accepted too. */
 function verifyBatch(json: Json, bytes: Uint8Array): string | undefined {
   const asText = verifyBatchWith("text", json, bytes);
   if (asText === undefined || !asText.includes(".headers[")) return asText;
@@ -97,7 +97,7 @@ function verifyBatchWith(keys: HeaderKeys, json: Json, bytes: Uint8Array): strin
     return `crc: that of the bytes is ${crc}, the one in the header ${crcOf(bytes)}`;
   const encoded = batchFromJson(json, keys);
   if (codecNameOf(bytes) === "none") return differentBytes(encoded, bytes, () => undefined);
-  // Every compressor packs in its own way: what matters is that the same can be read out of it.
+  // Compressors produce different bytes, so compare the decoded contents instead.
   const { crc: _ours, ...again } = batchToJson(encoded, keys);
   const { crc: _theirs, ...before } = decodedJson;
   return under("encoded and decoded again: ", differs(again, before));

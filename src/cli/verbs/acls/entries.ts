@@ -1,4 +1,5 @@
-// ACLs as people type and read them: `--allow User:alice --operation read --topic orders`.
+// Converts between ACLs and their command-line form: `--allow User:alice --operation read --topic
+// orders`.
 
 import { isIP } from "node:net";
 import { withoutBrackets } from "../../../../protocol/src/base/bootstrap-address.ts";
@@ -13,7 +14,7 @@ import { notUnderstood } from "../../frame/exit-codes.ts";
 import type { Given } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";
 
-/** There is one cluster, and this is its name in ACLs. */
+/** Fixed resource name of the cluster in ACLs. */
 const CLUSTER = "kafka-cluster";
 
 function wordsOf(codes: Readonly<Record<string, number>>): readonly string[] {
@@ -108,7 +109,7 @@ export function principalIn(name: string, text: string): string {
 const { READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE } = AclOperationTypes;
 const { DESCRIBE_CONFIGS, ALTER_CONFIGS } = AclOperationTypes;
 
-/** What brokers ask about each type (`AclEntry.supportedOperations` in Kafka). */
+/** Operations that apply to each resource type (`AclEntry.supportedOperations` in Kafka). */
 const supported: Readonly<Record<number, readonly number[]>> = {
   [AclResourceTypes.TOPIC]: [
     ...[READ, WRITE, CREATE, DESCRIBE, DELETE, ALTER, DESCRIBE_CONFIGS, ALTER_CONFIGS],
@@ -127,7 +128,7 @@ function fits({ resourceType }: Resource, operation: number): boolean {
   return operation === AclOperationTypes.ALL || supported[resourceType]!.includes(operation);
 }
 
-/** Everyone named with every operation on every resource that has it. */
+/** Builds an ACL for every combination of principal, resource and applicable operation. */
 export function entriesOf(given: Given): readonly AclEntry[] {
   const principals = [
     ...given.all("--allow").map((each) => [principalIn("--allow", each), "ALLOW"] as const),
@@ -170,7 +171,10 @@ export function entriesOf(given: Given): readonly AclEntry[] {
   );
 }
 
-/** Brokers take `*` for all names only in a literal ACL. The first type is created; all are listed and deleted. */
+/**
+ * Brokers treat `*` as a wildcard only in literal ACLs. Creating uses the first pattern type;
+ * listing and deleting use all of them.
+ */
 function patternsOf({ resourceName }: Resource, given: Given): readonly number[] {
   const { LITERAL, PREFIXED } = ResourcePatternTypes;
   if (!given.has("--prefixed")) return [LITERAL];
@@ -200,7 +204,7 @@ export function doubtsAbout(entries: readonly AclEntry[]): ReadonlySet<string> {
   ]);
 }
 
-/** One for each resource and operation; nothing typed: all ACLs. */
+/** Builds a filter for each combination of the options. Without options, it matches all ACLs. */
 export function filtersOf(given: Given): readonly AclFilter[] {
   const resources = resourcesIn(given).flatMap((resource) =>
     patternsOf(resource, given).map((resourcePatternType) => ({

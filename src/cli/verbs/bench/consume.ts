@@ -1,4 +1,4 @@
-// `gofka bench consume`, with the table of kafka-consumer-perf-test.sh.
+// `gofka bench consume`. Its output matches kafka-consumer-perf-test.sh.
 
 import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
 import { Consumer } from "../../../../clients/node/src/consumer.ts";
@@ -73,7 +73,7 @@ function tableOf({ records, bytes }: Read, { startedMs, allMs, connectingMs }: T
   return `${Object.keys(columns).join(", ")}\n${Object.values(columns).join(", ")}\n`;
 }
 
-/** As Kafka's tool has it, with a colon before the milliseconds. */
+/** Formats a time like Kafka's tool, with a colon before the milliseconds. */
 function timeOf(wallMs: number): string {
   return new Date(wallMs).toISOString().replace("T", " ").replace(".", ":").replace("Z", "");
 }

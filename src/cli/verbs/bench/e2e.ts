@@ -1,4 +1,4 @@
-// `gofka bench e2e`, with the lines of kafka-e2e-latency.sh.
+// `gofka bench e2e`. Its output matches kafka-e2e-latency.sh.
 
 import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
 import { Consumer } from "../../../../clients/node/src/consumer.ts";
@@ -65,7 +65,7 @@ export const command = verb({
   },
 });
 
-/** Others may write to the topic, too. */
+/** Waits for our record, skipping those of other producers. */
 async function arrival(consumer: Consumer, bytes: Buffer): Promise<void> {
   for (;;) {
     const records = (await consumer.next()) ?? [];

@@ -1,4 +1,4 @@
-// `gofka bench produce`, with the last line of kafka-producer-perf-test.sh.
+// `gofka bench produce`. Its output matches the last line of kafka-producer-perf-test.sh.
 
 import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
 import { codecNames } from "../../../../protocol/src/codec/compression.ts";
@@ -11,7 +11,7 @@ import { mayBeCreated, RecordSender } from "../../records/sender.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const RECORD_BYTES_MAX = 64 * MEBIBYTE;
-/** Between two looks at the clock. */
+/** Records sent between checks of the rate limit. */
 const AT_ONCE = 100;
 
 export const command = verb({
@@ -44,7 +44,7 @@ export const command = verb({
       acks: acks === "all" ? -1 : Number(acks),
       compression: codecNames.find((name) => name === given.text("--compression")) ?? "none",
     });
-    // Letters, so that codecs find as much in it as in Kafka's test.
+    // Random letters, so values compress as well as in Kafka's test.
     const value = realRandom.bytes(size).map((byte) => 65 + (byte % 26));
     const record = { key: null, value, headers: [], partition: undefined, timestampMs: undefined };
     const latencies = new Latencies();

@@ -12,7 +12,7 @@ import { verb } from "../../frame/verb.ts";
 
 const BROKER_MAX = 0x7fff_ffff;
 
-/** Whose settings are meant. */
+/** Options that select the resource whose settings are shown or changed. */
 export const resourceOptions = {
   "--broker": { what: "the settings of this broker", value: "ID" },
   "--topic": { what: "those of a topic", value: "TOPIC", names: "topics" },

@@ -1,4 +1,4 @@
-// Data directories that are offline, full or hanging, as their brokers report them.
+// ---------------------------------------------------------------- disks
 
 import { describeFeatures } from "../../../../clients/node/src/admin/cluster-state.ts";
 import type { LogDirectory } from "../../../../clients/node/src/admin/log-dirs.ts";
@@ -7,7 +7,7 @@ import type { AdminRequests } from "../../../../clients/node/src/admin/requests.
 import { GOFKA_VERSION } from "../../../metadata/features.ts";
 import { reserveBytesOf } from "../../../storage/data-directory/disk-reserve.ts";
 
-/** The largest batch by default. */
+/** Default maximum size of a batch. */
 const BATCH_BYTES = 1024 * 1024;
 
 export async function diskProblems(
@@ -15,7 +15,7 @@ export async function diskProblems(
   brokers: readonly number[],
 ): Promise<readonly string[]> {
   const directories = await describeLogDirs(requests, { brokers, topics: [] });
-  // Gofka cordons a directory that is blocked. In Apache Kafka an administrator does it on purpose.
+  // Gofka cordons a blocked directory automatically. In Apache Kafka, cordoning is deliberate.
   const isGofka =
     directories.some(({ isCordoned }) => isCordoned) &&
     (await describeFeatures(requests)).some(({ feature }) => feature === GOFKA_VERSION);
@@ -25,7 +25,7 @@ export async function diskProblems(
 function problemOf(directory: LogDirectory, isGofka: boolean): string | undefined {
   const { nodeId, path, error, usableBytes, totalBytes, isCordoned } = directory;
   if (error !== null && path === "") {
-    // A client that may not ask sees the rest all the same.
+    // Other errors, such as a missing permission, don't indicate a disk problem.
     const isStuck = error.code === "timeout" || error.code === "KAFKA_STORAGE_ERROR";
     return isStuck ? `broker ${nodeId} does not report its disks: one may hang` : undefined;
   }

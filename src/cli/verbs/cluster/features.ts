@@ -67,7 +67,7 @@ export const command = verb({
   },
 });
 
-/** What the brokers would refuse with words of their own tools. */
+/** Catches errors that brokers would describe in terms of Kafka's own tools. */
 function check({ feature, level, type }: FeatureUpdate, known: readonly DescribedFeature[]): void {
   const names = known.map((each) => each.feature);
   const found = known.find((each) => each.feature === feature);

@@ -1,4 +1,4 @@
-// Topics with fewer replicas than `default.replication.factor` or `min.insync.replicas` ask for.
+// ---------------------------------------------------------------- topics with too few replicas
 
 import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
@@ -11,11 +11,14 @@ export type ShortTopic = {
   readonly name: string;
   readonly has: number;
   readonly wanted: number;
-  /** It has copies, but stops taking `acks=all` writes when any one of their nodes is down. */
+  /** The topic is replicated, but rejects `acks=all` writes when any one replica is down. */
   readonly isFragile: boolean;
 };
 
-/** Settings that the client may not read count as 1. The cluster's own topics have settings of their own. */
+/**
+ * Finds topics with fewer replicas than `default.replication.factor` or `min.insync.replicas` call
+ * for. Unreadable settings default to 1. Internal topics are skipped: they have their own settings.
+ */
 export async function shortTopics(
   requests: AdminRequests,
   all: readonly DescribedTopic[],
@@ -48,8 +51,9 @@ export async function shortTopics(
 }
 
 /**
- * Fragile topics are problems if there are brokers for more replicas. The rest are warnings: people choose a single replica on
- * purpose, and `cluster wait --healthy` has to end for them.
+ * A fragile topic is a problem if there are brokers for more replicas. The rest are warnings:
+ * people choose a single replica on purpose, and `cluster wait --healthy` must still succeed for
+ * them.
  */
 export function aboutShortTopics(topics: readonly ShortTopic[], brokers: number) {
   const sentence = (some: readonly ShortTopic[], advice: (first: ShortTopic) => string) => {

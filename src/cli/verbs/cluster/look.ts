@@ -1,4 +1,4 @@
-// Whether all is well with a cluster, in one look: what `cluster health` shows and `cluster wait` waits for.
+// The health checks behind `cluster health`, `cluster wait` and `cluster status`.
 
 import {
   describeCluster,
@@ -23,9 +23,9 @@ export type Look = {
   readonly offline: readonly string[];
   readonly lacking: readonly string[];
   readonly notPreferred: number;
-  /** What is not well, a sentence each. */
+  /** One sentence per problem. Empty if the cluster is healthy. */
   readonly problems: readonly string[];
-  /** Risks that an administrator may have chosen, or that the cluster has no means to remove. */
+  /** Risks that an administrator may have accepted, or that the cluster can't remove. */
   readonly warnings: readonly string[];
 };
 
@@ -81,7 +81,10 @@ export async function lookAtCluster(requests: AdminRequests): Promise<Look> {
   };
 }
 
-/** An only replica keeps its leader while its directory is offline, so leaders alone don't tell (ADR 0013). */
+/**
+ * A sole replica stays leader while its directory is offline, so checking leaders isn't enough (ADR
+ * 0013).
+ */
 function aboutPartitions(partitions: readonly Partition[], serving: readonly number[]) {
   const namesOf = (holds: (partition: Partition) => boolean): readonly string[] =>
     partitions.filter(holds).map(({ name }) => name);
@@ -124,7 +127,7 @@ async function quorumProblems(requests: AdminRequests): Promise<readonly string[
   }
 }
 
-/** A client that may not ask, or whose cluster doesn't know the request, sees the rest all the same. */
+/** A check is skipped if the client isn't authorized or the cluster doesn't support the request. */
 function isRefusal(error: unknown): boolean {
   return error instanceof ClientError && error.kind === "refused" && error.code !== "stopped";
 }

@@ -91,7 +91,7 @@ function listenerIn(given: Given): VoterListener | undefined {
   return { name: given.text("--listener") ?? "CONTROLLER", ...address };
 }
 
-/** Brokers follow the quorum too, and would count as voters that never stand for election. */
+/** Brokers follow the quorum too. Adding one would create a voter that never runs for election. */
 async function checkIsController(requests: AdminRequests, nodeId: number): Promise<void> {
   const { brokers } = await requests.metadata([]);
   if (!brokers.some((broker) => broker.nodeId === nodeId)) return;

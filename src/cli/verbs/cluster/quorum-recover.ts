@@ -63,7 +63,7 @@ function consequences(plan: RecoveryPlan, lost: readonly number[]): string {
   ].join("\n");
 }
 
-/** Lost voters that still run may be a quorum of their own. */
+/** Lost voters that are still running could form a second quorum. */
 async function checkAreDown({ voters }: RecoveryPlan, lost: readonly number[]): Promise<void> {
   const knocks = voters
     .filter(({ nodeId }) => lost.includes(nodeId))

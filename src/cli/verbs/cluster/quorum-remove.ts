@@ -26,7 +26,7 @@ export const command = verb({
     checkMajorityWithout(quorum, nodeId);
     const ids = others.map((member) => member.nodeId).join(", ");
     await confirm(`Node ${nodeId} loses its vote. Voters afterwards: ${ids}.`);
-    // A voter that has never been up is known by its id alone, and any directory id names it.
+    // A voter that has never started is known only by its node ID, so any directory ID matches.
     await removeVoter(requests, { nodeId, directoryId: directoryId ?? LOST_DIRECTORY });
     say(`node ${nodeId} is no longer a voter`);
   },

@@ -1,4 +1,6 @@
-// Which brokers do not answer. The cluster finds out only after a while, and never while no controller leads.
+// ---------------------------------------------------------------- unresponsive brokers
+//
+// Brokers are probed directly: the cluster is slow to notice, and never does without a controller.
 
 import { clearTimeout, setTimeout } from "../../../../protocol/src/base/timers.ts";
 import type { DescribedBroker } from "../../../../clients/node/src/admin/cluster-state.ts";

@@ -1,4 +1,4 @@
-// Works on the data directories of a stopped node, under their locks, with the routines that a node uses.
+// Locks the data directories of a stopped node and runs the node's own routines on them.
 
 import { lchownSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ export async function withStoppedNode<T>(
   const locks = new Map<string, DirectoryLock>();
   try {
     for (const directory of new Set(directories)) {
-      // Taking the lock would create it.
+      // Check first, because taking the lock would create the directory.
       if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
         throw new Complaint(`there is no directory ${directory}`);
       }
@@ -58,7 +58,7 @@ async function answer(disk: Disk, effect: Effect): Promise<Outcome<unknown>> {
     return success(await Promise.all(effect.effects.map((each) => answer(disk, each))));
   }
   if (effect.effect !== "disk") {
-    // Buffers are left to the garbage collector, and no other routine waits for its turn.
+    // These hints can be ignored: buffers are garbage collected, and no other routine is waiting.
     const isHint = ["recycle", "retain", "giveWay", "sleep"].includes(effect.effect);
     assert(isHint, "a routine on a stopped node uses only the disk");
     return success(null);
@@ -69,7 +69,9 @@ async function answer(disk: Disk, effect: Effect): Promise<Outcome<unknown>> {
   });
 }
 
-/** A node that runs as a user of its own couldn't write the files that root has made here. */
+/**
+ * After running as root, hands new files to the directory's owner so the node can write to them.
+ */
 function giveToOwner(directory: string): void {
   const { uid, gid } = statSync(directory);
   if (process.getuid?.() !== 0 || uid === 0) return;

@@ -1,4 +1,4 @@
-// The voters of the metadata quorum as commands see them, and what is wrong with each.
+// Looks up and diagnoses the voters of the metadata quorum.
 
 import { isVacant } from "../../../actors/raft-node/core/voters.ts";
 import type {
@@ -11,13 +11,15 @@ import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import { Complaint } from "../../frame/exit-codes.ts";
 import { wholeNumberOf } from "../../frame/given.ts";
 
-/** A voter that hasn't fetched within this time takes no part. */
+/** A voter that hasn't fetched for this long is considered down. */
 const SILENT_MS = 10_000;
 
 export const NO_LEADER =
   "no controller leads the metadata, so nothing can be created or changed; start most of the voters, or if their disks are lost see gofka cluster quorum recover --help";
 
-/** A broker that finds no controller says so, or looks for one until the request times out. */
+/**
+ * A broker without a controller either reports that or keeps looking until the request times out.
+ */
 export function isLeaderless(error: unknown): boolean {
   if (!(error instanceof ClientError)) return false;
   return error.code === "NOT_LEADER_OR_FOLLOWER" || error.code === "timeout";
@@ -58,7 +60,7 @@ export function isFollowing({ leaderId, members }: DescribedQuorum, member: Quor
   return latestMs - (member.lastFetchMs ?? 0) <= SILENT_MS;
 }
 
-/** One sentence for each voter that doesn't count towards a majority. */
+/** Returns one sentence for each voter that doesn't count toward a majority. */
 export function voterProblems(quorum: DescribedQuorum): readonly string[] {
   return quorum.members
     .filter((member) => member.votes && !isFollowing(quorum, member))
@@ -69,7 +71,7 @@ export function voterProblems(quorum: DescribedQuorum): readonly string[] {
     );
 }
 
-/** The voters that remain have to commit the removal. If too few of them run, the quorum stops until they do. */
+/** The remaining voters must commit the removal. If too few are running, the quorum would stall. */
 export function checkMajorityWithout(quorum: DescribedQuorum, id: number): void {
   const remaining = quorum.members.filter(
     (member) => member.votes && member.nodeId !== id && !isVacant(member),

@@ -47,7 +47,7 @@ type Wanted = {
   readonly isHealthy: boolean;
 };
 
-/** What is still missing; undefined: nothing is. */
+/** Describes the first unmet condition, or returns undefined if all are met. */
 async function lookFor(
   { brokers, topics, isHealthy }: Wanted,
   connect: () => Promise<Parameters<typeof lookAtCluster>[0]>,

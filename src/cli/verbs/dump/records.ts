@@ -47,7 +47,7 @@ export const command = verb({
           say(`${path}: the batch at byte ${position} is damaged`);
           continue;
         }
-        // Most batches have few: in tables each part has heads and widths of its own.
+        // Buffer rows: most batches are small, and each printed part gets its own table header.
         shown = [...shown, ...rows];
         if (shown.length < AT_ONCE) continue;
         showNext(shown);
@@ -59,7 +59,7 @@ export const command = verb({
   },
 });
 
-/** Undefined: they cannot be read. */
+/** Returns undefined if the batch can't be decoded. */
 function rowsOf(batch: Uint8Array, kind: StoredKind) {
   const rows = [];
   const reading = recordsOf(batch);

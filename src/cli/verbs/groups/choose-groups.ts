@@ -1,4 +1,4 @@
-// The groups that somebody means.
+// Resolves group names and patterns.
 
 import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
@@ -6,7 +6,10 @@ import { Complaint } from "../../frame/exit-codes.ts";
 import { explained } from "../../frame/explain-error.ts";
 import { chooseNames } from "../choose.ts";
 
-/** Each broker knows only its own groups: while one is silent, a name may exist that nobody has told of. */
+/**
+ * Each broker lists only its own groups, so an unknown name may belong to a broker that didn't
+ * respond.
+ */
 export async function chooseGroups(
   requests: AdminRequests,
   words: readonly string[],

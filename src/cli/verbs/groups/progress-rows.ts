@@ -1,5 +1,3 @@
-// What `groups describe` and `groups watch` show of a group.
-
 import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import type { Fields, RowOf } from "../../frame/verb.ts";
 

@@ -1,4 +1,4 @@
-// Where a group is to go on: all the ways that Kafka's own tool has.
+// Computes new offsets for a group. Supports every reset option of kafka-consumer-groups.sh.
 
 import type { GroupOffsets } from "../../../../clients/node/src/admin/group-offsets.ts";
 import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
@@ -62,13 +62,13 @@ export function wayOf(given: Pick<Given, "called" | "has" | "text">): Way {
 
 export type PlannedOffset = TopicPartition & {
   readonly group: string;
-  /** Null: nothing is committed. */
+  /** Null if nothing is committed. */
   readonly before: number | null;
   readonly offset: number;
   readonly end: number;
 };
 
-/** What there is stays within what the partition has, as Kafka's tool does it. */
+/** Like Kafka's tool, clamps each offset to the partition's range. */
 export async function planReset(
   requests: AdminRequests,
   way: Exclude<Way, { readonly file: string }>,
@@ -126,7 +126,7 @@ export type FileOffset = TopicPartition & { readonly group: string; readonly off
 
 const columns = ["group", "topic", "partition", "offset"];
 
-/** Lines of Kafka's `--export`, or with a line of heads any table that has these columns. */
+/** Parses the output of Kafka's `--export`, or any CSV whose header names these columns. */
 export function offsetsInFile(
   file: string,
   text: string,
@@ -143,7 +143,7 @@ export function offsetsInFile(
     const cellOf = (name: string): string | undefined => cells[names.indexOf(name)];
     const group = cellOf("group") ?? one;
     const [topic, partition = "", offset = ""] = columns.slice(1).map(cellOf);
-    // Some programs write whole numbers as 3.0.
+    // Some programs write integers as 3.0.
     const isNumber = /^\d{1,16}(?:\.0+)?$/;
     if (group === undefined || !topic || !isNumber.test(partition) || !isNumber.test(offset)) {
       const hasGroup = one === undefined || (names.includes("group") && cells.length > 3);

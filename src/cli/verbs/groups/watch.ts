@@ -71,7 +71,7 @@ function sumOf({ partitions }: GroupProgress, field: "committed" | "end"): numbe
 
 const widths = { at: 10, state: 20, members: 9, lag: 12, read: 10, written: 10 } as const;
 
-/** As long as it runs the columns have to stay where they are. */
+/** Uses fixed widths, so columns stay aligned from one line to the next. */
 function lineOf(
   row: Readonly<Record<keyof typeof widths, string | number | null>>,
   isFirst: boolean,

@@ -150,7 +150,7 @@ async function planOf(
   return spread(choosePartitions(given.words, topics), there, count);
 }
 
-/** As Kafka's tool writes and reads it. */
+/** Parses the JSON format of kafka-reassign-partitions.sh. */
 export function planIn(file: string, text: string): readonly PlacedPartition[] {
   const isNumber = (value: unknown): value is number => Number.isInteger(value);
   let plan: unknown;
@@ -176,7 +176,7 @@ export function planIn(file: string, text: string): readonly PlacedPartition[] {
   });
 }
 
-/** Answers with the exit code of whoever does not want to wait any more; 0: all have arrived. */
+/** Waits for the moves to finish. Returns 0, or the signal's exit code if interrupted. */
 async function arrive(
   { progress, say }: Pick<Call, "progress" | "say">,
   requests: AdminRequests,

@@ -1,12 +1,14 @@
-// A plan for where replicas are to be: as few as possible move, each broker gets its share, and the replicas of a
-// partition stand in different racks where there are some.
+// Plans replica placement: moves as few replicas as possible, balances them across brokers, and
+// puts a partition's replicas in different racks where it can.
 
 import type { TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 
 export type PlacedPartition = TopicPartition & { readonly replicas: readonly number[] };
 export type Place = { readonly nodeId: number; readonly rack: string | null };
 
-/** `count`: replicas of each; left out: as many as it has, or as there are brokers. */
+/**
+ * `count` is the number of replicas per partition. Default: unchanged, capped at the broker count.
+ */
 export function spread(
   partitions: readonly PlacedPartition[],
   brokers: readonly Place[],
@@ -23,7 +25,7 @@ export function spread(
   const add = (counts: Map<number, number>, nodeId: number): void =>
     void counts.set(nodeId, (counts.get(nodeId) ?? 0) + 1);
 
-  // Who may stay is settled first, or those who come would take their places.
+  // Decide which replicas stay first, so that moved ones don't use up their brokers' share.
   const staying = partitions.map((each) => {
     const stay = each.replicas
       .filter((nodeId) => racks.has(nodeId) && (keeps.get(nodeId) ?? 0) < share)

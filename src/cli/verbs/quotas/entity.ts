@@ -1,4 +1,4 @@
-// Whom a quota is for, as people type and read it.
+// Converts between quota entities and their command-line form.
 
 import type { QuotaEntity } from "../../../../clients/node/src/admin/quotas.ts";
 import { notUnderstood } from "../../frame/exit-codes.ts";
@@ -25,7 +25,7 @@ export const entityFields = {
 
 const DEFAULT = "(default)";
 
-/** Undefined: nobody was named. */
+/** Returns undefined if no entity option was passed. */
 export function entityOf(given: Given): QuotaEntity | undefined {
   const types = ["user", "client-id", "ip"] as const;
   const defaults = given.all("--default");

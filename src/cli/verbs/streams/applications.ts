@@ -1,4 +1,4 @@
-// Which groups are applications of streams: their members share tasks out, or the group has topics of its own.
+// Finds streams applications: groups that use a streams assignor or own internal topics.
 
 import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
@@ -6,12 +6,12 @@ import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 
-/** Gofka's, and those of Kafka Streams. */
+/** Assignors of Gofka's streams library and of Kafka Streams. */
 const assignors: ReadonlySet<string> = new Set(["gofka-streams", "stream"]);
 const OWN = /-(changelog|repartition)$/;
 
 export type StreamsApplication = GroupProgress & {
-  /** Topics that it has made for itself. */
+  /** The application's changelog and repartition topics. */
   readonly ownTopics: readonly string[];
 };
 
@@ -32,7 +32,7 @@ export async function findApplications(requests: AdminRequests): Promise<Streams
     requests,
     groups.map(({ groupId }) => groupId),
   );
-  // Of several groups whose names begin a topic's name the longest is meant.
+  // If several group IDs are prefixes of a topic's name, the longest one owns it.
   const owners = new Map(
     names.map((name) => {
       const able = described.filter(({ groupId }) => name.startsWith(`${groupId}-`));

@@ -137,7 +137,9 @@ function stepsOf(
   ];
 }
 
-/** What was read of topics that go is forgotten with them: they will have other records when they come again. */
+/**
+ * Also deletes the offsets of internal topics, which would be wrong once the topics are re-created.
+ */
 async function carryOut(
   requests: AdminRequests,
   application: StreamsApplication,
@@ -161,14 +163,14 @@ async function carryOut(
   return errors;
 }
 
-/** Undefined: there is none, and none is to be made. */
+/** Returns undefined if the directory holds no state. Opening it would create some. */
 function stateIn(directory: string | undefined, say: (text: string) => void): string | undefined {
   if (directory === undefined || isStateDirectory(directory)) return directory;
   say(`there is no state of an application in ${directory}`);
   return undefined;
 }
 
-/** Refuses a directory of another application, and one that is in use. */
+/** Throws if the directory belongs to another application or is in use. */
 function tasksIn(directory: string, applicationId: string): readonly string[] {
   const states = openStateDirectory(directory, applicationId);
   try {

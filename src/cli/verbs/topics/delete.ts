@@ -26,7 +26,7 @@ export const command = verb({
       : given.words;
     if (words.length === 0) return showChanges(call, []);
     const chosen = new Set(chooseNames("topic", words, names));
-    // A star is not for those that the cluster itself needs; who names one gets it.
+    // Patterns never match internal topics. They must be named exactly.
     const doomed = topics
       .filter(({ name, isInternal }) => chosen.has(name) && (!isInternal || words.includes(name)))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -40,7 +40,7 @@ export const command = verb({
       doomed.map(({ name }) => name),
       { told: (count) => progress(`${count} of ${doomed.length} topics`) },
     );
-    // In whichever order the brokers answer.
+    // Brokers return results in any order.
     return showChanges(
       call,
       deleted.toSorted((a, b) => (a.topic < b.topic ? -1 : 1)),

@@ -101,9 +101,9 @@ async function settingsOf(
 }
 
 type Ends = {
-  /** By `earliest` or `latest`, topic and partition; those that are not known are missing. */
+  /** Offsets keyed by "earliest|latest TOPIC PARTITION". Unknown offsets are absent. */
   readonly ends: ReadonlyMap<string, number>;
-  /** Why they are. */
+  /** Reasons for the absent offsets. */
   readonly errors: ReadonlySet<string>;
 };
 

@@ -57,7 +57,7 @@ export const command = verb({
   },
 });
 
-/** A second export beside the first, or beside a half one, would be read as more records of the same topic. */
+/** Requires an empty directory: files of an earlier export would be imported as extra records. */
 function makeEmpty(own: string): void {
   let names: readonly string[];
   try {
@@ -86,7 +86,9 @@ async function describe(requests: AdminRequests, name: string): Promise<TopicFil
   };
 }
 
-/** As they come; a partition is asked again when its last batches are in their file. */
+/**
+ * Streams batches to disk. A partition is fetched again only after its last batches are written.
+ */
 async function copyBatches(
   { cluster }: AdminRequests,
   places: readonly Assignment[],
@@ -125,7 +127,7 @@ async function copyBatches(
       try {
         return take(fetched);
       } catch (error) {
-        // A disk that is full, say.
+        // A full disk, for example.
         reject(error instanceof ClientError ? error : new Complaint((error as Error).message));
         return undefined;
       }

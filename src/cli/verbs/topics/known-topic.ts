@@ -1,5 +1,3 @@
-// A topic as another one is to be made like it: its partitions, and the settings that somebody has given it.
-
 import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
@@ -8,6 +6,7 @@ import { Complaint } from "../../frame/exit-codes.ts";
 
 export type KnownTopic = DescribedTopic & { readonly configs: Readonly<Record<string, string>> };
 
+/** Describes a source topic, including the settings that were set on it. */
 export async function knownTopic(requests: AdminRequests, name: string): Promise<KnownTopic> {
   const [[found], [described]] = await Promise.all([
     describeTopics(requests, [name]),

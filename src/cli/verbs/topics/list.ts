@@ -25,7 +25,7 @@ export const command = verb({
   },
   examples: ["topics list", "topics list 'orders-*' --format json"],
   async run({ given, show, requests }) {
-    // As the broker answers: for tens of thousands of topics each further form of them takes its time.
+    // Use the raw response: converting it is slow with tens of thousands of topics.
     const { topics } = await (await requests()).metadata(null);
     const isWanted = patternOf(given.words);
     const [showsInternal, onlyLacking] = [given.has("--internal"), given.has("--unhealthy")];

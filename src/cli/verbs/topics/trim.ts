@@ -56,7 +56,7 @@ export const command = verb({
       const [begin, end] = [begins[i]!, ends[i]!];
       const error = begin.error ?? end.error;
       if (error !== null) throw new Complaint(error.message);
-      // No record is that young: then all are older.
+      // No offset for that time means that every record is older.
       const byTime = (found[i]?.offset ?? -1) < 0 ? end.offset : found[i]!.offset;
       const wanted = "offset" in at ? at.offset : byTime;
       const offset = Math.min(Math.max(wanted, begin.offset), end.offset);
