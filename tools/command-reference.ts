@@ -2,7 +2,7 @@
 
 import type { Load } from "../src/cli/nouns.ts";
 import { nouns, singles } from "../src/cli/nouns.ts";
-import { exitCodes } from "../src/cli/frame/exit-codes.ts";
+import { exitCodes } from "../src/cli/frame/errors.ts";
 import {
   clusterOptions,
   formatOption,
@@ -17,43 +17,52 @@ import { fieldOf } from "../src/cli/frame/verb.ts";
 const cell = (text: string): string => text.replaceAll("|", "\\|").replaceAll("*", "\\*");
 
 function optionLines(options: Readonly<Record<string, OptionSpec>>): string {
-  const rows = Object.entries(options).map(([name, { what, value, among, isMany }]) => {
+  const rows = Object.entries(options).map(([name, { description, value, among, isMany }]) => {
     const typed = value === undefined ? name : `${name} ${value}`;
     const only = among === undefined ? "" : `: ${among.join(", ")}`;
-    return `| \`${typed.replaceAll("|", "\\|")}\` | ${cell(what + only)}${isMany === true ? "; many times" : ""} |`;
+    return `| \`${typed.replaceAll("|", "\\|")}\` | ${cell(description + only)}${isMany === true ? "; many times" : ""} |`;
   });
   return rows.length === 0 ? "" : `\n| option | |\n| --- | --- |\n${rows.join("\n")}\n`;
 }
 
 function fieldsText(fields: Fields): string {
   const texts = Object.entries(fields).map(([name, field]) => {
-    const { what, of } = fieldOf(field);
+    const { description, of } = fieldOf(field);
     const inner = of === undefined ? "" : ` (each: ${fieldsText(of)})`;
-    return `\`${name}\` ${cell(what)}${inner}`;
+    return `\`${name}\` ${cell(description)}${inner}`;
   });
   return texts.join(" · ");
 }
 
-function asksText(asksFirst: true | string): string {
-  return asksFirst === true
+function asksText(confirms: true | string): string {
+  return confirms === true
     ? " Asks first, or needs `--yes`."
-    : ` With \`${asksFirst}\` it asks first, or needs \`--yes\`.`;
+    : ` With \`${confirms}\` it asks first, or needs \`--yes\`.`;
 }
 
 function commandText(called: string, command: Verb): string {
-  const { what, takes = "", options = {}, gives, isOne, asksFirst, more, examples = [] } = command;
-  const gifts =
+  const {
+    description,
+    takes = "",
+    options = {},
+    gives,
+    isOne,
+    confirms,
+    details,
+    examples = [],
+  } = command;
+  const output =
     gives === undefined
       ? ""
       : `\nGives ${isOne === true ? "one" : "a list"} of ${fieldsText(gives)}.\n`;
-  const asks = asksFirst === undefined ? "" : asksText(asksFirst);
+  const asks = confirms === undefined ? "" : asksText(confirms);
   const lines = examples.map((each) => `gofka ${each}\n`).join("");
   return [
     `#### \`${`${called} ${takes}`.trim()}\`\n`,
-    `${what.charAt(0).toUpperCase()}${cell(what.slice(1))}.${asks}\n`,
-    more === undefined || more.includes("\n  ") ? "" : `${cell(more.trim())}\n`,
+    `${description.charAt(0).toUpperCase()}${cell(description.slice(1))}.${asks}\n`,
+    details === undefined || details.includes("\n  ") ? "" : `${cell(details.trim())}\n`,
     optionLines(options).trimStart(),
-    gifts.trimStart(),
+    output.trimStart(),
     lines === "" ? "" : `\`\`\`sh\n${lines}\`\`\`\n`,
   ]
     .filter((part) => part !== "")
@@ -65,8 +74,10 @@ async function allCommands(): Promise<string> {
   const add = async (called: string, load: Load): Promise<void> => {
     parts.push(commandText(called, (await load()).command));
   };
-  for (const [noun, { what, verbs }] of Object.entries(nouns)) {
-    parts.push(`### gofka ${noun}\n\n${what.charAt(0).toUpperCase()}${what.slice(1)}.\n`);
+  for (const [noun, { description, verbs }] of Object.entries(nouns)) {
+    parts.push(
+      `### gofka ${noun}\n\n${description.charAt(0).toUpperCase()}${description.slice(1)}.\n`,
+    );
     for (const [verb, load] of Object.entries(verbs)) await add(`gofka ${noun} ${verb}`, load);
   }
   parts.push("### Commands of one word\n");
@@ -81,17 +92,17 @@ function commonOptions(): string {
     ...yesOption,
   };
   const rows = Object.entries(options).map(([name, spec]) => {
-    const { what, among } = spec;
+    const { description, among } = spec;
     const variable = variables[name];
     const only = among === undefined ? "" : `: ${among.join(", ")}`;
     const typed = optionText(name, spec);
-    return `| \`${typed}\` | ${variable === undefined ? "" : `\`${variable}\``} | ${cell(what + only)} |`;
+    return `| \`${typed}\` | ${variable === undefined ? "" : `\`${variable}\``} | ${cell(description + only)} |`;
   });
   return `| option | variable | |\n| --- | --- | --- |\n${rows.join("\n")}`;
 }
 
 function exitCodeTable(): string {
-  const rows = exitCodes.map(([code, what]) => `| ${code} | ${what} |`);
+  const rows = exitCodes.map(([code, description]) => `| ${code} | ${description} |`);
   return `| code | |\n| --- | --- |\n${rows.join("\n")}`;
 }
 

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodePlan } from "../../src/cli/cluster/plan.ts";
-import { viewQuorum } from "../../src/cli/cluster/quorum-view.ts";
+import { viewQuorum } from "../../src/cli/cluster/cluster-view.ts";
 import type { Broker } from "../broker.ts";
 import { freePort } from "../broker.ts";
 import { startGofka } from "../gofka.ts";

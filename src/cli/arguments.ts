@@ -1,7 +1,16 @@
 // Parses the arguments of `gofka start`, `gofka --help` and `gofka --version`.
 
 import type { OptionKinds, ReadWord, ShownLogLevel } from "./options.ts";
-import { logLevels, readWords, settingOf, wholeNumber } from "./options.ts";
+import {
+  logLevels,
+  notOneOf,
+  parseInteger,
+  parsePair,
+  PORT_MAX,
+  readWords,
+  wantsHelp,
+  WORKERS_MAX,
+} from "./options.ts";
 
 export type StartArguments = {
   readonly command: "start";
@@ -54,11 +63,9 @@ gofka cluster runs several nodes on this machine: gofka cluster --help
 gofka wire turns bytes of Kafka's protocol into JSON and back: gofka wire --help
 `;
 
-const WORKERS_MAX = 256;
-
 export function parseArguments(words: readonly string[]): Arguments {
   const [command, ...rest] = words;
-  if (words.includes("--help") || words.includes("-h")) return { command: "help" };
+  if (wantsHelp(words)) return { command: "help" };
   if (words.includes("--version")) return { command: "version" };
   if (command === undefined || command === "help") return { command: "help" };
   if (command === "version" || command === "-v") return { command: "version" };
@@ -125,26 +132,24 @@ function withWord(start: StartArguments, { name, value }: ReadWord): StartArgume
 function withValue(start: StartArguments, name: string, value: string): StartArguments | string {
   switch (name) {
     case "--port": {
-      const port = wholeNumber(value, 65_535);
-      return port === null ? `--port takes 0 to 65535, not "${value}"` : { ...start, port };
+      const port = parseInteger(name, value, { max: PORT_MAX });
+      return typeof port === "string" ? port : { ...start, port };
     }
     case "--workers": {
-      const workers = wholeNumber(value, WORKERS_MAX);
-      return workers === null
-        ? `--workers takes 0 to ${WORKERS_MAX}, not "${value}"`
-        : { ...start, workers };
+      const workers = parseInteger(name, value, { max: WORKERS_MAX });
+      return typeof workers === "string" ? workers : { ...start, workers };
     }
     case "--log-level": {
       const logLevel = logLevels.find((level) => level === value);
       if (logLevel !== undefined) return { ...start, logLevel };
-      return `--log-level takes ${logLevels.join(", ")}, not "${value}"`;
+      return notOneOf(name, logLevels, value);
     }
     case "--data-dir":
       return value === ""
         ? "--data-dir needs the path of a directory"
         : { ...start, dataDirectory: value };
     default: {
-      const setting = settingOf(value);
+      const setting = parsePair("--set", value);
       if (typeof setting === "string") return setting;
       return { ...start, settings: [...start.settings, setting] };
     }

@@ -12,10 +12,10 @@ import type { WorkerPool } from "../runtime/threads/worker-pool.ts";
 import { giveMemoryBackAfterStart } from "../runtime/threads/memory-after-start.ts";
 import type { Arguments, StartArguments } from "./arguments.ts";
 import { usage } from "./arguments.ts";
-import { Ending } from "./ending.ts";
-import type { StartSettings } from "./start-settings.ts";
-import { startSettings } from "./start-settings.ts";
-import { defaultWorkers } from "./threads-ahead.ts";
+import { Shutdown } from "./signals.ts";
+import type { StartSettings } from "./settings/start-settings.ts";
+import { startSettings } from "./settings/start-settings.ts";
+import { defaultWorkers } from "./begin.ts";
 
 /** Cap on error lines. A file that isn't a settings file would produce one per line. */
 const LINES_MAX = 20;
@@ -33,27 +33,27 @@ export async function runCommand(parsed: Arguments, ahead?: WorkerPool): Promise
       process.stdout.write(`gofka ${version()}\n`);
       return 0;
     case "invalid":
-      return complain([parsed.problem]);
+      return reportError([parsed.problem]);
     case "start":
       return await start(parsed, ahead);
   }
 }
 
-async function start(given: StartArguments, ahead?: WorkerPool): Promise<number> {
-  const found = startSettings(given, process.env);
-  if (given.check !== null) return await check(given, found);
+async function start(args: StartArguments, ahead?: WorkerPool): Promise<number> {
+  const found = startSettings(args, process.env);
+  if (args.check !== null) return await check(args, found);
   const { resolved } = found;
   if ("problems" in resolved) {
     await ahead?.end();
-    return complain(resolved.problems);
+    return reportError(resolved.problems);
   }
   const { settings: config, warnings } = resolved;
-  complain(warnings.map((line) => `warning: ${line}`));
-  const ended = new Ending(STOP_WITHIN_MS);
-  if (!given.untilStdinCloses) return await run(given, config, ended, ahead);
-  ended.withStdin();
+  reportError(warnings.map((line) => `warning: ${line}`));
+  const shutdown = new Shutdown(STOP_WITHIN_MS);
+  if (!args.untilStdinCloses) return await run(args, config, shutdown, ahead);
+  shutdown.withStdin();
   try {
-    return await run(given, config, ended, ahead);
+    return await run(args, config, shutdown, ahead);
   } finally {
     // An open stdin would keep the process alive.
     process.stdin.destroy();
@@ -61,43 +61,43 @@ async function start(given: StartArguments, ahead?: WorkerPool): Promise<number>
 }
 
 /** Loads the checks on demand to keep a normal start fast. */
-async function check(given: StartArguments, found: StartSettings): Promise<number> {
+async function check(args: StartArguments, found: StartSettings): Promise<number> {
   const { checkStart } = await import("./check/command.ts");
-  const { text, problems } = await checkStart(given, found);
+  const { text, problems } = await checkStart(args, found);
   process.stdout.write(text);
-  return problems.length === 0 ? 0 : complain(problems);
+  return problems.length === 0 ? 0 : reportError(problems);
 }
 
 async function run(
-  given: StartArguments,
+  args: StartArguments,
   config: BrokerSettings,
-  ended: Ending,
+  shutdown: Shutdown,
   ahead?: WorkerPool,
 ): Promise<number> {
   let node: RunningNode;
-  const workers = given.workers ?? defaultWorkers();
+  const workers = args.workers ?? defaultWorkers();
   try {
     node = await startNode({
       config,
       workers,
       inMemory: false,
-      log: { level: given.logLevel },
+      log: { level: args.logLevel },
       ahead,
-      cancel: ended.beforeReady,
-      onFailed: () => ended.failed(),
+      cancel: shutdown.beforeReady,
+      onFailed: () => shutdown.failed(),
     });
   } catch (error) {
-    if (ended.beforeReady.aborted) return 0;
-    if (error instanceof StartRefused) return complain(error.message.split("\n"));
+    if (shutdown.beforeReady.aborted) return 0;
+    if (error instanceof StartRefused) return reportError(error.message.split("\n"));
     throw error;
   }
-  ended.ready();
+  shutdown.ready();
   giveMemoryBackAfterStart();
   const address = bootstrapAddress(node.address);
   process.stdout.write(`Gofka ${version()} ready at ${address}${await quorumOf(node, config)}\n`);
   if (isatty(2)) process.stderr.write(hint(address, config.logDirectory));
   // The cause of a failure has already been logged.
-  if ((await ended.heard) === "failed") return 1;
+  if ((await shutdown.requested) === "failed") return 1;
   await node.stop(STOP_WITHIN_MS);
   return 0;
 }
@@ -113,7 +113,7 @@ async function quorumOf(node: RunningNode, { nodeId, quorum }: BrokerSettings): 
   return ` (node ${nodeId} ${votes ? "of" : "with"} ${voters.length} voters; ${leader})`;
 }
 
-function complain(lines: readonly string[]): number {
+function reportError(lines: readonly string[]): number {
   for (const line of lines.slice(0, LINES_MAX)) process.stderr.write(`gofka: ${line}\n`);
   if (lines.length > LINES_MAX) {
     process.stderr.write(`gofka: and ${lines.length - LINES_MAX} more problems of this kind\n`);

@@ -5,7 +5,7 @@ import { createLog } from "../runtime/threads/log.ts";
 import type { RunningNode } from "../start/start-node.ts";
 import { StartRefused } from "../base/start-refused.ts";
 import { startNode } from "../start/start-node.ts";
-import { gather, resolveSettings } from "./given-settings.ts";
+import { gather, resolveSettings } from "./settings/resolve.ts";
 import { settingsOf } from "./program-options.ts";
 
 export type EmbeddedOptions = {
@@ -31,15 +31,17 @@ const memoryDefaults = [
 
 export async function startEmbedded(options: EmbeddedOptions): Promise<RunningNode> {
   const { workers, port, dataDir, logLevel, onFailed } = options;
-  const given = settingsOf(options.config).map(([key, value]) => {
+  const supplied = settingsOf(options.config).map(([key, value]) => {
     return { key, value, from: "config", isNamed: false };
   });
-  let gathered = gather([given], process.env);
+  let gathered = gather([supplied], process.env);
   const inMemory =
-    dataDir === undefined && !gathered.held.has("log.dirs") && !gathered.held.has("log.dir");
-  if (inMemory) gathered = gather([memoryDefaults, given], process.env);
+    dataDir === undefined &&
+    !gathered.effective.has("log.dirs") &&
+    !gathered.effective.has("log.dir");
+  if (inMemory) gathered = gather([memoryDefaults, supplied], process.env);
   const resolved = resolveSettings(gathered, {
-    port: port ?? (gathered.held.has("listeners") ? null : 0),
+    port: port ?? (gathered.effective.has("listeners") ? null : 0),
     dataDirectory: inMemory ? MEMORY_DIRECTORY : (dataDir ?? null),
   });
   if ("problems" in resolved) {

@@ -8,7 +8,7 @@ export type VerbFile = { readonly command: Verb };
 export type Load = () => Promise<VerbFile>;
 
 export type Noun = {
-  readonly what: string;
+  readonly description: string;
   readonly verbs: Readonly<Record<string, Load>>;
   /** Subcommands that have their own parser and help page. */
   readonly own?: {
@@ -19,7 +19,7 @@ export type Noun = {
 
 export const nouns: Readonly<Record<string, Noun>> = {
   topics: {
-    what: "topics, their partitions and settings",
+    description: "topics, their partitions and settings",
     verbs: {
       list: () => import("./verbs/topics/list.ts"),
       describe: () => import("./verbs/topics/describe.ts"),
@@ -34,7 +34,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   groups: {
-    what: "groups of consumers: how far they are, and why they stand still",
+    description: "groups of consumers: how far they are, and why they stand still",
     verbs: {
       list: () => import("./verbs/groups/list.ts"),
       describe: () => import("./verbs/groups/describe.ts"),
@@ -45,7 +45,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   streams: {
-    what: "applications of streams: how far they are, and how they begin anew",
+    description: "applications of streams: how far they are, and how they begin anew",
     verbs: {
       list: () => import("./verbs/streams/list.ts"),
       describe: () => import("./verbs/streams/describe.ts"),
@@ -53,7 +53,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   cluster: {
-    what: "the cluster as a whole, or one of several nodes on this machine",
+    description: "the cluster as a whole, or one of several nodes on this machine",
     verbs: {
       info: () => import("./verbs/cluster/info.ts"),
       health: () => import("./verbs/cluster/health.ts"),
@@ -73,7 +73,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   partitions: {
-    what: "who leads them, and where their replicas are",
+    description: "who leads them, and where their replicas are",
     verbs: {
       leaders: () => import("./verbs/partitions/leaders.ts"),
       elect: () => import("./verbs/partitions/elect.ts"),
@@ -82,7 +82,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   transactions: {
-    what: "transactions, and those that hang",
+    description: "transactions, and those that hang",
     verbs: {
       list: () => import("./verbs/transactions/list.ts"),
       describe: () => import("./verbs/transactions/describe.ts"),
@@ -91,7 +91,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   acls: {
-    what: "who may do what",
+    description: "who may do what",
     verbs: {
       list: () => import("./verbs/acls/list.ts"),
       create: () => import("./verbs/acls/create.ts"),
@@ -99,7 +99,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   users: {
-    what: "who can log in by SCRAM",
+    description: "who can log in by SCRAM",
     verbs: {
       list: () => import("./verbs/users/list.ts"),
       set: () => import("./verbs/users/set.ts"),
@@ -107,14 +107,14 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   quotas: {
-    what: "how much somebody may send, fetch or ask",
+    description: "how much somebody may send, fetch or ask",
     verbs: {
       list: () => import("./verbs/quotas/list.ts"),
       set: () => import("./verbs/quotas/set.ts"),
     },
   },
   bench: {
-    what: "how fast a cluster is, in the words of Kafka's own tools",
+    description: "how fast a cluster is, in the words of Kafka's own tools",
     verbs: {
       produce: () => import("./verbs/bench/produce.ts"),
       consume: () => import("./verbs/bench/consume.ts"),
@@ -122,7 +122,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   dump: {
-    what: "what is in the files of a data directory",
+    description: "what is in the files of a data directory",
     verbs: {
       batches: () => import("./verbs/dump/batches.ts"),
       records: () => import("./verbs/dump/records.ts"),
@@ -139,24 +139,26 @@ export function withVerbJoined(words: readonly string[]): readonly string[] {
 }
 
 /** Commands without subcommands. */
-export const singles: Readonly<Record<string, { readonly what: string; readonly load: Load }>> = {
-  consume: { what: "shows the records of topics", load: () => import("./verbs/consume.ts") },
-  dev: { what: "starts a node for a developer's day", load: () => import("./verbs/dev.ts") },
+export const singles: Readonly<
+  Record<string, { readonly description: string; readonly load: Load }>
+> = {
+  consume: { description: "shows the records of topics", load: () => import("./verbs/consume.ts") },
+  dev: { description: "starts a node for a developer's day", load: () => import("./verbs/dev.ts") },
   doctor: {
-    what: "finds out why clients cannot reach a cluster, and which line to change",
+    description: "finds out why clients cannot reach a cluster, and which line to change",
     load: () => import("./verbs/doctor.ts"),
   },
   history: {
-    what: "tells what changed in a cluster, when and why",
+    description: "tells what changed in a cluster, when and why",
     load: () => import("./verbs/history.ts"),
   },
-  produce: { what: "writes records to a topic", load: () => import("./verbs/produce.ts") },
+  produce: { description: "writes records to a topic", load: () => import("./verbs/produce.ts") },
   "log-dirs": {
-    what: "what lies in the directories of brokers, and how much room is left",
+    description: "what lies in the directories of brokers, and how much room is left",
     load: () => import("./verbs/log-dirs.ts"),
   },
   completion: {
-    what: "lets a shell complete what is typed behind gofka",
+    description: "lets a shell complete what is typed behind gofka",
     load: () => import("./verbs/completion.ts"),
   },
 };

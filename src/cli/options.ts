@@ -36,12 +36,12 @@ export function readWords(
     const equals = word.indexOf("=");
     const typed = equals < 0 ? word : word.slice(0, equals);
     const name = nameOf(typed, kinds);
-    const given = equals < 0 ? null : word.slice(equals + 1);
+    const raw = equals < 0 ? null : word.slice(equals + 1);
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
     if (kind === undefined) return unknownOption(name, Object.keys(kinds), help);
-    if (kind === "flag" && given !== null) return `${name} takes no value`;
-    if (kind !== "value" || given !== null) {
-      read.push({ name, value: given });
+    if (kind === "flag" && raw !== null) return `${name} takes no value`;
+    if (kind !== "value" || raw !== null) {
+      read.push({ name, value: raw });
       continue;
     }
     const next = words[++at];
@@ -67,13 +67,37 @@ function unknownOption(name: string, known: readonly string[], help: string): st
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;
 export type ShownLogLevel = (typeof logLevels)[number];
 
-export function wholeNumber(text: string, max: number): number | null {
-  return /^\d{1,6}$/.test(text) && Number(text) <= max ? Number(text) : null;
+export const WORKERS_MAX = 256;
+export const PORT_MAX = 65_535;
+
+export function wantsHelp(words: readonly string[]): boolean {
+  return words.includes("--help") || words.includes("-h");
+}
+
+export type Range = { readonly min?: number; readonly max?: number };
+
+/** Parses an integer, or returns an error message. `name` is the option or argument that has it. */
+export function parseInteger(
+  name: string,
+  text: string,
+  { min = 0, max = Number.MAX_SAFE_INTEGER }: Range = {},
+): number | string {
+  const number = /^-?\d{1,16}$/.test(text) ? Number(text) : NaN;
+  if (number >= min && number <= max) return number;
+  const range = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`;
+  return `${name} must be an integer ${range}, got "${text}"`;
 }
 
 /** Parses `KEY=VALUE`, or returns an error message. */
-export function settingOf(text: string): readonly [key: string, value: string] | string {
+export function parsePair(
+  name: string,
+  text: string,
+): readonly [key: string, value: string] | string {
   const equals = text.indexOf("=");
-  if (equals < 1) return `--set takes KEY=VALUE, not "${text}"`;
+  if (equals < 1) return `${name} must be KEY=VALUE, got "${text}"`;
   return [text.slice(0, equals).trim(), text.slice(equals + 1).trim()];
+}
+
+export function notOneOf(name: string, allowed: readonly string[], text: string): string {
+  return `${name} must be one of ${allowed.join(", ")}; got "${text}"`;
 }

@@ -5,13 +5,10 @@ import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 import { StartRefused } from "../base/start-refused.ts";
 import { judgeBrokerKey } from "../config/known-keys.ts";
 import { directorySlip } from "../config/value-slips.ts";
-import { logLevels } from "./options.ts";
+import { logLevels, PORT_MAX, WORKERS_MAX } from "./options.ts";
 
 /** Returns the requirement that a value violates, or undefined if it is valid. */
 type Rule = (value: unknown) => string | undefined;
-
-const WORKERS_MAX = 256;
-const PORT_MAX = 65_535;
 
 function wholeNumber(min: number, max: number): Rule {
   const wanted = `must be a whole number from ${min} to ${max}`;

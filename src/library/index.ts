@@ -140,7 +140,7 @@ export type {
   GofkaCluster,
   GofkaClusterNode,
 } from "../cli/cluster/running-cluster.ts";
-export type { MemberView, QuorumView } from "../cli/cluster/quorum-view.ts";
+export type { MemberView, QuorumView } from "../cli/cluster/cluster-view.ts";
 export { StartRefused } from "../base/start-refused.ts";
 export type { StartRefusedCode } from "../base/start-refused.ts";
 export type { GroupMember, GroupPartition, GroupReport } from "../actors/front-door/messages.ts";

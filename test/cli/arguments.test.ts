@@ -58,13 +58,13 @@ describe("arguments", () => {
 
   it("says what is wrong with what value", () => {
     assert.match(problem("serve"), /"serve"/);
-    assert.match(problem("start --port 65536"), /0 to 65535, not "65536"/);
-    assert.match(problem("start --port -1"), /not "-1"/);
-    assert.match(problem("start --workers many"), /not "many"/);
+    assert.match(problem("start --port 65536"), /0 to 65535, got "65536"/);
+    assert.match(problem("start --port -1"), /got "-1"/);
+    assert.match(problem("start --workers many"), /got "many"/);
     assert.match(problem("start --data-dir"), /needs a value/);
-    assert.match(problem("start --set novalue"), /KEY=VALUE, not "novalue"/);
+    assert.match(problem("start --set novalue"), /KEY=VALUE, got "novalue"/);
     assert.match(problem("start --colour red"), /no option --colour/);
-    assert.match(problem("start --log-level loud"), /takes trace, .*, silent, not "loud"/);
+    assert.match(problem("start --log-level loud"), /must be one of trace, .*, silent; got "loud"/);
     assert.match(problem("start a b"), /takes one settings file, and "b" is a second one/);
   });
 });

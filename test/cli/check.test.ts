@@ -13,7 +13,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 type Checked = {
   readonly code: number | null;
   readonly out: string;
-  readonly complaints: string[];
+  readonly errors: string[];
 };
 
 async function check(
@@ -23,8 +23,8 @@ async function check(
 ): Promise<Checked> {
   const program = runGofka(t, ["start", ...words], options);
   const { code } = await program.ended();
-  const complaints = program.stderr.split("\n").filter((line) => line !== "");
-  return { code, out: program.stdout, complaints };
+  const errors = program.stderr.split("\n").filter((line) => line !== "");
+  return { code, out: program.stdout, errors };
 }
 
 /** The line of a setting, with single blanks. */
@@ -46,8 +46,8 @@ describe("gofka start --check", () => {
     );
     const env = { PASSWORD: "hunter2", DATA_DIR: data, KAFKA_NODE_ID: "4" };
     const words = [file, "--check", "--env-settings", "--set", "broker.rack=a"];
-    const { code, out, complaints } = await check(t, words, { env });
-    assert.deepEqual({ code, complaints }, { code: 0, complaints: [] }, out);
+    const { code, out, errors } = await check(t, words, { env });
+    assert.deepEqual({ code, errors }, { code: 0, errors: [] }, out);
     assert.equal(rowOf(out, "num.partitions"), `num.partitions 7 ${file}: line 1`);
     assert.equal(rowOf(out, "node.id"), "node.id 4 KAFKA_NODE_ID");
     assert.equal(rowOf(out, "broker.rack"), "broker.rack a --set");
@@ -84,7 +84,7 @@ describe("gofka start --check", () => {
     const words = ["--check", "--port", port, "--data-dir", data];
     const busy = await check(t, words);
     assert.equal(busy.code, 1);
-    assert.deepEqual(busy.complaints, [
+    assert.deepEqual(busy.errors, [
       `gofka: the data directory ${data} is in use by process ${running.pid}`,
       `gofka: cannot listen on 127.0.0.1:${port}: it is in use; stop what listens there, or choose another port`,
     ]);
@@ -95,7 +95,7 @@ describe("gofka start --check", () => {
     assert.equal((await check(t, words)).code, 0);
     const other = await check(t, [...words, "--set", "node.id=5"]);
     assert.equal(other.code, 1);
-    assert.match(other.complaints.join("\n"), /belongs to node 1, but this node is 5/);
+    assert.match(other.errors.join("\n"), /belongs to node 1, but this node is 5/);
     assert.deepEqual(readdirSync(data), before);
   });
 
@@ -118,8 +118,8 @@ describe("gofka start --check", () => {
       "ssl.truststore.location": trusted,
     };
     const words = Object.entries(settings).flatMap(([key, value]) => ["--set", `${key}=${value}`]);
-    const { code, complaints } = await check(t, ["--check", ...words]);
-    assert.deepEqual({ code, complaints }, { code: 0, complaints: [] });
+    const { code, errors } = await check(t, ["--check", ...words]);
+    assert.deepEqual({ code, errors }, { code: 0, errors: [] });
     const missing = await check(t, [
       "--check",
       ...words,
@@ -128,7 +128,7 @@ describe("gofka start --check", () => {
     ]);
     assert.equal(missing.code, 1);
     assert.match(
-      missing.complaints.join("\n"),
+      missing.errors.join("\n"),
       /TLS of the controller's listener: ENOENT: .*none\.pem/,
     );
   });
@@ -151,12 +151,12 @@ describe("gofka start --check", () => {
       /is not a Kafka data directory/,
     ],
   ];
-  for (const [what, words, complaint] of wrong) {
+  for (const [what, words, message] of wrong) {
     it(`names ${what} that will not do`, async (t) => {
-      const { code, complaints } = await check(t, ["--check", "--port", "0", ...words]);
+      const { code, errors } = await check(t, ["--check", "--port", "0", ...words]);
       assert.equal(code, 1);
-      assert.equal(complaints.length, 1, complaints.join("\n"));
-      assert.match(complaints[0]!, complaint);
+      assert.equal(errors.length, 1, errors.join("\n"));
+      assert.match(errors[0]!, message);
     });
   }
 });

@@ -6,17 +6,17 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
-import { gather, resolveSettings } from "../../src/cli/given-settings.ts";
+import { gather, resolveSettings } from "../../src/cli/settings/resolve.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const PACKAGE = "org.apache.kafka.common.config.provider.";
 const environment = { DATA: "/data/x", LIST: "/a,/b", SECRET: "hunter2" };
 
 function rackWith(rack: string, settings: Record<string, string>): string | readonly string[] {
-  const given = Object.entries({ ...settings, "broker.rack": rack }).map(([key, value]) => {
+  const supplied = Object.entries({ ...settings, "broker.rack": rack }).map(([key, value]) => {
     return { key, value, from: "--set", isNamed: false };
   });
-  const resolved = resolveSettings(gather([given], environment), {
+  const resolved = resolveSettings(gather([supplied], environment), {
     port: null,
     dataDirectory: "/d",
   });

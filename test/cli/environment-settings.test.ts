@@ -1,13 +1,12 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import { parseArguments } from "../../src/cli/arguments.ts";
-import { settingOf } from "../../src/cli/environment-settings.ts";
-import { startSettings } from "../../src/cli/start-settings.ts";
+import { settingForVariable, startSettings } from "../../src/cli/settings/start-settings.ts";
 
 function started(environment: Record<string, string>, ...words: string[]) {
-  const given = parseArguments(["start", ...words]);
-  assert.ok(given.command === "start");
-  return startSettings(given, environment).resolved;
+  const args = parseArguments(["start", ...words]);
+  assert.ok(args.command === "start");
+  return startSettings(args, environment).resolved;
 }
 
 describe("settings in the environment", () => {
@@ -23,7 +22,7 @@ describe("settings in the environment", () => {
     ["KAFKA_HEAP_OPTS", undefined],
     ["NUM_PARTITIONS", undefined],
   ] as const) {
-    it(`${variable} is ${key ?? "none"}`, () => assert.equal(settingOf(variable), key));
+    it(`${variable} is ${key ?? "none"}`, () => assert.equal(settingForVariable(variable), key));
   }
 
   it("take the id of a cluster that most Compose files have", () => {

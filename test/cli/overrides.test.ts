@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { withOverrides } from "../../src/cli/overrides.ts";
+import { withOverrides } from "../../src/cli/settings/resolve.ts";
 
 const nothing = { port: null, dataDirectory: null };
 

@@ -61,13 +61,16 @@ describe("gofka secure", () => {
       join(scratch, "data"),
     ]);
     const address = await node.ready();
-    const given = JSON.parse(readFileSync(join(folder, "client-python.json"), "utf8")) as Record<
+    const supplied = JSON.parse(readFileSync(join(folder, "client-python.json"), "utf8")) as Record<
       string,
       string
     >;
-    const password = given["sasl_plain_password"]!;
+    const password = supplied["sasl_plain_password"]!;
     assert.ok(!readFileSync(settings, "utf8").includes(password), "the node is told the password");
-    const tls = { authorities: { file: given["ssl_cafile"]!, password: null }, checksHost: true };
+    const tls = {
+      authorities: { file: supplied["ssl_cafile"]!, password: null },
+      checksHost: true,
+    };
     const as = (secret: string): TestClient => {
       const credentials: Credentials = {
         mechanism: "SCRAM-SHA-512",

@@ -7,16 +7,16 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { TestContext } from "node:test";
 import { parseArguments } from "../../src/cli/arguments.ts";
-import { startSettings } from "../../src/cli/start-settings.ts";
+import { startSettings } from "../../src/cli/settings/start-settings.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 /** What a start comes to with a file of these bytes; the file's name is left out of the lines. */
 function started(t: TestContext, content: string | Uint8Array, ...words: string[]) {
   const path = join(scratchDirectory(t), "server.properties");
   writeFileSync(path, content);
-  const given = parseArguments(["start", path, ...words]);
-  assert.ok(given.command === "start");
-  const { resolved } = startSettings(given, {});
+  const args = parseArguments(["start", path, ...words]);
+  assert.ok(args.command === "start");
+  const { resolved } = startSettings(args, {});
   const bare = (lines: readonly string[]) => lines.map((line) => line.replace(`${path}: `, ""));
   if ("problems" in resolved) return { problems: bare(resolved.problems) };
   const { logDirectories, numPartitions } = resolved.settings;

@@ -5,7 +5,7 @@ import { strict as assert } from "node:assert";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { describe, it } from "node:test";
-import type { QuorumView } from "../../src/cli/cluster/quorum-view.ts";
+import type { QuorumView } from "../../src/cli/cluster/cluster-view.ts";
 import type { GofkaCluster } from "../../src/library/index.ts";
 import { Gofka } from "../../src/library/index.ts";
 import { TestClient, until } from "../support/kafka-client.ts";

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CertificateWish, Identity } from "../../src/cli/secure/certificates.ts";
+import type { CertificateOptions, Identity } from "../../src/cli/secure/certificates.ts";
 import { keyPem, makeIdentity } from "../../src/cli/secure/certificates.ts";
 import type { TlsDialOptions } from "../../protocol/src/base/tls-settings.ts";
 
@@ -23,7 +23,7 @@ export class Authority {
   /** The path of a file with key and certificate for `CN=name`. */
   sign(
     name: string,
-    wish: Partial<CertificateWish> = {},
+    wish: Partial<CertificateOptions> = {},
     file = `${name}.pem`,
     nowMs = Date.now(),
   ): string {

@@ -13,16 +13,16 @@ import type { Routine } from "../../runtime/routine.ts";
 import { holderOf, LOCK_FILE } from "../../storage/directory-lock/directory-lock.ts";
 import { lockHolderOf } from "../../storage/directory-lock/processes.ts";
 
-export type SeenDirectory = { readonly path: string; readonly isNew: boolean };
+export type CheckedDirectory = { readonly path: string; readonly isNew: boolean };
 
-export type SeenDirectories = {
-  readonly directories: readonly SeenDirectory[];
+export type DirectoryReport = {
+  readonly directories: readonly CheckedDirectory[];
   readonly problems: readonly string[];
   /** Problems with optional directories, which would be taken offline. */
   readonly warnings: readonly string[];
 };
 
-export function lookAtDirectories(settings: BrokerSettings): SeenDirectories {
+export function checkDirectories(settings: BrokerSettings): DirectoryReport {
   const { logDirectories, logDirectory, metadataLogDirectory } = settings;
   const all = [...new Set([...logDirectories, metadataLogDirectory])];
   const problems: string[] = [];
@@ -49,7 +49,7 @@ export function lookAtDirectories(settings: BrokerSettings): SeenDirectories {
     };
     const preparation = new Preparation(usable, metadataLogDirectory, out, () => "");
     try {
-      runOverLookedAt(preparation.run(identityOf(settings)));
+      runReadOnly(preparation.run(identityOf(settings)));
     } catch (error) {
       if (!(error instanceof FaultRaised)) throw error;
       problems.push(error.fault.detail);
@@ -84,17 +84,17 @@ function useProblem(path: string): Problem | undefined {
 
 // ---------------------------------------------------------------- read-only disk
 
-function runOverLookedAt<T>(routine: Routine<T>): T {
+function runReadOnly<T>(routine: Routine<T>): T {
   let step = routine.next();
   while (step.done !== true) {
     const effect = step.value;
-    step = routine.next(effect.effect === "disk" ? lookedAt(effect.request) : success(null));
+    step = routine.next(effect.effect === "disk" ? readOnlyResult(effect.request) : success(null));
   }
   return step.value;
 }
 
 /** Performs reads, and pretends that writes succeed. */
-function lookedAt({ operation, args }: DiskRequest): Outcome<unknown> {
+function readOnlyResult({ operation, args }: DiskRequest): Outcome<unknown> {
   try {
     if (operation === "list") return success(entriesOf(args.path));
     if (operation === "size") return success(fs.statSync(args.path).size);

@@ -1,8 +1,8 @@
 // Parses the arguments of the `gofka cluster` commands that manage local node processes.
 
 import type { OptionKinds } from "../options.ts";
-import { readWords, settingOf, wholeNumber } from "../options.ts";
-import { isNodeCount, NODES_MAX } from "./plan.ts";
+import { notOneOf, parseInteger, parsePair, readWords, WORKERS_MAX } from "../options.ts";
+import { NODES_MAX } from "./plan.ts";
 
 export const clusterCommands = [
   "start",
@@ -60,7 +60,6 @@ node does not run, no node leads the metadata, or a partition lacks a replica.
 `;
 
 export const DEFAULT_FOLDER = "./gofka-cluster";
-const WORKERS_MAX = 256;
 /** Leaves room for the ports of all nodes. */
 const PORT_MAX = 65_535 - 20;
 
@@ -83,7 +82,7 @@ export function parseClusterArguments(words: readonly string[]): ClusterArgument
   const [command, ...rest] = words;
   const known = clusterCommands.find((each) => each === command);
   if (known === undefined) {
-    return `gofka cluster takes ${clusterCommands.join(", ")}, not "${command ?? ""}"`;
+    return notOneOf("the command", clusterCommands, command ?? "");
   }
   const draft: Draft = {
     command: known,
@@ -98,61 +97,58 @@ export function parseClusterArguments(words: readonly string[]): ClusterArgument
   const read = readWords(rest, options, "gofka cluster --help");
   if (typeof read === "string") return read;
   for (const { name, value } of read) {
-    const problem = name === null ? takeNode(draft, value) : takeOption(draft, name, value ?? "");
+    const problem =
+      name === null ? takeArgument(draft, value) : takeOption(draft, name, value ?? "");
     if (problem !== undefined) return problem;
   }
-  if (known === "replicate" && draft.replicas === null) return replicasWanted("nothing");
+  if (known === "replicate" && draft.replicas === null) {
+    return "missing argument COUNT; usage: gofka cluster replicate COUNT";
+  }
   return draft;
 }
 
-function replicasWanted(given: string): string {
-  return `gofka cluster replicate takes how many replicas there are to be, 1 to ${NODES_MAX}, not ${given}`;
+const ranges = {
+  nodeId: { min: 1, max: NODES_MAX },
+  replicas: { min: 1, max: NODES_MAX },
+  nodes: { min: 1, max: NODES_MAX },
+  port: { max: PORT_MAX },
+  workers: { max: WORKERS_MAX },
+} as const;
+
+// Each of the following functions stores a value in the draft, or returns an error message.
+
+function takeArgument(draft: Draft, word: string): string | undefined {
+  const isCount = draft.command === "replicate";
+  const field = isCount ? "replicas" : "nodeId";
+  if (draft[field] !== null) {
+    return `unexpected argument "${word}"; usage: gofka cluster ${draft.command} ${isCount ? "COUNT" : "[N]"}`;
+  }
+  return takeInteger(draft, field, isCount ? "COUNT" : "the node ID", word);
 }
 
-function takeReplicas(draft: Draft, word: string): string | undefined {
-  const count = wholeNumber(word, NODES_MAX);
-  if (draft.replicas !== null || count === null || count === 0) return replicasWanted(`"${word}"`);
-  draft.replicas = count;
-  return undefined;
-}
-
-function takeNode(draft: Draft, word: string): string | undefined {
-  if (draft.command === "replicate") return takeReplicas(draft, word);
-  if (draft.nodeId !== null)
-    return `gofka cluster ${draft.command} takes one node, and "${word}" is a second one`;
-  const nodeId = wholeNumber(word, NODES_MAX);
-  if (nodeId === null || nodeId === 0)
-    return `the id of a node is a number from 1 to ${NODES_MAX}, not "${word}"`;
-  draft.nodeId = nodeId;
-  return undefined;
-}
-
-/** Returns an error message if the option is invalid. */
 function takeOption(draft: Draft, name: string, value: string): string | undefined {
   if (name === "--dir") {
     draft.folder = value;
-    return value === "" ? "--dir needs the path of a directory" : undefined;
+    return value === "" ? "--dir must not be empty" : undefined;
   }
-  if (draft.command !== "start")
-    return `gofka cluster ${draft.command} has no option ${name}; only start takes it`;
-  switch (name) {
-    case "--nodes":
-      draft.nodes = wholeNumber(value, NODES_MAX);
-      if (draft.nodes !== null && isNodeCount(draft.nodes)) return undefined;
-      return `--nodes takes 1 to ${NODES_MAX}, not "${value}"`;
-    case "--port":
-      draft.port = wholeNumber(value, PORT_MAX);
-      return draft.port === null ? `--port takes 0 to ${PORT_MAX}, not "${value}"` : undefined;
-    case "--workers":
-      draft.workers = wholeNumber(value, WORKERS_MAX);
-      return draft.workers === null
-        ? `--workers takes 0 to ${WORKERS_MAX}, not "${value}"`
-        : undefined;
-    default: {
-      const setting = settingOf(value);
-      if (typeof setting === "string") return setting;
-      draft.settings = { ...draft.settings, [setting[0]]: setting[1] };
-      return undefined;
-    }
-  }
+  if (draft.command !== "start") return `${name} only applies to gofka cluster start`;
+  if (name === "--nodes") return takeInteger(draft, "nodes", name, value);
+  if (name === "--port") return takeInteger(draft, "port", name, value);
+  if (name === "--workers") return takeInteger(draft, "workers", name, value);
+  const setting = parsePair(name, value);
+  if (typeof setting === "string") return setting;
+  draft.settings = { ...draft.settings, [setting[0]]: setting[1] };
+  return undefined;
+}
+
+function takeInteger(
+  draft: Draft,
+  field: keyof typeof ranges,
+  name: string,
+  text: string,
+): string | undefined {
+  const number = parseInteger(name, text, ranges[field]);
+  if (typeof number === "string") return number;
+  draft[field] = number;
+  return undefined;
 }

@@ -2,6 +2,7 @@
 // the nodes; whether each is running is looked up every time.
 
 import { StartRefused } from "../../base/start-refused.ts";
+import { wantsHelp } from "../options.ts";
 import type { ClusterArguments } from "./arguments.ts";
 import { clusterUsage, parseClusterArguments } from "./arguments.ts";
 import type { FoundProcess } from "./node-process.ts";
@@ -19,50 +20,53 @@ const SIGNALLED_WITHIN_MS = 5_000;
 const TAKEN_WITHIN_MS = 30_000;
 
 export async function runCluster(words: readonly string[]): Promise<number> {
-  if (words.length === 0 || words.includes("--help") || words.includes("-h")) {
+  if (words.length === 0 || wantsHelp(words)) {
     process.stdout.write(clusterUsage);
     return 0;
   }
-  const given = parseClusterArguments(words);
-  if (typeof given === "string") return complain(given);
+  const args = parseClusterArguments(words);
+  if (typeof args === "string") return reportError(args);
   try {
-    return await run(given);
+    return await run(args);
   } catch (error) {
-    if (error instanceof StartRefused) return complain(...error.message.split("\n"));
+    if (error instanceof StartRefused) return reportError(...error.message.split("\n"));
     throw error;
   }
 }
 
-async function run(given: ClusterArguments): Promise<number> {
-  const { folder } = given;
-  if (given.command === "start") return await start(given);
+async function run(args: ClusterArguments): Promise<number> {
+  const { folder } = args;
+  if (args.command === "start") return await start(args);
   const plan = readPlan(folder);
   if (plan === undefined) {
     throw new StartRefused(`there is no cluster in ${folder}; gofka cluster start makes one`);
   }
-  const nodes = meant(plan, given);
-  if (given.command === "status") return await showStatus(plan, nodes, folder);
-  if (given.command === "replicate") {
+  const nodes = selectedNodes(plan, args);
+  if (args.command === "status") return await showStatus(plan, nodes, folder);
+  if (args.command === "replicate") {
     const isRunning = ({ nodeId }: NodePlan) => findProcess(folder, nodeId).state === "running";
     const running = plan.nodes.filter(isRunning);
     if (running.length === 0) throw new StartRefused("no node runs; gofka cluster start does that");
-    return await replicate(running, given.replicas!, say);
+    return await replicate(running, args.replicas!, say);
   }
   const found = nodes.map((node) => ({ node, ...findProcess(folder, node.nodeId) }));
-  switch (given.command) {
+  switch (args.command) {
     case "stop":
       return await end(found, folder, ["SIGTERM", "SIGCONT"], "stopped");
     case "kill":
       return await end(found, folder, ["SIGKILL"], "killed");
     case "pause":
-      return await turn(found, folder, "SIGSTOP", "paused");
+      return await changeState(found, folder, "SIGSTOP", "paused");
     case "resume":
-      return await turn(found, folder, "SIGCONT", "running");
+      return await changeState(found, folder, "SIGCONT", "running");
   }
 }
 
 /** Returns the nodes that the command applies to. */
-function meant({ nodes }: ClusterPlan, { nodeId, folder }: ClusterArguments): readonly NodePlan[] {
+function selectedNodes(
+  { nodes }: ClusterPlan,
+  { nodeId, folder }: ClusterArguments,
+): readonly NodePlan[] {
   if (nodeId === null) return nodes;
   const node = nodes.find((each) => each.nodeId === nodeId);
   if (node !== undefined) return [node];
@@ -73,17 +77,17 @@ function meant({ nodes }: ClusterPlan, { nodeId, folder }: ClusterArguments): re
 
 // ------------------------------------------------------------------ start
 
-async function start(given: ClusterArguments): Promise<number> {
-  const { folder } = given;
+async function start(args: ClusterArguments): Promise<number> {
+  const { folder } = args;
   const known = readPlan(folder);
-  const plan = known ?? (await firstPlan(given));
-  refuseOtherPlan(plan, given);
-  const nodes = meant(plan, given);
+  const plan = known ?? (await firstPlan(args));
+  refuseOtherPlan(plan, args);
+  const nodes = selectedNodes(plan, args);
   if (known === undefined) writePlan(folder, plan);
   const isStopped = ({ nodeId }: NodePlan) => findProcess(folder, nodeId).state === "stopped";
   const toStart = nodes.filter(isStopped);
   if (toStart.length === 0) {
-    const who = given.nodeId === null ? "the cluster" : `node ${given.nodeId}`;
+    const who = args.nodeId === null ? "the cluster" : `node ${args.nodeId}`;
     throw new StartRefused(`${who} runs already; see gofka cluster status`);
   }
   const running = plan.nodes.filter((node) => !isStopped(node)).length + toStart.length;
@@ -127,8 +131,8 @@ async function startAll(
   for (const { child } of launched) child.unref();
 }
 
-async function firstPlan(given: ClusterArguments): Promise<ClusterPlan> {
-  const { folder, nodeId, nodes, port, workers, settings } = given;
+async function firstPlan(args: ClusterArguments): Promise<ClusterPlan> {
+  const { folder, nodeId, nodes, port, workers, settings } = args;
   const isDescribed = (nodes ?? port ?? workers) !== null || Object.keys(settings).length > 0;
   if (nodeId !== null && !isDescribed) {
     throw new StartRefused(
@@ -141,8 +145,8 @@ async function firstPlan(given: ClusterArguments): Promise<ClusterPlan> {
 }
 
 /** Rejects first-start options that differ from the existing cluster. */
-function refuseOtherPlan(plan: ClusterPlan, given: ClusterArguments): void {
-  const { folder, nodes, port, workers, settings } = given;
+function refuseOtherPlan(plan: ClusterPlan, args: ClusterArguments): void {
+  const { folder, nodes, port, workers, settings } = args;
   const differs = [
     nodes !== null && nodes !== plan.nodes.length ? "--nodes" : undefined,
     port !== null && port !== 0 && port !== plan.nodes[0]?.port ? "--port" : undefined,
@@ -160,11 +164,11 @@ function refuseOtherPlan(plan: ClusterPlan, given: ClusterArguments): void {
 
 // ------------------------------------------------------------------ signals
 
-type Found = FoundProcess & { readonly node: NodePlan };
+type NodeProcess = FoundProcess & { readonly node: NodePlan };
 
 /** Signals the nodes and waits for them to exit. */
 async function end(
-  found: readonly Found[],
+  found: readonly NodeProcess[],
   folder: string,
   signals: readonly NodeJS.Signals[],
   done: string,
@@ -172,20 +176,20 @@ async function end(
   const there = found.filter(({ pid }) => pid !== undefined);
   if (there.length === 0) throw nothingRuns(found);
   for (const { pid } of there) for (const signal of signals) sendSignal(pid!, signal);
-  const isGone = ({ node }: Found) => findProcess(folder, node.nodeId).state === "stopped";
+  const isGone = ({ node }: NodeProcess) => findProcess(folder, node.nodeId).state === "stopped";
   await within(STOP_WITHIN_MS, () => there.every(isGone));
   const left = there.filter((each) => !isGone(each));
   for (const { node } of there.filter(isGone)) say(`node ${node.nodeId} ${done}`);
   if (left.length === 0) return 0;
-  return complain(
+  return reportError(
     ...left.map(({ node, pid }) => {
       return `node ${node.nodeId} (process ${pid}) still runs after ${STOP_WITHIN_MS} ms; gofka cluster kill ${node.nodeId} ends it`;
     }),
   );
 }
 
-async function turn(
-  found: readonly Found[],
+async function changeState(
+  found: readonly NodeProcess[],
   folder: string,
   signal: NodeJS.Signals,
   into: "paused" | "running",
@@ -198,12 +202,12 @@ async function turn(
     throw new StartRefused(`${who} ${into} already`);
   }
   for (const { pid } of there) sendSignal(pid!, signal);
-  const isTurned = ({ node }: Found) => findProcess(folder, node.nodeId).state === into;
+  const isTurned = ({ node }: NodeProcess) => findProcess(folder, node.nodeId).state === into;
   await within(SIGNALLED_WITHIN_MS, () => there.every(isTurned));
   for (const { node } of there.filter(isTurned)) say(`node ${node.nodeId} ${into}`);
   const left = there.filter((each) => !isTurned(each));
   if (left.length === 0) return 0;
-  return complain(
+  return reportError(
     ...left.map(
       ({ node }) =>
         `node ${node.nodeId} is not ${into} after ${SIGNALLED_WITHIN_MS} ms; see gofka cluster status`,
@@ -211,7 +215,7 @@ async function turn(
   );
 }
 
-function nothingRuns(found: readonly Found[]): StartRefused {
+function nothingRuns(found: readonly NodeProcess[]): StartRefused {
   const [first] = found;
   const who = found.length === 1 ? `node ${first?.node.nodeId}` : "no node";
   return new StartRefused(`${who} ${found.length === 1 ? "does not run" : "runs"}`);
@@ -221,7 +225,7 @@ function say(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-function complain(...lines: readonly string[]): number {
+function reportError(...lines: readonly string[]): number {
   for (const line of lines) process.stderr.write(`gofka: ${line}\n`);
   return 1;
 }

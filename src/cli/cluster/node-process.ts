@@ -16,7 +16,7 @@ import type { ClusterPlan, NodePlan } from "./plan.ts";
 import { dataOf, logOf, wordsOf } from "./plan.ts";
 
 const LOOK_EVERY_MS = 20;
-const TOLD_LINES = 5;
+const LOG_TAIL_LINES = 5;
 
 /** `dist/main.js` in the package, `src/main.ts` when running from source. */
 const main = fileURLToPath(
@@ -77,7 +77,7 @@ async function untilReady(
     const wasOver = hasEnded();
     const text = textFrom(path, from);
     if (/^Gofka \S+ ready at /m.test(text)) return;
-    if (wasOver) throw new StartRefused(`node ${nodeId} did not start: ${lastWords(text)}`);
+    if (wasOver) throw new StartRefused(`node ${nodeId} did not start: ${failureReason(text)}`);
     await pause(LOOK_EVERY_MS);
   }
 }
@@ -94,11 +94,13 @@ export function textFrom(path: string, from: number): string {
 }
 
 /** Returns the node's error messages, or the end of its log if it printed none. */
-function lastWords(text: string): string {
+function failureReason(text: string): string {
   const lines = text.trim().split("\n");
   const complaints = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
   if (complaints.length > 0) return complaints.map((line) => line.slice(7)).join("; ");
-  return lines.slice(-TOLD_LINES).join("\n") || "its process ended and wrote nothing to its log";
+  return (
+    lines.slice(-LOG_TAIL_LINES).join("\n") || "its process ended and wrote nothing to its log"
+  );
 }
 
 export type NodeState = "running" | "paused" | "stopped";

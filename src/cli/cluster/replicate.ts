@@ -9,9 +9,8 @@ import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
 } from "../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
-import { ask, askNode } from "./ask-nodes.ts";
-import type { PartitionsView, PartitionView } from "./partition-view.ts";
-import { viewPartitions } from "./partition-view.ts";
+import type { PartitionsView, PartitionView } from "./cluster-view.ts";
+import { ask, askNode, viewPartitions } from "./cluster-view.ts";
 import type { NodePlan } from "./plan.ts";
 
 const reassignApi = {
@@ -21,10 +20,10 @@ const reassignApi = {
 const PER_REQUEST = 1_000;
 const CHANGED_WITHIN_MS = 60_000;
 const LOOK_EVERY_MS = 200;
-const TELL_EVERY_MS = 1_000;
+const REPORT_EVERY_MS = 1_000;
 /** Give up after this long without progress: a node is down or its disk is full. */
-const STANDS_STILL_MS = 60_000;
-const NOT_ALL_WELL = 3;
+const STALLED_MS = 60_000;
+const UNHEALTHY = 3;
 
 type Grown = { readonly partition: PartitionView; readonly replicas: readonly number[] };
 
@@ -89,7 +88,7 @@ async function untilInSync(
   count: number,
   say: (line: string) => void,
 ): Promise<number> {
-  let [best, movedMs, toldMs, told] = [-1, monotonicMs(), monotonicMs(), -1];
+  let [best, movedMs, reportedMs, reported] = [-1, monotonicMs(), monotonicMs(), -1];
   for (;;) {
     const { partitions } = await view(running);
     const done = partitions.filter(({ isr }) => isr.length >= count).length;
@@ -100,13 +99,13 @@ async function untilInSync(
     }
     if (done > best) [best, movedMs] = [done, nowMs];
     const progress = `${done} of ${partitions.length} partitions have ${count} replicas in sync`;
-    if (nowMs - movedMs > STANDS_STILL_MS) {
+    if (nowMs - movedMs > STALLED_MS) {
       say(`${progress}, and no more for a minute; see gofka cluster status`);
-      return NOT_ALL_WELL;
+      return UNHEALTHY;
     }
-    if (done !== told && nowMs - toldMs >= TELL_EVERY_MS) {
+    if (done !== reported && nowMs - reportedMs >= REPORT_EVERY_MS) {
       say(progress);
-      [told, toldMs] = [done, nowMs];
+      [reported, reportedMs] = [done, nowMs];
     }
     await pause(LOOK_EVERY_MS);
   }

@@ -23,8 +23,8 @@ import {
   writePlan,
   HOST,
 } from "./plan.ts";
-import type { QuorumView } from "./quorum-view.ts";
-import { viewQuorum } from "./quorum-view.ts";
+import type { QuorumView } from "./cluster-view.ts";
+import { viewQuorum } from "./cluster-view.ts";
 
 export type ClusterOptions = {
   /** Number of nodes, 1 to 5. Default: 3. */
@@ -113,7 +113,7 @@ export class GofkaClusterNode {
   async kill(): Promise<void> {
     if (this.state === "stopped") return;
     this.signal("SIGKILL");
-    this.letGo();
+    this.killGuard();
     await this.ended();
   }
 
@@ -141,10 +141,10 @@ export class GofkaClusterNode {
   resume(): void {
     if (this.state !== "paused") return;
     this.signal("SIGCONT");
-    this.letGo();
+    this.killGuard();
   }
 
-  private letGo(): void {
+  private killGuard(): void {
     this.guard?.kill("SIGKILL");
     this.guard = undefined;
   }

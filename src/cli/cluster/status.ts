@@ -4,17 +4,21 @@ import { failure, success } from "../../../protocol/src/base/outcome.ts";
 import { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { GOFKA_VERSION, latestGofkaVersion } from "../../metadata/features.ts";
-import { lookAtCluster } from "../verbs/cluster/look.ts";
-import { askNodes } from "./ask-nodes.ts";
+import { checkClusterHealth } from "../verbs/cluster/health-checks.ts";
+import type { QuorumView } from "./cluster-view.ts";
+import {
+  askNodes,
+  isUnderReplicated,
+  ledSince,
+  viewPartitions,
+  viewQuorum,
+} from "./cluster-view.ts";
 import type { FoundProcess } from "./node-process.ts";
 import { findProcess } from "./node-process.ts";
-import { isUnderReplicated, viewPartitions } from "./partition-view.ts";
 import type { ClusterPlan, NodePlan } from "./plan.ts";
 import { addressOf } from "./plan.ts";
-import type { QuorumView } from "./quorum-view.ts";
-import { ledSince, viewQuorum } from "./quorum-view.ts";
 
-const NOT_ALL_WELL = 3;
+const UNHEALTHY = 3;
 /** Further partitions are only counted. */
 const PARTITIONS_SHOWN = 20;
 /** Time to wait for an election if a majority is running. */
@@ -49,25 +53,29 @@ export async function showStatus(
   const rows = shown.map((node) => rowOf(node, found.get(node.nodeId)!, quorum));
   process.stdout.write(table([["node", "state", "pid", "clients", "lag", "broker"], ...rows]));
   const allRun = shown.every(({ nodeId }) => found.get(nodeId)?.state === "running");
-  if (quorum === undefined) return NOT_ALL_WELL;
+  if (quorum === undefined) return UNHEALTHY;
   const areReplicated = await showPartitions(plan, running);
   const isHealthy = await showProblems(running);
   // Don't fail because of stopped nodes that the user didn't ask about.
   const isWell = isHealthy || running.length < plan.nodes.length;
-  return allRun && areReplicated && isWell ? 0 : NOT_ALL_WELL;
+  return allRun && areReplicated && isWell ? 0 : UNHEALTHY;
 }
 
 /** Prints the findings of `gofka cluster health`, because the tables omit votes, disks and missing replicas. */
 async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
-  const look = await askNodes(running, async (client) => {
+  const health = await askNodes(running, async (client) => {
     try {
-      return success(await lookAtCluster(new AdminRequests(client, { timeoutMs: LOOK_WITHIN_MS })));
+      return success(
+        await checkClusterHealth(new AdminRequests(client, { timeoutMs: LOOK_WITHIN_MS })),
+      );
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       return failure("refused", error.message);
     }
   });
-  const { problems, warnings } = look.ok ? look.value : { problems: [look.detail], warnings: [] };
+  const { problems, warnings } = health.ok
+    ? health.value
+    : { problems: [health.detail], warnings: [] };
   for (const problem of problems) process.stdout.write(`${problem}\n`);
   for (const warning of warnings) process.stdout.write(`warning: ${warning}\n`);
   return problems.length === 0;

@@ -5,15 +5,14 @@ import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.t
 import { kafkaOptionsFrom } from "../../../clients/node/src/client-properties.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { connectWith, readProperties } from "../frame/connect.ts";
-import { Complaint, ExitCode, notUnderstood } from "../frame/exit-codes.ts";
+import { CommandError, ExitCode, usageError } from "../frame/errors.ts";
 import type { Terminal } from "../frame/terminal.ts";
 import { outliveLostOutput, processTerminal } from "../frame/terminal.ts";
-import { visibleLines } from "../frame/visible.ts";
+import { visibleLines } from "../frame/text.ts";
 import { tokensFrom } from "../../../protocol/src/adapters/oauth-tokens.ts";
-import type { JavaOptions, JavaSpec } from "./java-options.ts";
-import type { Tool } from "./tool.ts";
-import { sentenceOf } from "./tool.ts";
-import { readJavaOptions } from "./java-options.ts";
+import { wantsHelp } from "../options.ts";
+import type { JavaOptions, JavaSpec, Tool } from "./tool.ts";
+import { readJavaOptions, sentenceOf } from "./tool.ts";
 
 const tools: Readonly<Record<string, () => Promise<{ readonly tool: Tool }>>> = {
   "kafka-topics": () => import("./kafka-topics.ts"),
@@ -41,22 +40,22 @@ export async function runCompat(
   const [name = "--help", ...rest] = words;
   if (name === "--help" || name === "-h" || name === "help") {
     terminal.write(usage);
-    return ExitCode.DONE;
+    return ExitCode.OK;
   }
   const load = Object.hasOwn(tools, name.replace(/\.sh$/, ""))
     ? tools[name.replace(/\.sh$/, "")]
     : undefined;
   if (load === undefined) {
-    terminal.tell(
+    terminal.writeError(
       `gofka: there is no ${visibleLines(name)} here, only ${Object.keys(tools).join(", ")}\n`,
     );
-    return ExitCode.NOT_UNDERSTOOD;
+    return ExitCode.USAGE;
   }
   const { tool } = await load();
   const spec = { ...connection, ...tool.options };
-  if (rest.includes("--help") || rest.includes("-h")) {
+  if (wantsHelp(rest)) {
     terminal.write(pageOf(name, spec));
-    return ExitCode.DONE;
+    return ExitCode.OK;
   }
   if (terminal === processTerminal) outliveLostOutput({ changes: tool.isEndless !== true });
   let requests: AdminRequests | undefined;
@@ -64,12 +63,12 @@ export async function runCompat(
     const options = readJavaOptions(rest, spec);
     const properties = propertiesOf(options);
     requests = await connectWith(connectionOf(options, properties));
-    return (await tool.run({ options, properties, requests, terminal })) ?? ExitCode.DONE;
+    return (await tool.run({ options, properties, requests, terminal })) ?? ExitCode.OK;
   } catch (error) {
-    if (!(error instanceof Complaint) && !(error instanceof ClientError)) throw error;
+    if (!(error instanceof CommandError) && !(error instanceof ClientError)) throw error;
     const reason = error instanceof ClientError ? sentenceOf(error) : error.message;
-    if (tool.complains === undefined) terminal.tell(`${visibleLines(reason)}\n`);
-    else terminal.write(`${visibleLines(tool.complains(reason))}\n`);
+    if (tool.formatError === undefined) terminal.writeError(`${visibleLines(reason)}\n`);
+    else terminal.write(`${visibleLines(tool.formatError(reason))}\n`);
     return tool.failsWith ?? ExitCode.FAILED;
   } finally {
     requests?.cluster.close();
@@ -91,11 +90,11 @@ function propertiesOf(options: JavaOptions): Properties {
 
 function connectionOf(options: JavaOptions, properties: Properties): KafkaOptions {
   const brokers = options.text("bootstrap-server");
-  if (brokers === undefined) throw notUnderstood('Missing required argument "[bootstrap-server]"');
+  if (brokers === undefined) throw usageError('Missing required argument "[bootstrap-server]"');
   const own = { clientId: "gofka-compat", retry: { retries: 0 } };
   try {
     return { ...own, ...kafkaOptionsFrom(properties, { brokers }, tokensFrom) };
   } catch (error) {
-    throw notUnderstood((error as Error).message);
+    throw usageError((error as Error).message);
   }
 }

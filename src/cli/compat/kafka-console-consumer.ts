@@ -5,11 +5,10 @@ import type { ConsumedRecord } from "../../../clients/node/src/consumer.ts";
 import { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
 import { Consumer } from "../../../clients/node/src/consumer.ts";
 import { realRandom } from "../../../protocol/src/adapters/random.ts";
-import { Complaint } from "../frame/exit-codes.ts";
-import { placesToRead } from "../records/places-to-read.ts";
-import { Interruption } from "../records/interruption.ts";
-import type { Tool, ToolCall } from "./tool.ts";
-import type { JavaOptions } from "./java-options.ts";
+import { CommandError } from "../frame/errors.ts";
+import { assignmentsFor } from "../records/read-range.ts";
+import { Interruption } from "../signals.ts";
+import type { JavaOptions, Tool, ToolCall } from "./tool.ts";
 
 const POLL_MS = 200;
 
@@ -27,17 +26,17 @@ export const tool: Tool = {
   async run(call) {
     const { options, terminal } = call;
     const max = options.number("max-messages") ?? -1;
-    const patienceMs = options.number("timeout-ms") ?? Infinity;
+    const idleTimeoutMs = options.number("timeout-ms") ?? Infinity;
     const lineOf = formatterOf(options);
     let count = 0;
-    let heardMs = monotonicMs();
+    let lastRecordMs = monotonicMs();
     const { poll, taken, close } = await readerOf(call);
     const interruption = new Interruption();
     const isOver = (): boolean => count === max || interruption.signal.aborted;
     try {
-      while (!isOver() && monotonicMs() - heardMs < patienceMs) {
+      while (!isOver() && monotonicMs() - lastRecordMs < idleTimeoutMs) {
         for (const record of await poll()) {
-          heardMs = monotonicMs();
+          lastRecordMs = monotonicMs();
           terminal.write(lineOf(record));
           taken(record);
           count += 1;
@@ -49,7 +48,7 @@ export const tool: Tool = {
       await close();
       interruption.stop();
     }
-    terminal.tell(`Processed a total of ${count} messages\n`);
+    terminal.writeError(`Processed a total of ${count} messages\n`);
     return interruption.exitCode;
   },
 };
@@ -65,7 +64,7 @@ async function readerOf(call: ToolCall): Promise<Reading> {
   const isolation = options.text("isolation-level") ?? properties["isolation.level"];
   const readCommitted = isolation === "read_committed";
   const topic = options.text("topic") ?? options.text("include");
-  if (topic === undefined) throw new Complaint("Exactly one of --include/--topic is required.");
+  if (topic === undefined) throw new CommandError("Exactly one of --include/--topic is required.");
   return options.has("partition")
     ? await partitionReader(call, topic, readCommitted)
     : groupReader(call, readCommitted);
@@ -78,12 +77,12 @@ async function partitionReader(
 ): Promise<Reading> {
   const offset = options.text("offset") ?? (options.has("from-beginning") ? "earliest" : "latest");
   if (!/^(earliest|latest|\d{1,16})$/.test(offset)) {
-    throw new Complaint(
+    throw new CommandError(
       `The provided offset value '${offset}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
     );
   }
   const isNamed = offset === "earliest" || offset === "latest";
-  const places = await placesToRead(requests, {
+  const places = await assignmentsFor(requests, {
     topics: [topic],
     partitions: [options.number("partition")!],
     from: isNamed ? { at: offset } : { offset: Number(offset) },
@@ -111,7 +110,7 @@ function groupReader({ options, properties, requests }: ToolCall, readCommitted:
   const own = `console-consumer-${Buffer.from(realRandom.bytes(3)).readUIntBE(0, 3) % 100_000}`;
   const { "group.id": group = options.text("group") } = properties;
   if (group !== undefined && options.has("group") && group !== options.text("group")) {
-    throw new Complaint(`--group is ${options.text("group")}, and group.id is ${group}`);
+    throw new CommandError(`--group is ${options.text("group")}, and group.id is ${group}`);
   }
   const groupId = group ?? own;
   // A generated group ID is never reused, so its offsets aren't committed.
@@ -146,13 +145,13 @@ function groupReader({ options, properties, requests }: ToolCall, readCommitted:
 
 /** Emulates Kafka's DefaultMessageFormatter. */
 function formatterOf(options: JavaOptions): (record: ConsumedRecord) => Uint8Array {
-  const given = { ...options.pairs("property"), ...options.pairs("formatter-property") };
+  const supplied = { ...options.pairs("property"), ...options.pairs("formatter-property") };
   const has = (name: string, fallback = false): boolean =>
-    (given[name] ?? String(fallback)).trim().toLowerCase() === "true";
-  const between = given["key.separator"] ?? "\t";
-  const end = given["line.separator"] ?? "\n";
-  const headersBetween = given["headers.separator"] ?? ",";
-  const none = Buffer.from(given["null.literal"] ?? "null");
+    (supplied[name] ?? String(fallback)).trim().toLowerCase() === "true";
+  const between = supplied["key.separator"] ?? "\t";
+  const end = supplied["line.separator"] ?? "\n";
+  const headersBetween = supplied["headers.separator"] ?? ",";
+  const none = Buffer.from(supplied["null.literal"] ?? "null");
   const show = (bytes: Uint8Array | null): Uint8Array => bytes ?? none;
   return (record) => {
     const parts: Uint8Array[] = [];

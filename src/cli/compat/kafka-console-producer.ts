@@ -1,13 +1,11 @@
 // kafka-console-producer.sh.
 
 import { codecNames } from "../../../protocol/src/codec/compression.ts";
-import { Complaint } from "../frame/exit-codes.ts";
+import { CommandError } from "../frame/errors.ts";
 import type { Header } from "../records/json-record.ts";
-import { linesOf } from "../records/lines.ts";
-import { mayBeCreated, RecordSender } from "../records/sender.ts";
-import { asUtf8 } from "../records/utf8-input.ts";
-import type { Tool } from "./tool.ts";
-import type { JavaOptions } from "./java-options.ts";
+import { asUtf8, linesOf } from "../records/lines.ts";
+import { ensureWritable, RecordSender } from "../records/sender.ts";
+import type { JavaOptions, Tool } from "./tool.ts";
 
 export const tool: Tool = {
   options: {
@@ -27,7 +25,7 @@ export const tool: Tool = {
   },
   async run({ options, properties, requests, terminal }) {
     const topic = options.text("topic");
-    if (topic === undefined) throw new Complaint('Missing required argument "[topic]"');
+    if (topic === undefined) throw new CommandError('Missing required argument "[topic]"');
     const read = readerOf(options);
     const compression = options.has("compression-codec")
       ? (options.text("compression-codec") ?? "gzip")
@@ -37,7 +35,7 @@ export const tool: Tool = {
       compression: codecNames.find((name) => name === compression) ?? "none",
       lingerMs: options.number("timeout") ?? 0,
     });
-    await mayBeCreated(requests, topic);
+    await ensureWritable(requests, topic);
     let failure: string | undefined;
     try {
       for await (const lines of linesOf(asUtf8(terminal.input()))) {
@@ -52,7 +50,7 @@ export const tool: Tool = {
       await sender.settled();
     }
     if (failure !== undefined) {
-      throw new Complaint(`Error when sending message to topic ${topic}: ${failure}`);
+      throw new CommandError(`Error when sending message to topic ${topic}: ${failure}`);
     }
   },
 };
@@ -60,7 +58,7 @@ export const tool: Tool = {
 function acksOf(text: string): number {
   const acks = text === "all" ? -1 : Number(text);
   if (acks === -1 || acks === 0 || acks === 1) return acks;
-  throw new Complaint(`request-required-acks is one of all, -1, 0 and 1, not "${text}"`);
+  throw new CommandError(`request-required-acks is one of all, -1, 0 and 1, not "${text}"`);
 }
 
 type Parts = {
@@ -71,10 +69,10 @@ type Parts = {
 
 /** Emulates Kafka's LineMessageReader: headers, key and value, each with its own separator. */
 function readerOf(options: JavaOptions): (line: string, number: number) => Parts {
-  const given = { ...options.pairs("property"), ...options.pairs("reader-property") };
-  const has = (name: string): boolean => given[name]?.toLowerCase() === "true";
-  const between = (name: string, fallback: string): string => given[name] ?? fallback;
-  const nullMarker = given["null.marker"];
+  const supplied = { ...options.pairs("property"), ...options.pairs("reader-property") };
+  const has = (name: string): boolean => supplied[name]?.toLowerCase() === "true";
+  const between = (name: string, fallback: string): string => supplied[name] ?? fallback;
+  const nullMarker = supplied["null.marker"];
   const bytesOf = (text: string): Uint8Array | null => {
     return text === nullMarker ? null : Buffer.from(text);
   };
@@ -82,7 +80,7 @@ function readerOf(options: JavaOptions): (line: string, number: number) => Parts
     const at = text.indexOf(separator);
     if (at >= 0) return [text.slice(0, at), text.slice(at + separator.length)];
     if (has("ignore.error")) return ["", text];
-    throw new Complaint(`No ${what} separator found on line number ${number}: '${text}'`);
+    throw new CommandError(`No ${what} separator found on line number ${number}: '${text}'`);
   };
   return (line, number) => {
     let rest = line;

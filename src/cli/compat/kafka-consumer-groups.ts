@@ -1,19 +1,25 @@
 // kafka-consumer-groups.sh.
 
 import type { DescribedMember } from "../../../clients/node/src/admin/describe-groups.ts";
+import { describeGroups } from "../../../clients/node/src/admin/describe-groups.ts";
+import {
+  deleteGroupOffsets,
+  setGroupOffsets,
+} from "../../../clients/node/src/admin/group-offsets.ts";
 import type { GroupProgress } from "../../../clients/node/src/admin/group-progress.ts";
 import { describeProgress } from "../../../clients/node/src/admin/group-progress.ts";
-import { deleteGroupOffsets } from "../../../clients/node/src/admin/group-offsets.ts";
 import type { ListedGroup } from "../../../clients/node/src/admin/groups.ts";
 import { deleteGroups, listGroups } from "../../../clients/node/src/admin/groups.ts";
 import { describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
-import { Complaint, ExitCode } from "../frame/exit-codes.ts";
+import { CommandError, ExitCode } from "../frame/errors.ts";
 import { partitionsOf } from "../verbs/choose.ts";
+import type { PlannedOffset } from "../verbs/groups/reset-plan.ts";
+import { resetTargetOf } from "../verbs/groups/reset-plan.ts";
+import { planFor, planFromFile } from "../verbs/groups/reset.ts";
+import { readText } from "../verbs/input-file.ts";
 import type { Tool, ToolCall } from "./tool.ts";
-import { sentenceOf } from "./tool.ts";
-import { resetOffsets } from "./group-resets.ts";
-import { javaTable } from "./java-table.ts";
+import { javaTable, sentenceOf } from "./tool.ts";
 
 const actions = ["list", "describe", "delete", "reset-offsets", "delete-offsets"] as const;
 
@@ -37,15 +43,15 @@ export const tool: Tool = {
       "from-file": "value",
     },
   },
-  complains: (reason) => `\nError: Executing consumer group command failed due to ${reason}`,
+  formatError: (reason) => `\nError: Executing consumer group command failed due to ${reason}`,
   // Kafka's tool exits with 0 on errors, and scripts may rely on that.
-  failsWith: ExitCode.DONE,
+  failsWith: ExitCode.OK,
   async run(call) {
     const asked = actions.filter((action) => call.options.has(action));
     const [action] = asked;
     if (action === undefined || asked.length > 1) {
       const all = actions.map((each) => `--${each}`).join(", ");
-      throw new Complaint(`Command must include exactly one action: ${all}`);
+      throw new CommandError(`Command must include exactly one action: ${all}`);
     }
     switch (action) {
       case "list":
@@ -67,7 +73,7 @@ async function namedGroups({ options, requests }: ToolCall): Promise<readonly st
   if (!options.has("all-groups")) {
     const groups = options.all("group");
     if (groups.length > 0) return groups;
-    throw new Complaint("one of --group and --all-groups is needed");
+    throw new CommandError("one of --group and --all-groups is needed");
   }
   return (await consumerGroups(requests)).map(({ groupId }) => groupId);
 }
@@ -111,7 +117,7 @@ async function describe(call: ToolCall): Promise<number | void> {
   const groups = await describeProgress(requests, names);
   const missing = groups.find(({ state, error }) => error !== null || state === "Dead");
   if (missing !== undefined) {
-    throw new Complaint(`${classOf("GROUP_ID_NOT_FOUND")}: Group ${missing.groupId} not found.`);
+    throw new CommandError(`${classOf("GROUP_ID_NOT_FOUND")}: Group ${missing.groupId} not found.`);
   }
   for (const group of groups) {
     const shown = options.has("state")
@@ -119,17 +125,17 @@ async function describe(call: ToolCall): Promise<number | void> {
       : options.has("members")
         ? membersOf(group, options.has("verbose"))
         : offsetsOf(group);
-    if (!options.has("state")) tellOfState(group, terminal);
+    if (!options.has("state")) warnOfState(group, terminal);
     if (shown !== undefined) terminal.write(`\n${shown.join("\n")}\n`);
   }
-  return ExitCode.DONE;
+  return ExitCode.OK;
 }
 
-function tellOfState({ groupId, state }: GroupProgress, terminal: ToolCall["terminal"]): void {
+function warnOfState({ groupId, state }: GroupProgress, terminal: ToolCall["terminal"]): void {
   if (state === "Empty") {
-    terminal.tell(`\nConsumer group '${groupId}' has no active members.\n`);
+    terminal.writeError(`\nConsumer group '${groupId}' has no active members.\n`);
   } else if (/^(PreparingRebalance|CompletingRebalance|Assigning|Reconciling)$/.test(state)) {
-    terminal.tell(`\nWarning: Consumer group '${groupId}' is rebalancing.\n`);
+    terminal.writeError(`\nWarning: Consumer group '${groupId}' is rebalancing.\n`);
   }
 }
 
@@ -172,8 +178,8 @@ function membersOf(group: GroupProgress, isVerbose: boolean): readonly string[] 
     const { memberId, clientId, assignment } = member;
     const count = assignment.reduce((sum, { partitions }) => sum + partitions.length, 0);
     const topics = assignment.map(({ topic, partitions }) => `${topic}:${partitions.join()}`);
-    const told = [group.groupId, memberId, hostOf(member), clientId, String(count)];
-    return isVerbose ? [...told, MISSING, topics.join(";") || MISSING, MISSING, MISSING] : told;
+    const cells = [group.groupId, memberId, hostOf(member), clientId, String(count)];
+    return isVerbose ? [...cells, MISSING, topics.join(";") || MISSING, MISSING, MISSING] : cells;
   });
   return javaTable(columns, rows);
 }
@@ -205,7 +211,7 @@ async function remove(call: ToolCall): Promise<number> {
     call.terminal.write(
       `Deletion of requested consumer groups (${quoted(done)}) was successful.\n`,
     );
-    return ExitCode.DONE;
+    return ExitCode.OK;
   }
   const reasons = failed.map(({ groupId, error }) => {
     return `* Group '${groupId}' could not be deleted due to: ${classOf(error!.code)}: ${reasonOf(error!)}`;
@@ -214,7 +220,7 @@ async function remove(call: ToolCall): Promise<number> {
   if (done.length > 0) {
     call.terminal.write(`\nThese consumer groups were deleted successfully: ${quoted(done)}\n`);
   }
-  return ExitCode.DONE;
+  return ExitCode.OK;
 }
 
 /** Maps GROUP_ID_NOT_FOUND to GroupIdNotFoundException. */
@@ -234,7 +240,7 @@ function reasonOf(error: ClientError): string {
 
 async function removeOffsets({ options, requests, terminal }: ToolCall): Promise<number> {
   const group = options.text("group");
-  if (group === undefined) throw new Complaint("--group is needed");
+  if (group === undefined) throw new CommandError("--group is needed");
   const named = options.all("topic").map(partitionsOf);
   const described = await describeTopics(
     requests,
@@ -244,18 +250,78 @@ async function removeOffsets({ options, requests, terminal }: ToolCall): Promise
     const all = described[at]?.partitions.map(({ partition }) => partition) ?? [];
     return (some ?? all).map((partition) => ({ topic, partition }));
   });
-  const told = await deleteGroupOffsets(requests, group, partitions);
-  const isWell = told.every(({ error }) => error === null);
+  const results = await deleteGroupOffsets(requests, group, partitions);
+  const isWell = results.every(({ error }) => error === null);
   terminal.write(
     isWell
       ? `Request succeeded for deleting offsets from group ${group}.\n`
       : "Encountered some partition-level error, see the follow-up details.\n",
   );
   const columns = [column("TOPIC", 15), column("PARTITION", 10), column("STATUS", 15)];
-  const rows = told.map(({ topic, partition, error }) => [
+  const rows = results.map(({ topic, partition, error }) => [
     ...[topic, String(partition)],
     error === null ? "Successful" : `Error: ${sentenceOf(error)}`,
   ]);
   terminal.write(`\n${javaTable(columns, rows).join("\n")}\n`);
-  return isWell ? ExitCode.DONE : ExitCode.FAILED;
+  return isWell ? ExitCode.OK : ExitCode.FAILED;
+}
+
+// ---------------------------------------------------------------- reset-offsets
+
+export async function resetOffsets(call: ToolCall, groups: readonly string[]): Promise<void> {
+  const { options, requests, terminal } = call;
+  const target = resetTargetOf({
+    called: "kafka-consumer-groups --reset-offsets",
+    has: (name) => options.has(name.slice(2)),
+    text: (name) => options.text(name.slice(2)),
+  });
+  const topics = options.all("topic").map(partitionsOf);
+  if (topics.length === 0 && !options.has("all-topics") && !("file" in target)) {
+    throw new CommandError("One of the reset scopes should be defined: --all-topics, --topic.");
+  }
+  for (const { groupId, state, members } of await describeGroups(requests, groups)) {
+    if (members.length === 0) continue;
+    throw new CommandError(
+      `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
+    );
+  }
+  const plan =
+    "file" in target
+      ? await planFromFile(requests, groups, target.file, await readText(target.file, terminal))
+      : await planFor(requests, groups, topics, target);
+  if (options.has("execute")) {
+    for (const group of groups) {
+      const own = plan.filter((each) => each.group === group);
+      if (own.length === 0) continue;
+      for (const { error } of await setGroupOffsets(requests, group, own)) {
+        if (error !== null) throw error;
+      }
+    }
+  }
+  terminal.write(options.has("export") ? exported(plan, groups.length === 1) : shown(plan));
+}
+
+/** Formats a file for `--from-file`. The group column is omitted for a single group. */
+function exported(plan: readonly PlannedOffset[], isOneGroup: boolean): string {
+  const lines = plan.map(({ group, topic, partition, offset }) => {
+    return [...(isOneGroup ? [] : [group]), topic, partition, offset].join();
+  });
+  return `${lines.join("\n")}\n\n`;
+}
+
+function shown(plan: readonly PlannedOffset[]): string {
+  const columns = [
+    ...[
+      { head: "GROUP", least: 30 },
+      { head: "TOPIC", least: 30 },
+    ],
+    ...[
+      { head: "PARTITION", least: 10 },
+      { head: "NEW-OFFSET", least: 0 },
+    ],
+  ];
+  const rows = plan.map(({ group, topic, partition, offset }) => {
+    return [group, topic, String(partition), String(offset)];
+  });
+  return `\n${javaTable(columns, rows).join("\n")}\n`;
 }

@@ -16,9 +16,8 @@ import {
   DescribeTopicPartitionsResponse,
 } from "../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
 import type { Infer } from "../../../protocol/src/kafka/schema.ts";
-import { Complaint } from "../frame/exit-codes.ts";
-import type { Tool, ToolCall } from "./tool.ts";
-import type { JavaOptions } from "./java-options.ts";
+import { CommandError } from "../frame/errors.ts";
+import type { JavaOptions, Tool, ToolCall } from "./tool.ts";
 
 const actions = ["create", "list", "describe", "alter", "delete"] as const;
 const PARTITIONS_MAX = 2_000;
@@ -33,12 +32,12 @@ export const tool: Tool = {
     ...{ "under-min-isr-partitions": "flag", "at-min-isr-partitions": "flag" },
     ...{ "topics-with-overrides": "flag", "partition-size-limit-per-response": "value" },
   },
-  complains: (reason) => `Error while executing topic command : ${reason}`,
+  formatError: (reason) => `Error while executing topic command : ${reason}`,
   async run(call) {
     const asked = actions.filter((action) => call.options.has(action));
     const [action] = asked;
     if (action === undefined || asked.length > 1) {
-      throw new Complaint(
+      throw new CommandError(
         "Command must include exactly one action: --list, --describe, --create, --alter or --delete",
       );
     }
@@ -65,7 +64,7 @@ async function chosen(
   const isNamed = wanted !== undefined || id !== undefined;
   if (topics.length === 0 && isNamed && mustExist && !options.has("if-exists")) {
     const what = id === undefined ? `Topic '${wanted}'` : `TopicId '${id}'`;
-    throw new Complaint(`${what} does not exist as expected`);
+    throw new CommandError(`${what} does not exist as expected`);
   }
   return topics;
 }
@@ -75,7 +74,7 @@ function patternOf(text: string): RegExp {
   try {
     return new RegExp(`^(?:${alternatives})$`);
   } catch {
-    throw new Complaint(`${text} is an invalid regex.`);
+    throw new CommandError(`${text} is an invalid regex.`);
   }
 }
 
@@ -88,7 +87,7 @@ async function list(call: ToolCall): Promise<void> {
 
 async function create({ options, requests, terminal }: ToolCall): Promise<void> {
   const topic = options.text("topic");
-  if (topic === undefined) throw new Complaint('Missing required argument "[topic]"');
+  if (topic === undefined) throw new CommandError('Missing required argument "[topic]"');
   if (/[._]/.test(topic)) {
     terminal.write(
       "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') " +
@@ -98,10 +97,10 @@ async function create({ options, requests, terminal }: ToolCall): Promise<void> 
   const partitions = options.number("partitions");
   const replicationFactor = options.number("replication-factor");
   if (partitions !== undefined && partitions < 1) {
-    throw new Complaint("The partitions must be greater than 0");
+    throw new CommandError("The partitions must be greater than 0");
   }
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > 32_767)) {
-    throw new Complaint("The replication factor must be between 1 and 32767 inclusive");
+    throw new CommandError("The replication factor must be between 1 and 32767 inclusive");
   }
   const assignment = assignmentOf(options);
   const plan = {
@@ -127,7 +126,7 @@ function assignmentOf(options: JavaOptions): readonly (readonly number[])[] | un
 
 async function alter(call: ToolCall): Promise<void> {
   const count = call.options.number("partitions");
-  if (count === undefined) throw new Complaint('Missing required argument "[partitions]"');
+  if (count === undefined) throw new CommandError('Missing required argument "[partitions]"');
   const topics = await chosen(call, { mustExist: true });
   const assignment = assignmentOf(call.options);
   const plans = topics.map(({ name, partitions }) => {
@@ -146,7 +145,7 @@ async function remove(call: ToolCall): Promise<void> {
 
 // ---------------------------------------------------------------- describe
 
-type Told = {
+type PartitionDescription = {
   readonly partition: number;
   readonly leader: number;
   readonly replicas: readonly number[];
@@ -160,7 +159,7 @@ async function describe(call: ToolCall): Promise<void> {
   const { options, requests, terminal } = call;
   const topics = await chosen(call, { mustExist: true });
   const names = topics.map(({ name }) => name);
-  const [told, configs, moving] = await Promise.all([
+  const [described, configs, moving] = await Promise.all([
     describePartitions(requests, names),
     describeConfigs(
       requests,
@@ -171,7 +170,7 @@ async function describe(call: ToolCall): Promise<void> {
   const isFiltered = filters.some(([name]) => options.has(name));
   const onlyOverrides = options.has("topics-with-overrides");
   for (const [at, { name, topicId }] of topics.entries()) {
-    const partitions = told.get(name) ?? [];
+    const partitions = described.get(name) ?? [];
     const own = (configs[at]?.configs ?? []).filter(({ source }) => source !== "default");
     const overrides = own.map((config) => `${config.name}=${config.value ?? ""}`).join();
     if (!isFiltered && (!onlyOverrides || own.length > 0)) {
@@ -194,7 +193,10 @@ async function describe(call: ToolCall): Promise<void> {
   }
 }
 
-const filters: readonly (readonly [string, (partition: Told, minIsr: number) => boolean])[] = [
+const filters: readonly (readonly [
+  string,
+  (partition: PartitionDescription, minIsr: number) => boolean,
+])[] = [
   ["under-replicated-partitions", ({ isr, replicas }) => isr.length < replicas.length],
   ["unavailable-partitions", ({ leader }) => leader < 0],
   ["under-min-isr-partitions", ({ isr }, minIsr) => isr.length < minIsr],
@@ -211,8 +213,8 @@ type Move = {
   readonly removingReplicas: readonly number[];
 };
 
-function lineOf(topic: string, told: Told, move: Move | undefined): string {
-  const { partition, leader, replicas, isr, elr, lastKnownElr } = told;
+function lineOf(topic: string, described: PartitionDescription, move: Move | undefined): string {
+  const { partition, leader, replicas, isr, elr, lastKnownElr } = described;
   const moving =
     move === undefined
       ? ""
@@ -233,9 +235,9 @@ const describeApi = {
 async function describePartitions(
   requests: AdminRequests,
   names: readonly string[],
-): Promise<ReadonlyMap<string, readonly Told[]>> {
-  const told = new Map<string, Told[]>(names.map((name) => [name, []]));
-  if (names.length === 0) return told;
+): Promise<ReadonlyMap<string, readonly PartitionDescription[]>> {
+  const described = new Map<string, PartitionDescription[]>(names.map((name) => [name, []]));
+  if (names.length === 0) return described;
   const topics = names.map((name) => ({ name }));
   let cursor: { readonly topicName: string; readonly partitionIndex: number } | null = null;
   do {
@@ -243,7 +245,7 @@ async function describePartitions(
     const answer: Described = await requests.any(describeApi, body, { mayRepeat: true });
     for (const { name, partitions } of answer.topics) {
       for (const each of partitions) {
-        told.get(name ?? "")?.push({
+        described.get(name ?? "")?.push({
           partition: each.partitionIndex,
           leader: each.leaderId,
           replicas: each.replicaNodes,
@@ -255,7 +257,7 @@ async function describePartitions(
     }
     cursor = answer.nextCursor;
   } while (cursor !== null);
-  return told;
+  return described;
 }
 
 type Described = Infer<typeof DescribeTopicPartitionsResponse>;

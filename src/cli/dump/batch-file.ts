@@ -7,7 +7,7 @@ import {
   recordsAt,
   magicOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
-import { Complaint } from "../frame/exit-codes.ts";
+import { CommandError } from "../frame/errors.ts";
 
 export type PlacedBatch = { readonly position: number; readonly batch: Uint8Array };
 
@@ -22,7 +22,7 @@ export function* batchesIn(path: string): Generator<PlacedBatch> {
       // An active segment may be preallocated with zeros.
       if (head.every((byte) => byte === 0)) return;
       if (isOldMessage(head) && batchSizeOf(head) <= left) {
-        throw new Complaint(
+        throw new CommandError(
           `${path}: the records from byte ${position} on have format ${magicOf(head)}, which Kafka wrote before 0.11; read them from a Kafka broker with gofka consume`,
         );
       }
@@ -32,7 +32,7 @@ export function* batchesIn(path: string): Generator<PlacedBatch> {
           size > left && magicOf(head) === 2
             ? "a batch begins that the file does not have whole"
             : "no batch of record format 2 begins";
-        throw new Complaint(`${path}: at byte ${position} ${what}; ${left} bytes are left`);
+        throw new CommandError(`${path}: at byte ${position} ${what}; ${left} bytes are left`);
       }
       yield { position, batch: read(file, position, size) };
       position += size;
@@ -48,9 +48,9 @@ function open(path: string): number {
     if (fstatSync(file).isFile()) return file;
     closeSync(file);
   } catch (error) {
-    throw new Complaint(`cannot read ${path}: ${(error as Error).message}`);
+    throw new CommandError(`cannot read ${path}: ${(error as Error).message}`);
   }
-  throw new Complaint(
+  throw new CommandError(
     `${path} is no file; name segments (*.log) or snapshots (*.checkpoint) in it`,
   );
 }

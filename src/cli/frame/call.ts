@@ -2,17 +2,18 @@
 // stdout in the requested format; everything else goes to stderr.
 
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
-import { csvOf, jsonOf, yamlOf } from "./data-forms.ts";
-import type { Format, Given } from "./given.ts";
-import { Progress } from "./progress.ts";
-import type { Row } from "./text-form.ts";
-import { textOfRows } from "./text-form.ts";
-import type { Fields, RowOf, Verb } from "./verb.ts";
+import type { ClientError } from "../../../clients/node/src/client-error.ts";
+import type { Row } from "./output.ts";
+import { csvOf, jsonOf, textOfRows, yamlOf } from "./output.ts";
+import { ExitCode, hintFor } from "./errors.ts";
+import type { Format, Args } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
-import { visibleLines } from "./visible.ts";
+import { Progress } from "./terminal.ts";
+import type { Fields, RowOf, Value, Verb } from "./verb.ts";
+import { visibleLines } from "./text.ts";
 
 export type Call<F extends Fields = Fields> = {
-  readonly given: Given;
+  readonly args: Args;
   readonly format: Format;
   readonly terminal: Terminal;
   /** Prints the whole result. Call it once. */
@@ -34,18 +35,18 @@ export type Closable = { close(): void };
 
 export function makeCall(
   command: Verb,
-  given: Given,
+  args: Args,
   terminal: Terminal,
   closables: Closable[],
 ): Call {
-  const format = (given.text("--format") ?? "text") as Format;
+  const format = (args.text("--format") ?? "text") as Format;
   const fields = command.gives ?? {};
   let connected: Promise<AdminRequests> | undefined;
   let progress: Progress | undefined;
   let isBegun = false;
   const form = { fields, format, isOne: command.isOne === true, columns: terminal.columns };
   return {
-    given,
+    args,
     format,
     terminal,
     show: (rows) => terminal.write(formOf(rows, form)),
@@ -53,18 +54,18 @@ export function makeCall(
       terminal.write(formOf(rows, { ...form, isStream: true, isBegun }));
       isBegun = true;
     },
-    say: (line) => terminal.tell(`${visibleLines(line)}\n`),
+    say: (line) => terminal.writeError(`${visibleLines(line)}\n`),
     progress: (what) => {
       if (progress === undefined) closables.push((progress = new Progress(terminal)));
-      progress.tell(what);
+      progress.update(what);
     },
     confirm: async (what) => {
-      const { confirm } = await import("./confirm.ts");
-      await confirm(terminal, given, what);
+      const { confirm } = await import("./prompt.ts");
+      await confirm(terminal, args, what);
     },
     requests: async () => {
       connected ??= import("./connect.ts").then(async ({ connect }) => {
-        const requests = await connect(given);
+        const requests = await connect(args);
         closables.push(requests.cluster);
         return requests;
       });
@@ -105,4 +106,30 @@ export function formOf(
     case "wide":
       return textOfRows(fields, rows, { isWide: format === "wide", columns });
   }
+}
+
+/** The last field of every command that makes several changes. */
+export const errorField = {
+  error: {
+    description: "why it was not done, with Kafka's name of the error; null: it is done",
+    isRare: true,
+  },
+} as const satisfies Fields;
+
+type Change<F extends Fields> = {
+  readonly [K in Exclude<keyof F, "error">]: Value;
+} & { readonly error: ClientError | null };
+
+/** Prints one row per change, with the error of each that failed. Returns the exit code. */
+export function showChanges<F extends Fields>(
+  call: Pick<Call<F>, "show" | "say">,
+  changes: readonly Change<F>[],
+): number {
+  call.show(
+    changes.map((each) => ({ ...each, error: each.error?.message ?? null }) as unknown as RowOf<F>),
+  );
+  const errors = changes.flatMap(({ error }) => (error === null ? [] : [error]));
+  const hints = new Set(errors.flatMap((error) => hintFor(error) ?? []));
+  for (const hint of hints) call.say(`gofka: ${hint}`);
+  return errors.length === 0 ? ExitCode.OK : ExitCode.FAILED;
 }

@@ -6,16 +6,16 @@ import type { Noun } from "../nouns.ts";
 import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
 import type { Closable } from "./call.ts";
 import { makeCall } from "./call.ts";
-import { optionsOf, readGiven, shortNames } from "./given.ts";
+import { optionsOf, parseCommandArgs, shortNames } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
-import type { Named, OptionSpec, Verb } from "./verb.ts";
+import type { CompletionSource, OptionSpec, Verb } from "./verb.ts";
 
 /** Makes the shell complete file names itself. */
 export const FILES = ":files";
 
 /** Names that are safe to insert unquoted. Any client can create a group called `$(reboot)`. */
 const harmless = /^[\p{L}\p{N}_.,@%+/=:-]+$/u;
-const ANSWER_WITHIN_SECONDS = "2";
+const TIMEOUT_SECONDS = "2";
 
 /** `words` is the command line up to the cursor; the last word is the one being completed. */
 export async function candidatesFor(
@@ -41,19 +41,19 @@ async function offeredAt(
   }
   if (first === "start") {
     const { startOptions } = await import("../arguments.ts");
-    const command = { ...olderCommand(startOptions), names: "files" } as const;
+    const command = { ...standaloneCommand(startOptions), names: "files" } as const;
     return await offeredBy(command, before.slice(1), typed, terminal);
   }
   if (first === "secure") {
     const { secureOptions } = await import("../secure/arguments.ts");
-    return await offeredBy(olderCommand(secureOptions), before.slice(1), typed, terminal);
+    return await offeredBy(standaloneCommand(secureOptions), before.slice(1), typed, terminal);
   }
   const noun: Noun | undefined = Object.hasOwn(nouns, first) ? nouns[first] : undefined;
   if (noun === undefined) return [];
   if (second === undefined) return [...Object.keys(noun.verbs), ...(noun.own?.verbs ?? [])];
   if (noun.own?.verbs.includes(second) === true) {
     const { clusterOptionsOf } = await import("../cluster/arguments.ts");
-    const command = olderCommand(clusterOptionsOf(second));
+    const command = standaloneCommand(clusterOptionsOf(second));
     return await offeredBy(command, before.slice(2), typed, terminal);
   }
   const load = Object.hasOwn(noun.verbs, second) ? noun.verbs[second] : undefined;
@@ -64,17 +64,22 @@ async function offeredAt(
 }
 
 /** Describes a command that has its own parser as a `Verb`, so it can be completed like one. */
-function olderCommand(kinds: OptionKinds): Verb {
+function standaloneCommand(kinds: OptionKinds): Verb {
   const options = Object.entries(kinds).map(([name, kind]): [string, OptionSpec] => [
     name,
     {
-      what: "",
+      description: "",
       ...(kind === "value" && { value: "VALUE" }),
       ...(name === "--log-level" && { among: logLevels }),
       ...(name.endsWith("dir") && { names: "files" }),
     },
   ]);
-  return { what: "", isLocal: true, options: Object.fromEntries(options), run: async () => {} };
+  return {
+    description: "",
+    isLocal: true,
+    options: Object.fromEntries(options),
+    run: async () => {},
+  };
 }
 
 async function offeredBy(
@@ -99,7 +104,7 @@ async function offeredBy(
 }
 
 async function namesOf(
-  names: Named | undefined,
+  names: CompletionSource | undefined,
   before: readonly string[],
   terminal: Terminal,
 ): Promise<readonly string[]> {
@@ -107,8 +112,8 @@ async function namesOf(
   if (names === "files") return [FILES];
   const closables: Closable[] = [];
   try {
-    const given = readGiven("gofka", asking, connectionWords(before), terminal.environment);
-    const requests = await makeCall(asking, given, terminal, closables).requests();
+    const args = parseCommandArgs("gofka", asking, connectionWords(before), terminal.environment);
+    const requests = await makeCall(asking, args, terminal, closables).requests();
     if (names === "topics") {
       const { topics } = await requests.metadata(null);
       const own = topics.filter(({ isInternal }) => !isInternal);
@@ -124,7 +129,7 @@ async function namesOf(
   }
 }
 
-const asking: Verb = { what: "", run: async () => {} };
+const asking: Verb = { description: "", run: async () => {} };
 
 /** Picks out the connection options that have been typed so far. */
 function connectionWords(before: readonly string[]): readonly string[] {
@@ -133,5 +138,5 @@ function connectionWords(before: readonly string[]): readonly string[] {
     if (names.includes(word)) return before.slice(at, at + 2);
     return names.some((name) => word.startsWith(`${name}=`)) ? [word] : [];
   });
-  return [...found, "--timeout", ANSWER_WITHIN_SECONDS];
+  return [...found, "--timeout", TIMEOUT_SECONDS];
 }

@@ -11,16 +11,16 @@ import { parseProperties } from "../../../protocol/src/properties/server-propert
 import { tcpSockets } from "../../net/sockets.ts";
 import { realClock } from "../../../protocol/src/adapters/clock.ts";
 import { realRandom } from "../../../protocol/src/adapters/random.ts";
-import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
-import type { Given } from "./given.ts";
+import { CommandError, ExitCode, usageError } from "./errors.ts";
+import type { Args } from "./given.ts";
 
 const DEFAULT_SERVER = "127.0.0.1:9092";
 /** Kept short, because a person is waiting. */
 const CONNECT_WITHIN_MS = 10_000;
 
 /** Builds client options, as `new Kafka()` accepts them, from the command line. */
-export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
-  const timeoutMs = given.durationMs("--timeout") ?? 30_000;
+export async function kafkaOptionsOf(args: Args): Promise<KafkaOptions> {
+  const timeoutMs = args.durationMs("--timeout") ?? 30_000;
   const own = {
     clientId: "gofka",
     requestTimeout: timeoutMs,
@@ -28,14 +28,14 @@ export async function kafkaOptionsOf(given: Given): Promise<KafkaOptions> {
     // Fail fast. Scripts use `cluster wait` for a cluster that is still starting.
     retry: { retries: 0 },
   };
-  const servers = given.text("--bootstrap-server");
-  const file = given.text("--command-config");
+  const servers = args.text("--bootstrap-server");
+  const file = args.text("--command-config");
   if (file === undefined) return { ...own, brokers: servers ?? DEFAULT_SERVER };
   const { kafkaOptionsFrom } = await import("../../../clients/node/src/client-properties.ts");
   const { tokensFrom } = await import("../../../protocol/src/adapters/oauth-tokens.ts");
   const properties = readProperties(file);
   // Brokers in an explicitly named file override GOFKA_BOOTSTRAP_SERVER.
-  const isWeaker = given.isTyped("--command-config") && !given.isTyped("--bootstrap-server");
+  const isWeaker = args.isTyped("--command-config") && !args.isTyped("--bootstrap-server");
   const brokers = isWeaker ? (properties["bootstrap.servers"] ?? servers) : servers;
   return understood(file, () => {
     const named = brokers === undefined ? {} : { brokers };
@@ -50,11 +50,11 @@ export function readProperties(file: string): Readonly<Record<string, string>> {
   try {
     text = decodeText(readFileSync(file)).text;
   } catch (error) {
-    throw notUnderstood(`cannot read ${file}: ${(error as Error).message}`);
+    throw usageError(`cannot read ${file}: ${(error as Error).message}`);
   }
   const parsed = parseProperties(text);
   if ("properties" in parsed) return parsed.properties;
-  throw notUnderstood(`${file}: ${parsed.problems.join("; ")}`);
+  throw usageError(`${file}: ${parsed.problems.join("; ")}`);
 }
 
 /** The client reports invalid options with a `TypeError`. Turns that into a usage error. */
@@ -62,13 +62,13 @@ function understood<T>(where: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof TypeError) throw notUnderstood(`${where}: ${error.message}`);
+    if (error instanceof TypeError) throw usageError(`${where}: ${error.message}`);
     throw error;
   }
 }
 
-export async function connect(given: Given): Promise<AdminRequests> {
-  return await connectWith(await kafkaOptionsOf(given));
+export async function connect(args: Args): Promise<AdminRequests> {
+  return await connectWith(await kafkaOptionsOf(args));
 }
 
 export async function connectWith(options: KafkaOptions): Promise<AdminRequests> {
@@ -80,7 +80,7 @@ export async function connectWith(options: KafkaOptions): Promise<AdminRequests>
     return new AdminRequests(cluster, { timeoutMs: settings.requestTimeoutMs });
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    throw new Complaint(inOptions(error.message), ExitCode.NO_CLUSTER);
+    throw new CommandError(inOptions(error.message), ExitCode.NO_CLUSTER);
   }
 }
 

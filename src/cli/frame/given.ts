@@ -2,9 +2,9 @@
 
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
-import type { OptionKinds, ReadWord } from "../options.ts";
-import { readWords } from "../options.ts";
-import { notUnderstood } from "./exit-codes.ts";
+import type { OptionKinds, Range, ReadWord } from "../options.ts";
+import { notOneOf, parseInteger, parsePair, readWords } from "../options.ts";
+import { usageError } from "./errors.ts";
 import type { Options, OptionSpec, Verb } from "./verb.ts";
 
 export const formats = ["text", "wide", "json", "yaml", "csv"] as const;
@@ -13,30 +13,31 @@ export type Format = (typeof formats)[number];
 /** Options of every command that connects to a cluster. */
 export const clusterOptions = {
   "--bootstrap-server": {
-    what: "any brokers of the cluster, with commas between them (default 127.0.0.1:9092)",
+    description: "any brokers of the cluster, with commas between them (default 127.0.0.1:9092)",
     value: "HOST:PORT",
   },
   "--command-config": {
-    what: "a file with Kafka's client properties: TLS, login, and the brokers too",
+    description: "a file with Kafka's client properties: TLS, login, and the brokers too",
     value: "FILE",
     names: "files",
   },
   "--timeout": {
-    what: "how long to wait for an answer: seconds, or with a unit as in 500ms or 2m (default 30)",
+    description:
+      "how long to wait for an answer: seconds, or with a unit as in 500ms or 2m (default 30)",
     value: "SECONDS",
   },
 } as const satisfies Options;
 
 export const formatOption = {
   "--format": {
-    what: "text for people, wide with more columns, or for programs (default text)",
+    description: "text for people, wide with more columns, or for programs (default text)",
     value: "FORMAT",
     among: formats,
   },
 } as const satisfies Options;
 
 export const yesOption = {
-  "--yes": { what: "does not ask whether to go on" },
+  "--yes": { description: "does not ask whether to go on" },
 } as const satisfies Options;
 
 /** Environment variables that apply when the option isn't on the command line. */
@@ -70,13 +71,13 @@ export function variableOf(command: Verb, name: string): string | undefined {
 export function optionsOf(command: Verb): Options {
   return {
     ...command.options,
-    ...(command.asksFirst !== undefined ? yesOption : {}),
+    ...(command.confirms !== undefined ? yesOption : {}),
     ...(command.gives === undefined ? {} : formatOption),
     ...(command.isLocal === true ? {} : clusterOptions),
   };
 }
 
-export class Given {
+export class Args {
   /** Full command name, such as `gofka topics create`. */
   readonly called: string;
   readonly words: readonly string[];
@@ -119,9 +120,9 @@ export class Given {
     return (this.values.get(name) ?? []).filter((value) => value !== null);
   }
 
-  number(name: `--${string}`, { min = 0, max = Number.MAX_SAFE_INTEGER } = {}): number | undefined {
+  number(name: `--${string}`, range?: Range): number | undefined {
     const text = this.text(name);
-    return text === undefined ? undefined : wholeNumberOf(this.nameOf(name), text, { min, max });
+    return text === undefined ? undefined : integerOf(this.nameOf(name), text, range);
   }
 
   /** Parses a duration of at most one day. A bare number means seconds. */
@@ -131,38 +132,33 @@ export class Given {
     const [, count, unit = "s"] = /^(\d+)(ms|s|m|h|d)?$/.exec(text) ?? [];
     const ms = Number(count) * unitsMs[unit as TimeUnit];
     if (ms > 0 && ms <= unitsMs.d) return ms;
-    throw notUnderstood(
+    throw usageError(
       `${this.nameOf(name)} takes seconds, or a duration like 500ms or 2m, from 1ms to 1d, not "${text}"`,
     );
   }
 
   /** Parses every value of a `KEY=VALUE` option. */
   pairs(name: `--${string}`): readonly (readonly [key: string, value: string])[] {
-    return this.all(name).map((text) => {
-      const equals = text.indexOf("=");
-      if (equals < 1) throw notUnderstood(`${name} takes KEY=VALUE, not "${text}"`);
-      return [text.slice(0, equals).trim(), text.slice(equals + 1).trim()] as const;
-    });
+    return this.all(name).map((text) => orThrow(parsePair(name, text)));
   }
 }
 
-export function wholeNumberOf(
-  name: string,
-  text: string,
-  { min = 0, max = Number.MAX_SAFE_INTEGER } = {},
-): number {
-  const number = /^-?\d{1,16}$/.test(text) ? Number(text) : NaN;
-  if (number >= min && number <= max) return number;
-  const upTo = max === Number.MAX_SAFE_INTEGER ? "on" : `to ${max}`;
-  throw notUnderstood(`${name} takes a whole number from ${min} ${upTo}, not "${text}"`);
+export function integerOf(name: string, text: string, range?: Range): number {
+  return orThrow(parseInteger(name, text, range));
 }
 
-export function readGiven(
+/** Turns the error message of a parser in options.ts into a usage error. */
+function orThrow<T extends number | object>(parsed: T | string): T {
+  if (typeof parsed === "string") throw usageError(parsed);
+  return parsed;
+}
+
+export function parseCommandArgs(
   called: string,
   command: Verb,
   typed: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
-): Given {
+): Args {
   const options = optionsOf(command);
   const kinds: Record<string, OptionKinds[string]> = {};
   for (const [name, { value }] of Object.entries(options)) {
@@ -171,8 +167,7 @@ export function readGiven(
   for (const [short, name] of Object.entries(shortNames)) {
     if (kinds[name] !== undefined) kinds[short] = kinds[name];
   }
-  const read = readWords(typed, kinds, `${called} --help`);
-  if (typeof read === "string") throw notUnderstood(read);
+  const read = orThrow(readWords(typed, kinds, `${called} --help`));
   const values = valuesOf(read, options);
   const used = new Map<string, string>();
   for (const name of Object.keys(variables)) {
@@ -187,7 +182,7 @@ export function readGiven(
   }
   const words = read.filter(({ name }) => name === null).map(({ value }) => value ?? "");
   checkWords(called, command.takes ?? "", words);
-  return new Given(called, words, values, used);
+  return new Args(called, words, values, used);
 }
 
 function valuesOf(read: readonly ReadWord[], options: Options): Map<string, (string | null)[]> {
@@ -198,7 +193,7 @@ function valuesOf(read: readonly ReadWord[], options: Options): Map<string, (str
     const spec = (options as Readonly<Record<string, OptionSpec>>)[name]!;
     const before = values.get(name) ?? [];
     if (before.length > 0 && spec.value !== undefined && spec.isMany !== true) {
-      throw notUnderstood(`${name} is given twice: "${before[0]}" and "${value}"`);
+      throw usageError(`${name} is given twice: "${before[0]}" and "${value}"`);
     }
     if (value !== null) checkValue(name, value, spec);
     values.set(name, [...before, value]);
@@ -208,7 +203,7 @@ function valuesOf(read: readonly ReadWord[], options: Options): Map<string, (str
 
 function checkValue(name: string, value: string, { among }: OptionSpec): void {
   if (among === undefined || among.includes(value)) return;
-  throw notUnderstood(`${name} takes ${among.join(", ")}, not "${value}"`);
+  throw usageError(notOneOf(name, among, value));
 }
 
 /** Checks the number of positional arguments against the usage string in `takes`. */
@@ -217,13 +212,13 @@ function checkWords(called: string, takes: string, words: readonly string[]): vo
   const least = wanted.filter((each) => !each.startsWith("[")).length;
   const isOpen = wanted.some((each) => each.includes("..."));
   if (words.length < least) {
-    throw notUnderstood(`${called} needs ${wanted[words.length]}: ${called} ${takes}`);
+    throw usageError(`${called} needs ${wanted[words.length]}: ${called} ${takes}`);
   }
   if (!isOpen && words.length > wanted.length) {
     const extra = words[wanted.length];
     const hint = takes === "" ? `takes none; see ${called} --help` : `takes only ${takes}`;
-    throw notUnderstood(`"${extra}" is one word too many: ${called} ${hint}`);
+    throw usageError(`"${extra}" is one word too many: ${called} ${hint}`);
   }
   const empty = words.indexOf("");
-  if (empty >= 0) throw notUnderstood(`word ${empty + 1} behind ${called} is empty`);
+  if (empty >= 0) throw usageError(`word ${empty + 1} behind ${called} is empty`);
 }

@@ -2,7 +2,7 @@
 
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles } from "../nouns.ts";
-import { exitCodes } from "./exit-codes.ts";
+import { exitCodes } from "./errors.ts";
 import { optionsOf, optionText, variableOf } from "./given.ts";
 import type { OptionSpec, Verb } from "./verb.ts";
 import { fieldOf } from "./verb.ts";
@@ -25,16 +25,20 @@ export async function helpFor(words: readonly string[]): Promise<string> {
 export function overview(): string {
   const lines = (table: Readonly<Record<string, string>>): string =>
     Object.entries(table)
-      .map(([name, what]) => `${line(name, what)}\n`)
+      .map(([name, description]) => `${line(name, description)}\n`)
       .join("");
-  const whats = (table: Readonly<Record<string, { readonly what: string }>>) =>
-    lines(Object.fromEntries(Object.entries(table).map(([name, { what }]) => [name, what])));
+  const summaries = (table: Readonly<Record<string, { readonly description: string }>>) =>
+    lines(
+      Object.fromEntries(
+        Object.entries(table).map(([name, { description }]) => [name, description]),
+      ),
+    );
   return `Usage: gofka COMMAND ...
 
 A node, and those that look at and change any cluster that speaks Kafka's protocol:
 
 ${lines(others)}
-${whats(nouns)}${whats(singles)}
+${summaries(nouns)}${summaries(singles)}
 gofka COMMAND --help (or -h) says more, and gofka --version (or -v) shows the version. The broker is
 at 127.0.0.1:9092 unless --bootstrap-server (or -b) or GOFKA_BOOTSTRAP_SERVER says otherwise.
 
@@ -47,21 +51,21 @@ async function nounPage(noun: string, { verbs, own }: Noun): Promise<string> {
   const loaded = await Promise.all(
     Object.entries(verbs).map(async ([name, load]) => [name, (await load()).command] as const),
   );
-  const lines = loaded.map(([name, { what, takes = "" }]) => {
-    return `${line(`${name} ${takes}`.trim(), what, 30)}\n`;
+  const lines = loaded.map(([name, { description, takes = "" }]) => {
+    return `${line(`${name} ${takes}`.trim(), description, 30)}\n`;
   });
-  const older = own === undefined ? "" : `\n${await own.page()}`;
-  return `Usage: gofka ${noun} COMMAND ...\n\n${lines.join("")}\ngofka ${noun} COMMAND --help says more.\n${older}`;
+  const standalone = own === undefined ? "" : `\n${await own.page()}`;
+  return `Usage: gofka ${noun} COMMAND ...\n\n${lines.join("")}\ngofka ${noun} COMMAND --help says more.\n${standalone}`;
 }
 
 export function pageOf(called: string, command: Verb): string {
-  const { takes = "", what, more, examples = [], gives } = command;
+  const { takes = "", description, details, examples = [], gives } = command;
   const options = Object.entries(optionsOf(command) as Readonly<Record<string, OptionSpec>>);
   const usage = [called, takes, options.length > 0 ? "[options]" : ""].filter(
     (each) => each !== "",
   );
-  const parts = [`Usage: ${usage.join(" ")}\n`, `${sentence(what)}\n`];
-  if (more !== undefined) parts.push(`${more.trim()}\n`);
+  const parts = [`Usage: ${usage.join(" ")}\n`, `${sentence(description)}\n`];
+  if (details !== undefined) parts.push(`${details.trim()}\n`);
   if (options.length > 0) {
     parts.push(
       options
@@ -71,7 +75,7 @@ export function pageOf(called: string, command: Verb): string {
   }
   if (gives !== undefined) {
     const fields = Object.entries(gives).map(([name, field]) =>
-      line(name, fieldOf(field).what, 20),
+      line(name, fieldOf(field).description, 20),
     );
     parts.push(`It shows, in --format json under these names:\n${fields.join("\n")}\n`);
   }
@@ -83,24 +87,24 @@ export function pageOf(called: string, command: Verb): string {
   return parts.join("\n");
 }
 
-function sentence(what: string): string {
-  return `${what.charAt(0).toUpperCase()}${what.slice(1)}.`;
+function sentence(description: string): string {
+  return `${description.charAt(0).toUpperCase()}${description.slice(1)}.`;
 }
 
 function optionLine(name: string, spec: OptionSpec, variable: string | undefined): string {
-  const { what, among, isMany } = spec;
+  const { description, among, isMany } = spec;
   const notes = [
     among === undefined ? "" : `: ${among.join(", ")}`,
     isMany === true ? "; may be given several times" : "",
     variable === undefined ? "" : `; else ${variable}`,
   ];
-  return line(optionText(name, spec), what + notes.join(""), 30);
+  return line(optionText(name, spec), description + notes.join(""), 30);
 }
 
-function line(name: string, what: string, column = NAME_COLUMNS): string {
+function line(name: string, description: string, column = NAME_COLUMNS): string {
   const head = `  ${name}`;
   const indent = " ".repeat(column + 2);
-  const text = wrapped(what, indent).trimEnd();
+  const text = wrapped(description, indent).trimEnd();
   if (head.length + 1 > indent.length) return `${head}\n${text}`;
   return head.padEnd(indent.length) + text.slice(indent.length);
 }

@@ -5,14 +5,15 @@ import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
 import { startIsOver } from "../../runtime/threads/compile-cache.ts";
 import type { Noun } from "../nouns.ts";
 import { nouns, others, singles, withVerbJoined } from "../nouns.ts";
+import { wantsHelp } from "../options.ts";
 import type { Closable } from "./call.ts";
 import { makeCall } from "./call.ts";
-import { Complaint, ExitCode, notUnderstood } from "./exit-codes.ts";
-import { readGiven } from "./given.ts";
+import { CommandError, ExitCode, explainError, usageError } from "./errors.ts";
+import { parseCommandArgs } from "./given.ts";
 import type { Terminal } from "./terminal.ts";
 import { outliveLostOutput, processTerminal } from "./terminal.ts";
 import type { Verb } from "./verb.ts";
-import { visibleLines } from "./visible.ts";
+import { visibleLines } from "./text.ts";
 
 export async function runTyped(
   words: readonly string[],
@@ -25,24 +26,24 @@ export async function runTyped(
       const { candidatesFor } = await import("./complete.ts");
       const found = await candidatesFor(words.slice(1), terminal);
       terminal.write(found.map((each) => `${each}\n`).join(""));
-      return ExitCode.DONE;
+      return ExitCode.OK;
     }
     const found = await find(withVerbJoined(words));
     if (found === "help") {
       const { helpFor } = await import("./help.ts");
       terminal.write(await helpFor(withVerbJoined(words)));
-      return ExitCode.DONE;
+      return ExitCode.OK;
     }
     running.changes = found.command.changes === true;
     return await run(found, terminal);
   } catch (error) {
-    const complaint = await complaintOf(error);
-    terminal.tell(`gofka: ${visibleLines(complaint.message)}\n`);
-    return complaint.exitCode;
+    const failure = await commandErrorOf(error);
+    terminal.writeError(`gofka: ${visibleLines(failure.message)}\n`);
+    return failure.exitCode;
   }
 }
 
-type Found = {
+type ResolvedCommand = {
   readonly called: string;
   readonly command: Verb;
   readonly typed: readonly string[];
@@ -52,12 +53,12 @@ function asksForHelp(word: string | undefined): boolean {
   return word === "--help" || word === "-h" || word === "help";
 }
 
-async function find(words: readonly string[]): Promise<Found | "help"> {
+async function find(words: readonly string[]): Promise<ResolvedCommand | "help"> {
   const [first = "help", second, ...rest] = words;
   if (asksForHelp(first)) return "help";
   // Everything after `--` is a positional argument.
   const options = words.slice(0, words.includes("--") ? words.indexOf("--") : words.length);
-  const isHelp = options.some((word) => word === "--help" || word === "-h");
+  const isHelp = wantsHelp(options);
   const single = Object.hasOwn(singles, first) ? singles[first] : undefined;
   if (single !== undefined) {
     if (isHelp) return "help";
@@ -73,28 +74,31 @@ async function find(words: readonly string[]): Promise<Found | "help"> {
   return { called: `gofka ${first} ${second}`, command, typed: rest };
 }
 
-function unknownFirst(first: string): Complaint {
+function unknownFirst(first: string): CommandError {
   const known = [...Object.keys(nouns), ...Object.keys(singles), ...Object.keys(others)];
   const nearest = nearestName(first, known);
   const hint = nearest === undefined ? "gofka --help lists all" : `did you mean gofka ${nearest}?`;
-  return notUnderstood(`there is no command "${first}"; ${hint}`);
+  return usageError(`there is no command "${first}"; ${hint}`);
 }
 
-function unknownVerb(first: string, { verbs, own }: Noun, second: string): Complaint {
+function unknownVerb(first: string, { verbs, own }: Noun, second: string): CommandError {
   const known = [...Object.keys(verbs), ...(own?.verbs ?? [])];
   const nearest = nearestName(second, known);
   const hint =
     nearest === undefined
       ? `gofka ${first} takes ${known.join(", ")}`
       : `did you mean gofka ${first} ${nearest}?`;
-  return notUnderstood(`there is no command "gofka ${first} ${second}"; ${hint}`);
+  return usageError(`there is no command "gofka ${first} ${second}"; ${hint}`);
 }
 
-async function run({ called, command, typed }: Found, terminal: Terminal): Promise<number> {
-  const given = readGiven(called, command, typed, terminal.environment);
+async function run(
+  { called, command, typed }: ResolvedCommand,
+  terminal: Terminal,
+): Promise<number> {
+  const args = parseCommandArgs(called, command, typed, terminal.environment);
   const closables: Closable[] = [];
   try {
-    return (await command.run(makeCall(command, given, terminal, closables))) ?? ExitCode.DONE;
+    return (await command.run(makeCall(command, args, terminal, closables))) ?? ExitCode.OK;
   } finally {
     for (const closable of closables.toReversed()) closable.close();
     // Save the code that V8 has compiled, so the next command starts faster.
@@ -102,11 +106,10 @@ async function run({ called, command, typed }: Found, terminal: Terminal): Promi
   }
 }
 
-async function complaintOf(error: unknown): Promise<Complaint> {
-  if (error instanceof Complaint) return error;
-  if (isStartRefused(error)) return new Complaint(error.message);
+async function commandErrorOf(error: unknown): Promise<CommandError> {
+  if (error instanceof CommandError) return error;
+  if (isStartRefused(error)) return new CommandError(error.message);
   const { ClientError } = await import("../../../clients/node/src/client-error.ts");
   if (!(error instanceof ClientError)) throw error;
-  const { explained } = await import("./explain-error.ts");
-  return explained(error);
+  return explainError(error);
 }

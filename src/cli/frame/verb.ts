@@ -5,7 +5,7 @@ import type { Call } from "./call.ts";
 
 /** An option. Without `value`, it is a flag. */
 export type OptionSpec = {
-  readonly what: string;
+  readonly description: string;
   /** Placeholder for the value in help: `N`, `FILE`, `KEY=VALUE`. */
   readonly value?: string;
   /** Allowed values. */
@@ -13,16 +13,16 @@ export type OptionSpec = {
   /** The option can be repeated. */
   readonly isMany?: true;
   /** Source of tab completions for the value. */
-  readonly names?: Named;
+  readonly names?: CompletionSource;
 };
 
 export type Options = Readonly<Record<`--${string}`, OptionSpec>>;
 
-export type Named = "topics" | "groups" | "files";
+export type CompletionSource = "topics" | "groups" | "files";
 
 /** An output field. In `Fields`, a plain string is shorthand for `{ description }`. */
 export type FieldSpec = {
-  readonly what: string;
+  readonly description: string;
   /** Hidden in `--format text`. */
   readonly isWide?: true;
   /** Hidden in `--format text` if it is null, 0 or empty in every row. */
@@ -48,11 +48,11 @@ export type RowOf<F extends Fields> = { readonly [K in keyof F]: Value };
 
 export type Verb<F extends Fields = Fields> = {
   /** One-line summary in the imperative, such as "list topics". */
-  readonly what: string;
+  readonly description: string;
   /** Positional arguments: `TOPIC...` (one or more), `[GROUP]` (optional), `TOPIC COUNT`. */
   readonly takes?: string;
   /** Source of tab completions for the positional arguments. */
-  readonly names?: Named;
+  readonly names?: CompletionSource;
   readonly options?: Options;
   /** Output fields, in column order. */
   readonly gives?: F;
@@ -61,11 +61,11 @@ export type Verb<F extends Fields = Fields> = {
   /** The command makes changes, so it keeps running if stdout is closed. */
   readonly changes?: true;
   /** The command asks for confirmation, always or only with the named option. Adds `--yes`. */
-  readonly asksFirst?: true | `--${string}`;
+  readonly confirms?: true | `--${string}`;
   /** The command doesn't connect to a cluster, so it has no connection options. */
   readonly isLocal?: true;
   /** Extra paragraphs for the help page. */
-  readonly more?: string;
+  readonly details?: string;
   /** Example command lines, without the leading `gofka`. */
   readonly examples?: readonly string[];
   /** Returns the exit code, or nothing for 0. */
@@ -78,5 +78,5 @@ export function verb<const F extends Fields>(command: Verb<F>): Verb<F> {
 }
 
 export function fieldOf(field: string | FieldSpec): FieldSpec {
-  return typeof field === "string" ? { what: field } : field;
+  return typeof field === "string" ? { description: field } : field;
 }

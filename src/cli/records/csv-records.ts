@@ -2,8 +2,8 @@
 
 import { CsvReader, separatorIn } from "../../base/csv.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
-import { counted } from "../frame/counted.ts";
-import { notUnderstood } from "../frame/exit-codes.ts";
+import { counted } from "../frame/text.ts";
+import { usageError } from "../frame/errors.ts";
 import type { Line } from "./lines.ts";
 
 export type CsvOptions = {
@@ -79,7 +79,7 @@ export class CsvRecords {
       const text = windows1252.decode(bytes);
       if (unused.test(text)) {
         const line = this.line + 1;
-        throw notUnderstood(
+        throw usageError(
           `line ${line} isn't UTF-8; name its encoding, such as --charset shift_jis`,
         );
       }
@@ -96,9 +96,9 @@ export class CsvRecords {
       this.rowText = [];
       const isComment = this.columns === undefined && /^#\s/.test(text);
       if (text.trim() === "" || isComment) return undefined;
-      const [, told] = /^sep=(.)$/i.exec(text.trim()) ?? [];
-      if (this.reader === undefined && told !== undefined) {
-        this.reader = new CsvReader((this.separator = told));
+      const [, declared] = /^sep=(.)$/i.exec(text.trim()) ?? [];
+      if (this.reader === undefined && declared !== undefined) {
+        this.reader = new CsvReader((this.separator = declared));
         return undefined;
       }
     }
@@ -144,7 +144,7 @@ class Columns {
     this.options = options;
     const twice = names.find((name, at) => name !== "" && names.indexOf(name) !== at);
     if (twice !== undefined) {
-      throw notUnderstood(`line ${line} names two columns "${twice}"; rename one of them`);
+      throw usageError(`line ${line} names two columns "${twice}"; rename one of them`);
     }
     this.keyAt = options.key === undefined ? -1 : this.find("--key", options.key);
     this.numbersAt = new Set(options.numbers.map((name) => this.find("--number", name)));
@@ -162,7 +162,7 @@ class Columns {
       ? "if it is a title, remove it"
       : `the columns are ${names.filter((each) => each !== "").join(", ")}`;
     const hint = nearest === undefined ? others : `did you mean "${nearest}"?`;
-    throw notUnderstood(`${option}: line ${line} has no column "${name}"; ${hint}`);
+    throw usageError(`${option}: line ${line} has no column "${name}"; ${hint}`);
   }
 
   /** Returns the record, or an error message. */

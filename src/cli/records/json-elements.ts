@@ -1,7 +1,7 @@
 // Splits JSON arrays and multi-line objects into elements. It streams, because the input may be
 // larger than memory.
 
-import { Complaint } from "../frame/exit-codes.ts";
+import { CommandError } from "../frame/errors.ts";
 import { LINE_BYTES_MAX } from "./lines.ts";
 
 export type Element = {
@@ -109,7 +109,7 @@ class Splitter {
     this.pieces.push(piece);
     this.bytes += piece.length;
     if (this.bytes <= LINE_BYTES_MAX) return;
-    throw new Complaint(
+    throw new CommandError(
       `the JSON from line ${this.firstLine} on has more than ${LINE_BYTES_MAX} bytes`,
     );
   }

@@ -7,7 +7,7 @@
 
 import { isRawNumber, parseExactJson } from "../../../protocol/src/base/exact-json.ts";
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
-import { exportedTimeOf } from "../verbs/times.ts";
+import { exportedTimeOf } from "../frame/times.ts";
 
 export type Header = { readonly key: string; readonly value: Uint8Array | null };
 
@@ -62,7 +62,7 @@ function field(name: string, bytes: Uint8Array | null): Record<string, string | 
 }
 
 /** An object with one of these fields is a record rather than a value. */
-const telling = ["key", "keyBase64", "value", "valueBase64", "payload", "headers"];
+const recordFields = ["key", "keyBase64", "value", "valueBase64", "payload", "headers"];
 const known = [
   ...["key", "keyBase64", "value", "valueBase64", "headers", "partition", "timestamp"],
   // Accepted so that consumed records can be piped back in, but ignored.
@@ -102,7 +102,7 @@ function isObject(value: unknown): value is JsonObject {
 function looksLikeRecord(fields: JsonObject): boolean {
   const names = Object.keys(fields);
   return (
-    names.some((name) => telling.includes(name)) ||
+    names.some((name) => recordFields.includes(name)) ||
     // Catch typos such as "valeu".
     names.every((name) => known.includes(name) || nearestName(name, known) !== undefined)
   );
@@ -174,12 +174,12 @@ function bytesIn(fields: JsonObject, name: string): Uint8Array | null | string {
 }
 
 /** Accepts `[{"name": "a", "value": "b"}]`, or `{"a": "b"}` if names are unique. */
-function headersIn(given: unknown): readonly Header[] | string {
-  if (given === undefined || given === null) return [];
-  if (typeof given !== "object") return "its headers are neither a list nor an object";
-  const listed = Array.isArray(given)
-    ? (given as readonly unknown[])
-    : Object.entries(given).map(([name, value]) => ({ name, value: value as unknown }));
+function headersIn(raw: unknown): readonly Header[] | string {
+  if (raw === undefined || raw === null) return [];
+  if (typeof raw !== "object") return "its headers are neither a list nor an object";
+  const listed = Array.isArray(raw)
+    ? (raw as readonly unknown[])
+    : Object.entries(raw).map(([name, value]) => ({ name, value: value as unknown }));
   const headers: Header[] = [];
   for (const each of listed) {
     const header = (typeof each === "object" ? each : null) as Readonly<

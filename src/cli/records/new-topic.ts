@@ -1,13 +1,15 @@
 // Creates a topic modeled on another and fills it with records, for `topics copy` and `topics
 // import`.
 
+import { describeConfigs } from "../../../clients/node/src/admin/configs.ts";
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
-import { createTopics } from "../../../clients/node/src/admin/topics.ts";
+import type { DescribedTopic } from "../../../clients/node/src/admin/topics.ts";
+import { createTopics, describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import type { Call } from "../frame/call.ts";
-import { counted } from "../frame/counted.ts";
-import { Complaint, ExitCode } from "../frame/exit-codes.ts";
+import { CommandError, ExitCode } from "../frame/errors.ts";
+import { counted } from "../frame/text.ts";
 import type { Options } from "../frame/verb.ts";
-import { Interruption } from "./interruption.ts";
+import { Interruption } from "../signals.ts";
 import type { RecordToSend } from "./json-record.ts";
 import { Retention, RETENTION_KEY, retentionOf } from "./retention.ts";
 import { RecordSender } from "./sender.ts";
@@ -18,15 +20,15 @@ export type MovedRecords = readonly (Pick<RecordToSend, "key" | "value" | "heade
 })[];
 
 /** Partition count and settings of the source topic. */
-export type Model = {
+type Model = {
   readonly partitions: number;
   readonly configs: Readonly<Record<string, string>>;
 };
 
 export const newTopicOptions = {
-  "--replicas": { what: "on how many brokers each partition is kept", value: "N" },
+  "--replicas": { description: "on how many brokers each partition is kept", value: "N" },
   "--config": {
-    what: "a setting of the new topic, instead of the old one's",
+    description: "a setting of the new topic, instead of the old one's",
     value: "KEY=VALUE",
     isMany: true,
   },
@@ -43,14 +45,14 @@ export const aboutRetention =
 
 /** Returns the row that the command shows. */
 export async function fillNewTopic(
-  { given, progress, say }: Pick<Call, "given" | "progress" | "say">,
+  { args, progress, say }: Pick<Call, "args" | "progress" | "say">,
   requests: AdminRequests,
   topic: string,
   { partitions, configs: old }: Model,
   parts: () => AsyncIterable<MovedRecords> | Iterable<MovedRecords>,
 ): Promise<{ topic: string; partitions: number; records: number }> {
-  const replicationFactor = given.number("--replicas", { min: 1 });
-  const chosen = Object.fromEntries(given.pairs("--config"));
+  const replicationFactor = args.number("--replicas", { min: 1 });
+  const chosen = Object.fromEntries(args.pairs("--config"));
   const configs = { ...old, ...chosen };
   const [created] = await createTopics(requests, [
     { topic, partitions, replicationFactor, configs },
@@ -81,7 +83,7 @@ export async function fillNewTopic(
     interruption.stop();
   }
   if (failure !== undefined) {
-    throw new Complaint(
+    throw new CommandError(
       `${topic} is not complete, it has ${counted(written, "record")}: ${failure}; ` +
         `gofka topics delete ${topic}, and begin again`,
       interruption.exitCode || ExitCode.FAILED,
@@ -89,4 +91,20 @@ export async function fillNewTopic(
   }
   if (retention.report !== undefined) say(retention.report);
   return { topic, partitions, records: written };
+}
+
+type KnownTopic = DescribedTopic & { readonly configs: Readonly<Record<string, string>> };
+
+/** Describes a source topic, including the settings that were set on it. */
+export async function knownTopic(requests: AdminRequests, name: string): Promise<KnownTopic> {
+  const [[found], [described]] = await Promise.all([
+    describeTopics(requests, [name]),
+    describeConfigs(requests, [{ type: "topic", name }]),
+  ]);
+  const error = found?.error ?? described?.error ?? null;
+  if (found === undefined || error !== null) throw error ?? new CommandError(`there is no ${name}`);
+  const configs = (described?.configs ?? []).flatMap((config) =>
+    config.source === "topic" && config.value !== null ? [[config.name, config.value]] : [],
+  );
+  return { ...found, configs: Object.fromEntries(configs) as KnownTopic["configs"] };
 }

@@ -5,7 +5,7 @@ import {
   isSameNumber,
   parseExactJson,
 } from "../../../protocol/src/base/exact-json.ts";
-import { notUnderstood } from "../frame/exit-codes.ts";
+import { usageError } from "../frame/errors.ts";
 import type { ShownRecord } from "./json-record.ts";
 import { textOf } from "./json-record.ts";
 
@@ -31,7 +31,7 @@ export function valueFilter(text: string): RecordFilter {
   const [, path = "", sign, wanted = ""] = /^([^=!]*)(?:(!?=)(.*))?$/s.exec(text) ?? [];
   const steps = stepsOf(path.trim());
   if (steps === undefined) {
-    throw notUnderstood(`--where takes PATH, PATH=VALUE or PATH!=VALUE, not "${text}"`);
+    throw usageError(`--where takes PATH, PATH=VALUE or PATH!=VALUE, not "${text}"`);
   }
   return ({ value }) => {
     const found = value === null ? undefined : fieldAt(jsonOf(value), steps);

@@ -1,17 +1,16 @@
 // Parses the input of `gofka produce` into records: lines of text, JSON lines or arrays, or CSV.
 
-import { notUnderstood } from "../frame/exit-codes.ts";
-import type { Given } from "../frame/given.ts";
+import { usageError } from "../frame/errors.ts";
+import type { Args } from "../frame/given.ts";
 import { CsvRecords } from "./csv-records.ts";
-import { unescaped } from "./escapes.ts";
+import { unescaped } from "./record-output.ts";
 import type { Element } from "./json-elements.ts";
 import { elementsOf } from "./json-elements.ts";
 import type { Header, JsonOptions, RecordToSend } from "./json-record.ts";
 import { fromJson, textOf } from "./json-record.ts";
 import type { Line } from "./lines.ts";
-import { linesOf } from "./lines.ts";
+import { asUtf8, linesOf } from "./lines.ts";
 import { fieldAt, stepsOf } from "./record-filter.ts";
-import { asUtf8 } from "./utf8-input.ts";
 
 export const inputFormats = ["text", "json", "values", "csv"] as const;
 export const encodings = ["text", "base64", "hex"] as const;
@@ -30,7 +29,7 @@ export type RecordInput = {
 };
 
 type Source = {
-  readonly given: Given;
+  readonly args: Args;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
@@ -45,31 +44,31 @@ const unfit: Readonly<Record<string, readonly `--${string}`[]>> = {
 };
 
 /** Validates the options and returns a function that opens the input. */
-export function inputAsked(given: Given): (source: Omit<Source, "given">) => Promise<RecordInput> {
-  const format = given.text("--format") ?? "text";
+export function inputOpenerFor(args: Args): (source: Omit<Source, "args">) => Promise<RecordInput> {
+  const format = args.text("--format") ?? "text";
   for (const option of unfit[format] ?? []) {
-    if (given.has(option)) throw notUnderstood(`${option} doesn't go with --format ${format}`);
+    if (args.has(option)) throw usageError(`${option} doesn't go with --format ${format}`);
   }
-  const common = commonOf(given);
+  const common = commonOf(args);
   if (format === "text") {
-    const read = textReader(given, common);
-    return async (source) => ({ unit: "line", items: textItems({ ...source, given }, read) });
+    const read = textReader(args, common);
+    return async (source) => ({ unit: "line", items: textItems({ ...source, args }, read) });
   }
   if (format === "csv") {
-    return async (source) => ({ unit: "line", items: csvItems({ ...source, given }, common) });
+    return async (source) => ({ unit: "line", items: csvItems({ ...source, args }, common) });
   }
-  return async (source) => await openJson({ ...source, given }, common);
+  return async (source) => await openJson({ ...source, args }, common);
 }
 
 // ---------------------------------------------------------------- options for all formats
 
 type Common = { readonly headers: readonly Header[]; readonly emptyIsNull: boolean };
 
-function commonOf(given: Given): Common {
-  const headers = given
+function commonOf(args: Args): Common {
+  const headers = args
     .pairs("--header")
     .map(([key, value]) => ({ key, value: Buffer.from(value) }));
-  return { headers, emptyIsNull: given.has("--empty-as-null") };
+  return { headers, emptyIsNull: args.has("--empty-as-null") };
 }
 
 function completed(record: RecordToSend, { headers, emptyIsNull }: Common): RecordToSend {
@@ -84,11 +83,11 @@ const unplaced = { headers: [], partition: undefined, timestampMs: undefined };
 type ReadLine = (line: Line) => InputItem["record"];
 
 async function* textItems(
-  { given, chunks, signal, say }: Source,
+  { args, chunks, signal, say }: Source,
   read: ReadLine,
 ): AsyncGenerator<readonly InputItem[]> {
-  const decoded = asUtf8(chunks, { charset: given.text("--charset") });
-  const isChosen = given.has("--format");
+  const decoded = asUtf8(chunks, { charset: args.text("--charset") });
+  const isChosen = args.has("--format");
   let first: string | undefined;
   let count = 0;
   for await (const lines of linesOf(decoded, signal)) {
@@ -96,7 +95,7 @@ async function* textItems(
     first ??= Buffer.from(lines[0]!.bytes.subarray(0, 100)).toString().trim();
     count += lines.length;
     if (isFirst && count > 1 && /^[[{]$/.test(first) && !isChosen) {
-      throw notUnderstood(
+      throw usageError(
         "the input is JSON over many lines: --format json writes its elements, --format text its lines",
       );
     }
@@ -107,14 +106,14 @@ async function* textItems(
   }
 }
 
-function textReader(given: Given, common: Common): ReadLine {
-  const typedKey = given.text("--key");
-  const delimiter = unescaped(given.text("--key-delimiter") ?? "");
+function textReader(args: Args, common: Common): ReadLine {
+  const typedKey = args.text("--key");
+  const delimiter = unescaped(args.text("--key-delimiter") ?? "");
   if (typedKey !== undefined && delimiter.length > 0) {
-    throw notUnderstood("give --key for all lines, or --key-delimiter where each has its own");
+    throw usageError("give --key for all lines, or --key-delimiter where each has its own");
   }
   const commonKey = typedKey === undefined ? null : Buffer.from(typedKey);
-  const decode = decoderOf(given.text("--encoding"));
+  const decode = decoderOf(args.text("--encoding"));
   return ({ bytes }) => {
     const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const cut = delimiter.length === 0 ? -1 : line.indexOf(delimiter);
@@ -141,12 +140,12 @@ function decoderOf(encoding: string | undefined): (bytes: Buffer) => Uint8Array 
 
 // ------------------------------------------------------------ JSON
 
-async function openJson({ given, chunks, signal }: Source, common: Common): Promise<RecordInput> {
-  const decoded = asUtf8(chunks, { charset: given.text("--charset"), isText: true });
+async function openJson({ args, chunks, signal }: Source, common: Common): Promise<RecordInput> {
+  const decoded = asUtf8(chunks, { charset: args.text("--charset"), isText: true });
   const { start, whole } = await beginningOf(decoded);
-  const key = given.text("--key");
+  const key = args.text("--key");
   const options: JsonOptions = {
-    areValues: given.text("--format") === "values",
+    areValues: args.text("--format") === "values",
     keyIn: key === undefined ? undefined : keyFinder(key),
   };
   const read = (bytes: Uint8Array | string): InputItem["record"] => {
@@ -229,13 +228,13 @@ async function beginningOf(
 // ------------------------------------------------------------ CSV
 
 async function* csvItems(
-  { given, chunks, signal, say }: Source,
+  { args, chunks, signal, say }: Source,
   common: Common,
 ): AsyncGenerator<readonly InputItem[]> {
-  const charset = given.text("--charset");
+  const charset = args.text("--charset");
   const records = new CsvRecords({
-    key: given.text("--key"),
-    numbers: given.all("--number"),
+    key: args.text("--key"),
+    numbers: args.all("--number"),
     emptyIsNull: common.emptyIsNull,
     guessed: (line) => {
       say(`line ${line} isn't UTF-8 and is read as Windows-1252; --charset names another encoding`);

@@ -5,9 +5,8 @@ import { unitsMs } from "../../../protocol/src/base/time-units.ts";
 import { alterConfigs, describeConfigs } from "../../../clients/node/src/admin/configs.ts";
 import type { AdminRequests } from "../../../clients/node/src/admin/requests.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
-import { Complaint } from "../frame/exit-codes.ts";
-import { withAdvice } from "../frame/explain-error.ts";
-import { spanText } from "../verbs/times.ts";
+import { CommandError, withAdvice } from "../frame/errors.ts";
+import { spanText } from "../frame/times.ts";
 
 export const RETENTION_KEY = "retention.ms";
 const keys = [RETENTION_KEY, "cleanup.policy", "message.timestamp.type"];
@@ -84,7 +83,7 @@ export class Retention {
     const { requests, topic } = this;
     const [changed] = await alterConfigs(requests, [{ type: "topic", name: topic, configs }]);
     if (!changed?.error) return;
-    throw new Complaint(
+    throw new CommandError(
       withAdvice(
         `${this.why}, and its retention can't be raised: ${changed.error.message}`,
         `gofka topics delete ${topic}, and begin again with --config ${RETENTION_KEY}=${this.raisedMs}`,

@@ -19,7 +19,7 @@ import type { RecordToSend } from "./json-record.ts";
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 
-const notToBe: ReadonlySet<number> = new Set([
+const fatalCodes: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ]);
@@ -28,17 +28,17 @@ const notToBe: ReadonlySet<number> = new Set([
  * Triggers automatic topic creation if the broker allows it. Throws if the topic is invalid or
  * unauthorized.
  */
-export async function mayBeCreated(requests: AdminRequests, topic: string): Promise<void> {
+export async function ensureWritable(requests: AdminRequests, topic: string): Promise<void> {
   const body = { topics: [{ name: topic }], allowAutoTopicCreation: true };
   const { topics } = await requests.any(metadataApi, body, { mayRepeat: true });
-  const refused = topics.find(({ errorCode }) => notToBe.has(errorCode));
+  const refused = topics.find(({ errorCode }) => fatalCodes.has(errorCode));
   if (refused !== undefined) accept(refused, topic);
 }
 
 /** `failure` is undefined if the record was written. */
-export type Told = (failure: ClientError | undefined, offset: number) => void;
+export type DeliveryCallback = (failure: ClientError | undefined, offset: number) => void;
 
-const UNDER_WAY_BYTES_MAX = 32 * 1024 * 1024;
+const IN_FLIGHT_BYTES_MAX = 32 * 1024 * 1024;
 /** Estimated memory per record, in addition to its key and value. */
 const RECORD_OVERHEAD_BYTES = 100;
 const LINGER_MS = 5;
@@ -55,8 +55,8 @@ export class RecordSender {
   private readonly cluster: Cluster;
   private readonly producer: Producer;
   private readonly router: RecordRouter;
-  private underWay = 0;
-  private underWayBytes = 0;
+  private inFlight = 0;
+  private inFlightBytes = 0;
   private troubleSinceMs: number | undefined;
   private stopping: TimerHandle | undefined;
   /** The most recently used topic, for error messages. */
@@ -79,19 +79,23 @@ export class RecordSender {
     };
   }
 
-  send(topic: string, { partition, timestampMs, ...rest }: RecordToSend, told: Told): void {
+  send(
+    topic: string,
+    { partition, timestampMs, ...rest }: RecordToSend,
+    onDelivery: DeliveryCallback,
+  ): void {
     const record = { ...rest, timestampMs: timestampMs ?? this.cluster.ports.clock.wallMs() };
     const bytes = RECORD_OVERHEAD_BYTES + (rest.key?.length ?? 0) + (rest.value?.length ?? 0);
     this.topic = topic;
-    this.underWay += 1;
-    this.underWayBytes += bytes;
+    this.inFlight += 1;
+    this.inFlightBytes += bytes;
     const delivered = (report: DeliveryReport): void => {
-      this.underWay -= 1;
-      this.underWayBytes -= bytes;
+      this.inFlight -= 1;
+      this.inFlightBytes -= bytes;
       if (report.kind === "ok") {
         this.troubleSinceMs = undefined;
-        told(undefined, report.offset);
-      } else told(deliveryFailure(report, topic, this.cluster), -1);
+        onDelivery(undefined, report.offset);
+      } else onDelivery(deliveryFailure(report, topic, this.cluster), -1);
       for (const wake of this.wake.splice(0)) wake();
     };
     this.router.send(topic, record, delivered, partition);
@@ -105,12 +109,12 @@ export class RecordSender {
 
   /** Resolves when more records may be sent. */
   async hasRoom(): Promise<void> {
-    while (this.underWayBytes > UNDER_WAY_BYTES_MAX) await this.nextDelivery();
+    while (this.inFlightBytes > IN_FLIGHT_BYTES_MAX) await this.nextDelivery();
   }
 
   /** Resolves when every record has been written or has failed. */
   async settled(): Promise<void> {
-    while (this.underWay > 0) await this.nextDelivery();
+    while (this.inFlight > 0) await this.nextDelivery();
     if (this.stopping !== undefined) this.cluster.ports.clock.stopTimer(this.stopping);
   }
 

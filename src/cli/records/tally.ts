@@ -2,10 +2,8 @@
 
 import type { ClientError } from "../../../clients/node/src/client-error.ts";
 import { ErrorCode, errorDescriptions } from "../../../protocol/src/kafka/error-codes.ts";
-import { counted } from "../frame/counted.ts";
-import { ExitCode } from "../frame/exit-codes.ts";
-import { explained, hintFor, messageOf } from "../frame/explain-error.ts";
-import { visible } from "../frame/visible.ts";
+import { counted, visible } from "../frame/text.ts";
+import { ExitCode, explainError, hintFor, messageOf } from "../frame/errors.ts";
 
 /** Lines that failed with the same message. */
 type Failure = { readonly error: ClientError; first: number; last: number; count: number };
@@ -72,7 +70,7 @@ export class Tally {
   /** Exit code for the first line that failed. */
   get exitCode(): number {
     const [first] = this.inOrder();
-    return first === undefined ? ExitCode.FAILED : explained(first.error).exitCode;
+    return first === undefined ? ExitCode.FAILED : explainError(first.error).exitCode;
   }
 
   private inOrder(): Failure[] {
@@ -80,7 +78,7 @@ export class Tally {
   }
 
   /** Returns the error report, or undefined if all records were written. */
-  complaint(): string | undefined {
+  errorReport(): string | undefined {
     if (!this.isOver) return undefined;
     const { unit, unreadable } = this;
     const failures = this.inOrder();
@@ -89,7 +87,7 @@ export class Tally {
     if (left > 0) {
       sentences.push(`${counted(left, "more error")} up to ${unit} ${lastOf(failures)}`);
     }
-    const hints = failures.flatMap(({ error }) => hintFor(error) ?? passingHint(error) ?? []);
+    const hints = failures.flatMap(({ error }) => hintFor(error) ?? retryHint(error) ?? []);
     sentences.push(...new Set(hints));
     if (unreadable !== undefined) {
       sentences.push(`${unit} ${unreadable.at} cannot be read: ${visible(unreadable.why)}`);
@@ -124,7 +122,7 @@ function placeOf(unit: string, { first, last, count }: Omit<Failure, "error">): 
 }
 
 /** Returns undefined if a retry would fail the same way. */
-function passingHint({ code }: ClientError): string | undefined {
+function retryHint({ code }: ClientError): string | undefined {
   const codes: Readonly<Record<string, number>> = ErrorCode;
   const isPassing = code === "no leader" || errorDescriptions.get(codes[code] ?? 0)?.retriable;
   return isPassing === true ? "this may pass; a longer --timeout retries for longer" : undefined;

@@ -2,7 +2,7 @@
 
 import { withoutBrackets } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { OptionKinds } from "../options.ts";
-import { readWords, wholeNumber } from "../options.ts";
+import { parseInteger, PORT_MAX, readWords } from "../options.ts";
 
 export type SecureArguments = {
   readonly folder: string;
@@ -38,14 +38,13 @@ export const secureOptions: OptionKinds = {
 };
 const HOST = /^[A-Za-z0-9.:*_-]{1,253}$/;
 const VOTERS = /^\d+@[^,\s]+:\d+(,\d+@[^,\s]+:\d+)*$/;
-const PORT_MAX = 65_535;
 const NODE_ID_MAX = 2_147_483_647;
 
 /** Returns the arguments, or an error message. */
 export function parseSecureArguments(words: readonly string[]): SecureArguments | string {
   const read = readWords(words, secureOptions, "gofka secure --help");
   if (typeof read === "string") return read;
-  const given: { -readonly [K in keyof SecureArguments]: SecureArguments[K] } = {
+  const args: { -readonly [K in keyof SecureArguments]: SecureArguments[K] } = {
     folder: "",
     nodeId: 1,
     port: 9092,
@@ -55,22 +54,22 @@ export function parseSecureArguments(words: readonly string[]): SecureArguments 
   for (const { name, value } of read) {
     const text = value ?? "";
     if (name === null) return `gofka secure takes options alone, not "${text}"`;
-    if (name === "--dir") given.folder = text;
+    if (name === "--dir") args.folder = text;
     if (name === "--host") {
       const host = withoutBrackets(text);
       if (!HOST.test(host)) return `--host takes a name or an address, not "${text}"`;
-      given.hosts = [...given.hosts, host];
+      args.hosts = [...args.hosts, host];
     }
     if (name === "--voters") {
       if (!VOTERS.test(text)) return `--voters takes ID@HOST:PORT,ID@HOST:PORT..., not "${text}"`;
-      given.voters = text;
+      args.voters = text;
     }
     if (name === "--port" || name === "--node") {
-      const most = name === "--port" ? PORT_MAX : NODE_ID_MAX;
-      const number = wholeNumber(text, most);
-      if (number === null) return `${name} takes 0 to ${most}, not "${text}"`;
-      given[name === "--port" ? "port" : "nodeId"] = number;
+      const max = name === "--port" ? PORT_MAX : NODE_ID_MAX;
+      const number = parseInteger(name, text, { max });
+      if (typeof number === "string") return number;
+      args[name === "--port" ? "port" : "nodeId"] = number;
     }
   }
-  return given.folder === "" ? "say where to put the files: gofka secure --dir secrets" : given;
+  return args.folder === "" ? "say where to put the files: gofka secure --dir secrets" : args;
 }

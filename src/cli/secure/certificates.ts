@@ -22,7 +22,7 @@ export type Identity = {
 };
 export type NamePart = readonly [type: "CN" | "O" | "OU", value: string];
 
-export type CertificateWish = {
+export type CertificateOptions = {
   /** Subject, from the most general part to the most specific. */
   readonly name: readonly NamePart[];
   readonly days: number;
@@ -42,9 +42,13 @@ const SERVER_AND_CLIENT = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 const yes = writeDer(Tag.BOOLEAN, Uint8Array.of(0xff));
 
 /** Creates a key and a certificate signed by `issuer`, or a self-signed one. */
-export function makeIdentity(wish: CertificateWish, issuer?: Identity, nowMs = wallMs()): Identity {
+export function makeIdentity(
+  options: CertificateOptions,
+  issuer?: Identity,
+  nowMs = wallMs(),
+): Identity {
   const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  const signer = issuer ?? { key, name: wish.name };
+  const signer = issuer ?? { key, name: options.name };
   const publicKey = publicKeyOf(key);
   const algorithm = writeDer(Tag.SEQUENCE, objectId(ECDSA_WITH_SHA256));
   const signed = writeDer(
@@ -53,14 +57,17 @@ export function makeIdentity(wish: CertificateWish, issuer?: Identity, nowMs = w
     integer(randomBytes(16)),
     algorithm,
     nameOf(signer.name),
-    writeDer(Tag.SEQUENCE, time(nowMs - EARLIER_MS), time(nowMs + wish.days * DAY_MS)),
-    nameOf(wish.name),
+    writeDer(Tag.SEQUENCE, time(nowMs - EARLIER_MS), time(nowMs + options.days * DAY_MS)),
+    nameOf(options.name),
     publicKey,
-    writeDer(0xa3, writeDer(Tag.SEQUENCE, ...extensions(wish, publicKey, publicKeyOf(signer.key)))),
+    writeDer(
+      0xa3,
+      writeDer(Tag.SEQUENCE, ...extensions(options, publicKey, publicKeyOf(signer.key))),
+    ),
   );
   const signature = sign("sha256", signed, signer.key);
   const whole = writeDer(Tag.SEQUENCE, signed, algorithm, bitString(signature));
-  return { key, name: wish.name, certificate: pem("CERTIFICATE", whole) };
+  return { key, name: options.name, certificate: pem("CERTIFICATE", whole) };
 }
 
 export function keyPem({ key }: Identity): string {
@@ -80,7 +87,7 @@ function pem(kind: string, bytes: Uint8Array): string {
 }
 
 function extensions(
-  { isAuthority = false, hosts = [], uri }: CertificateWish,
+  { isAuthority = false, hosts = [], uri }: CertificateOptions,
   publicKey: Uint8Array,
   signerKey: Uint8Array,
 ): readonly Uint8Array[] {

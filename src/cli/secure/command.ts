@@ -15,6 +15,7 @@ import { StartRefused } from "../../base/start-refused.ts";
 import type { InitialUser } from "../../config/initial-users.ts";
 import { machineName } from "../../net/machine-name.ts";
 import { credentialOf, saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
+import { wantsHelp } from "../options.ts";
 import { parseSecureArguments, secureUsage } from "./arguments.ts";
 import type { SecureArguments } from "./arguments.ts";
 import type { Identity, NamePart } from "./certificates.ts";
@@ -30,26 +31,26 @@ const ITERATIONS = 8192;
 const ADMIN_FILE = "admin.json";
 
 export async function runSecure(words: readonly string[]): Promise<number> {
-  if (words.length === 0 || words.includes("--help") || words.includes("-h")) {
+  if (words.length === 0 || wantsHelp(words)) {
     process.stdout.write(secureUsage);
     return 0;
   }
-  const given = parseSecureArguments(words);
-  if (typeof given === "string") return complain(given);
+  const args = parseSecureArguments(words);
+  if (typeof args === "string") return reportError(args);
   const { name: ownName } = await new Promise(machineName);
-  const hosts = ["localhost", "127.0.0.1", "::1", hostname(), ownName, ...given.hosts];
+  const hosts = ["localhost", "127.0.0.1", "::1", hostname(), ownName, ...args.hosts];
   try {
-    process.stdout.write(secure(given, [...new Set(hosts)]));
+    process.stdout.write(secure(args, [...new Set(hosts)]));
     return 0;
   } catch (error) {
-    if (error instanceof StartRefused) return complain(error.message);
+    if (error instanceof StartRefused) return reportError(error.message);
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    return complain(message);
+    return reportError(message);
   }
 }
 
-function complain(line: string): number {
+function reportError(line: string): number {
   process.stderr.write(`gofka: ${line}\n`);
   return 1;
 }
@@ -71,12 +72,12 @@ function secure(
   const nodes = secrets.authority("nodes");
   const admin = secrets.admin();
   const name: readonly NamePart[] = [["CN", `node-${nodeId}`]];
-  const wish = { name, days: NODE_DAYS, hosts };
+  const options = { name, days: NODE_DAYS, hosts };
   const places = {
-    node: secrets.write(`node-${nodeId}/listener.pem`, both(makeIdentity(wish, clients))),
+    node: secrets.write(`node-${nodeId}/listener.pem`, both(makeIdentity(options, clients))),
     peer: secrets.write(
       `node-${nodeId}/peer.pem`,
-      both(makeIdentity({ ...wish, uri: nodeUri(nodeId) }, nodes)),
+      both(makeIdentity({ ...options, uri: nodeUri(nodeId) }, nodes)),
     ),
     clientsAuthority: secrets.write(`node-${nodeId}/clients-authority.pem`, clients.certificate),
     nodesAuthority: secrets.write(`node-${nodeId}/nodes-authority.pem`, nodes.certificate),

@@ -1,9 +1,9 @@
 // Resolves names, patterns and partition lists from the command line to what exists in the cluster.
 
 import { nearestName } from "../../../protocol/src/base/nearest-name.ts";
-import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
-import { wholeNumberOf } from "../frame/given.ts";
-import { isPattern, patternOf } from "../frame/pattern.ts";
+import { CommandError, usageError } from "../frame/errors.ts";
+import { integerOf } from "../frame/given.ts";
+import { notOneOf } from "../options.ts";
 
 /**
  * Returns the matching names in the order of `existing`. Throws with a suggestion for an unknown
@@ -19,14 +19,16 @@ export function chooseNames(
     if (known.has(word)) continue;
     if (isPattern(word)) {
       if (existing.some(patternOf([word]))) continue;
-      throw new Complaint(`no ${kind} fits "${word}"; gofka ${kind}s list shows which there are`);
+      throw new CommandError(
+        `no ${kind} fits "${word}"; gofka ${kind}s list shows which there are`,
+      );
     }
     const nearest = nearestName(word, existing);
     const hint =
       nearest === undefined
         ? `gofka ${kind}s list shows all that you may see`
         : `did you mean "${nearest}"?`;
-    throw new Complaint(`there is no ${kind} "${word}"; ${hint}`);
+    throw new CommandError(`there is no ${kind} "${word}"; ${hint}`);
   }
   return existing.filter(patternOf(words));
 }
@@ -44,7 +46,7 @@ export function partitionsOf(word: string): ChosenPartitions {
   const numbers = word.slice(colon + 1).split(",");
   return {
     topic: word.slice(0, colon),
-    partitions: numbers.map((each) => wholeNumberOf(`"${word}"`, each, { max: 0x7fff_ffff })),
+    partitions: numbers.map((each) => integerOf(`"${word}"`, each, { max: 0x7fff_ffff })),
   };
 }
 
@@ -73,7 +75,7 @@ export function choosePartitions<P extends { readonly partition: number }>(
     const some = partly.get(topic) ?? new Set<number>();
     const missing = [...some].find((id) => !partitions.some(({ partition }) => partition === id));
     if (missing !== undefined) {
-      throw new Complaint(
+      throw new CommandError(
         `${topic} has no partition ${missing}; gofka topics describe ${topic} shows which there are`,
       );
     }
@@ -85,8 +87,8 @@ export function choosePartitions<P extends { readonly partition: number }>(
 
 /** Parses a comma-separated list of broker IDs. */
 export function brokersOf(name: string, text: string): readonly number[] {
-  const ids = text.split(",").map((each) => wholeNumberOf(name, each.trim(), { max: 0x7fff_ffff }));
-  if (new Set(ids).size < ids.length) throw notUnderstood(`${name} names a broker twice: ${text}`);
+  const ids = text.split(",").map((each) => integerOf(name, each.trim(), { max: 0x7fff_ffff }));
+  if (new Set(ids).size < ids.length) throw usageError(`${name} names a broker twice: ${text}`);
   return ids;
 }
 
@@ -98,6 +100,25 @@ export function statesIn(typed: readonly string[], known: readonly string[]): re
   return typed.map((text) => {
     const state = known.find((each) => each.toLowerCase() === text.toLowerCase());
     if (state !== undefined) return state;
-    throw notUnderstood(`--state takes ${known.join(", ")}, not "${text}"`);
+    throw usageError(notOneOf("--state", known, text));
   });
+}
+
+/** Matches names and shell-style patterns with `*` and `?`. An empty list matches everything. */
+export function patternOf(words: readonly string[]): (name: string) => boolean {
+  if (words.length === 0) return () => true;
+  const exact = new Set(words);
+  const patterns = words.filter(isPattern).map((word) => {
+    // Collapse runs of `*` to avoid catastrophic backtracking on long names.
+    const text = word
+      .replace(/[\\^$.|+()[\]{}]/g, "\\$&")
+      .replace(/\*+/g, ".*")
+      .replaceAll("?", ".");
+    return new RegExp(`^${text}$`, "s");
+  });
+  return (name) => exact.has(name) || patterns.some((pattern) => pattern.test(name));
+}
+
+export function isPattern(word: string): boolean {
+  return /[*?]/.test(word);
 }

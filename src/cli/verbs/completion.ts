@@ -1,7 +1,8 @@
 // `gofka completion`.
 
 import { verb } from "../frame/verb.ts";
-import { notUnderstood } from "../frame/exit-codes.ts";
+import { usageError } from "../frame/errors.ts";
+import { notOneOf } from "../options.ts";
 
 /** Each script passes the words before the cursor to `gofka __complete`. */
 const scripts: Readonly<Record<string, string>> = {
@@ -50,21 +51,19 @@ complete -c gofka -f -a '(__gofka_complete)'
 };
 
 export const command = verb({
-  what: "prints what lets a shell complete commands, options, topics and groups",
+  description: "prints what lets a shell complete commands, options, topics and groups",
   takes: "SHELL",
   isLocal: true,
-  more: `SHELL is bash, zsh or fish. To have it in every shell:
+  details: `SHELL is bash, zsh or fish. To have it in every shell:
 
   bash  echo 'source <(gofka completion bash)' >> ~/.bashrc
   zsh   echo 'source <(gofka completion zsh)' >> ~/.zshrc        behind the line with compinit
   fish  gofka completion fish > ~/.config/fish/completions/gofka.fish`,
-  async run({ given, terminal }) {
-    const [shell = ""] = given.words;
+  async run({ args, terminal }) {
+    const [shell = ""] = args.words;
     const script = Object.hasOwn(scripts, shell) ? scripts[shell] : undefined;
     if (script === undefined) {
-      throw notUnderstood(
-        `gofka completion takes ${Object.keys(scripts).join(", ")}, not "${shell}"`,
-      );
+      throw usageError(notOneOf("SHELL", Object.keys(scripts), shell));
     }
     terminal.write(script);
   },

@@ -4,17 +4,16 @@ import { createRequire } from "node:module";
 import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
 import { createTopics, describeTopics } from "../../../clients/node/src/admin/topics.ts";
 import { NODES_MAX } from "../cluster/plan.ts";
-import type { DevPlan } from "../dev/dev-cluster.ts";
-import { startDevCluster } from "../dev/dev-cluster.ts";
-import { Ending } from "../ending.ts";
+import type { DevPlan } from "../cluster/dev-cluster.ts";
+import { startDevCluster } from "../cluster/dev-cluster.ts";
+import { Shutdown } from "../signals.ts";
 import { connectWith } from "../frame/connect.ts";
-import type { Given } from "../frame/given.ts";
-import { wholeNumberOf } from "../frame/given.ts";
-import { ExitCode, notUnderstood } from "../frame/exit-codes.ts";
+import type { Args } from "../frame/given.ts";
+import { integerOf } from "../frame/given.ts";
+import { ExitCode, usageError } from "../frame/errors.ts";
 import { verb } from "../frame/verb.ts";
-import { logLevels } from "../options.ts";
+import { logLevels, PORT_MAX } from "../options.ts";
 
-const PORT_MAX = 65_535;
 const PARTITIONS_MAX = 10_000;
 const STOP_WITHIN_MS = 4_000;
 const SERVED_WITHIN_MS = 10_000;
@@ -23,88 +22,90 @@ const LOOK_EVERY_MS = 20;
 type WantedTopic = { readonly topic: string; readonly partitions: number };
 
 export const command = verb({
-  what: "starts a node for a developer's day: in memory, at localhost, ready in a moment",
+  description: "starts a node for a developer's day: in memory, at localhost, ready in a moment",
   isLocal: true,
   options: {
     "--port": {
-      what: "of the first node; others get the next ones (default 9092, or the next that is free)",
+      description:
+        "of the first node; others get the next ones (default 9092, or the next that is free)",
       value: "PORT",
     },
     "--topic": {
-      what: "creates a topic, with 1 partition or as many as are named",
+      description: "creates a topic, with 1 partition or as many as are named",
       value: "NAME[:PARTITIONS]",
       isMany: true,
     },
-    "--nodes": { what: `how many nodes, 1 to ${NODES_MAX} (default 1)`, value: "N" },
+    "--nodes": { description: `how many nodes, 1 to ${NODES_MAX} (default 1)`, value: "N" },
     "--data-dir": {
-      what: "keeps the data there; without it, it ends with the node",
+      description: "keeps the data there; without it, it ends with the node",
       value: "DIR",
       names: "files",
     },
     "--open": {
-      what: "lets clients on other machines and in containers in as well, without a login",
+      description: "lets clients on other machines and in containers in as well, without a login",
     },
     "--advertise": {
-      what: "the address that clients are told, for a node behind a published container port; implies --open",
+      description:
+        "the address that clients are told, for a node behind a published container port; implies --open",
       value: "HOST[:PORT]",
     },
     "--set": {
-      what: "any setting of server.properties",
+      description: "any setting of server.properties",
       value: "KEY=VALUE",
       isMany: true,
     },
     "--log-level": {
-      what: "of what goes to stderr (default warn)",
+      description: "of what goes to stderr (default warn)",
       value: "LEVEL",
       among: logLevels,
     },
   },
-  more:
+  details:
     "Clients are told the address at which they have reached the node, so nothing has to be set for them. " +
     "It is not for production: gofka start is.",
   examples: ["dev --topic orders:6", "dev --nodes 3 --data-dir ./kafka-data"],
-  run: async ({ given, terminal, say }) => {
-    const topics = given.all("--topic").map(topicOf);
-    const ending = new Ending(STOP_WITHIN_MS);
-    const plan = planOf(given, () => ending.failed());
+  run: async ({ args, terminal, say }) => {
+    const topics = args.all("--topic").map(topicOf);
+    const shutdown = new Shutdown(STOP_WITHIN_MS);
+    const plan = planOf(args, () => shutdown.failed());
     const running = await startDevCluster(plan);
     try {
-      ending.ready();
+      shutdown.ready();
       await create(topics, running.bootstrapServers, plan.nodes);
       terminal.write(screen(plan, topics, running.bootstrapServers));
       if (running.isNext) say(`port 9092 is in use, so this node has ${running.port}`);
       // The cause of a failure has already been logged.
-      return (await ending.heard) === "failed" ? ExitCode.FAILED : ExitCode.DONE;
+      return (await shutdown.requested) === "failed" ? ExitCode.FAILED : ExitCode.OK;
     } finally {
       await running.stop();
     }
   },
 });
 
-function planOf(given: Given, onFailed: () => void): DevPlan {
-  const nodes = given.number("--nodes", { min: 1, max: NODES_MAX }) ?? 1;
-  const port = given.number("--port", { max: PORT_MAX }) ?? null;
-  const advertise = given.text("--advertise");
+function planOf(args: Args, onFailed: () => void): DevPlan {
+  const nodes = args.number("--nodes", { min: 1, max: NODES_MAX }) ?? 1;
+  const port = args.number("--port", { max: PORT_MAX }) ?? null;
+  const advertise = args.text("--advertise");
   if (nodes > 1 && advertise !== undefined) {
-    throw notUnderstood(
+    throw usageError(
       "--advertise is for one node; deploy/compose.yaml shows several in containers",
     );
   }
   return {
     nodes,
     port,
-    dataDir: given.text("--data-dir"),
-    isOpen: given.has("--open") || advertise !== undefined,
+    dataDir: args.text("--data-dir"),
+    isOpen: args.has("--open") || advertise !== undefined,
     advertised: advertise === undefined ? undefined : addressOf(advertise, port ?? 9092),
-    settings: Object.fromEntries(given.pairs("--set")),
-    logLevel: logLevels.find((level) => level === given.text("--log-level")) ?? "warn",
+    settings: Object.fromEntries(args.pairs("--set")),
+    logLevel: logLevels.find((level) => level === args.text("--log-level")) ?? "warn",
     onFailed,
   };
 }
 
 /** Accepts `host`, `host:port`, `::1` or `[::1]:port`. */
 function addressOf(text: string, port: number): string {
-  if (/[\s,/]/.test(text)) throw notUnderstood(`--advertise takes HOST[:PORT], not "${text}"`);
+  if (/[\s,/]/.test(text)) throw usageError(`--advertise takes HOST[:PORT], not "${text}"`);
   const colons = text.split(":").length - 1;
   if (text.startsWith("[")) return text.endsWith("]") ? `${text}:${port}` : text;
   if (colons > 1) return `[${text}]:${port}`;
@@ -114,7 +115,7 @@ function addressOf(text: string, port: number): string {
 function topicOf(text: string): WantedTopic {
   const [, topic = text, count = "1"] = /^(.*):(.*)$/.exec(text) ?? [];
   const range = { min: 1, max: PARTITIONS_MAX };
-  return { topic, partitions: wholeNumberOf(`--topic ${topic}:`, count, range) };
+  return { topic, partitions: integerOf(`--topic ${topic}:`, count, range) };
 }
 
 /** Topics that already exist in the data directory are left unchanged. */

@@ -5,7 +5,7 @@ import type { AdminRequests, Metadata } from "../../../clients/node/src/admin/re
 import { addressesOf } from "../../../clients/node/src/api/client-settings.ts";
 import type { KafkaOptions } from "../../../clients/node/src/api/kafka-options.ts";
 import { connectWith, kafkaOptionsOf } from "../frame/connect.ts";
-import { Complaint, ExitCode } from "../frame/exit-codes.ts";
+import { CommandError, ExitCode } from "../frame/errors.ts";
 import { verb } from "../frame/verb.ts";
 
 type Finding = {
@@ -17,58 +17,58 @@ type Finding = {
   readonly next: string | null;
 };
 
-type Tried = { readonly address: string; readonly requests: AdminRequests | Complaint };
+type Attempt = { readonly address: string; readonly requests: AdminRequests | CommandError };
 
 export const command = verb({
-  what: "finds out why clients cannot reach a cluster, and which line to change",
+  description: "finds out why clients cannot reach a cluster, and which line to change",
   gives: {
     address: "where it tried to connect",
     broker: "which broker tells clients to come there; null: you have named it",
     reached: "whether a broker of this cluster answers",
     found: "what it found",
-    next: { what: "what to change, where something has to be", isRare: true },
+    next: { description: "what to change, where something has to be", isRare: true },
   },
-  more:
+  details:
     "A client connects to the address that it was given, and from then on to those that the brokers advertise. " +
     "Where those cannot be reached from here, clients connect and then hang.",
   examples: ["doctor", "doctor --bootstrap-server kafka.example:9092"],
-  async run({ given, show, progress }) {
-    const options = await kafkaOptionsOf(given);
+  async run({ args, show, progress }) {
+    const options = await kafkaOptionsOf(args);
     const named = addressesOf(options.brokers as string).map(bootstrapAddress);
     progress(`connects to ${named.join()}`);
     const tried = await Promise.all(named.map(async (address) => await attempt(options, address)));
     try {
-      const first = tried.find(({ requests }) => !(requests instanceof Complaint));
+      const first = tried.find(({ requests }) => !(requests instanceof CommandError));
       const findings = tried.map(findingOf);
       if (first !== undefined) {
         findings.push(...(await follow(options, first, progress)));
       }
       show(findings);
       if (first === undefined) return ExitCode.NO_CLUSTER;
-      return findings.every(({ reached }) => reached) ? ExitCode.DONE : ExitCode.NOT_WELL;
+      return findings.every(({ reached }) => reached) ? ExitCode.OK : ExitCode.UNHEALTHY;
     } finally {
       close(tried);
     }
   },
 });
 
-async function attempt(options: KafkaOptions, address: string): Promise<Tried> {
+async function attempt(options: KafkaOptions, address: string): Promise<Attempt> {
   try {
     return { address, requests: await connectWith({ ...options, brokers: address }) };
   } catch (error) {
-    if (error instanceof Complaint) return { address, requests: error };
+    if (error instanceof CommandError) return { address, requests: error };
     throw error;
   }
 }
 
-function close(tried: readonly Tried[]): void {
+function close(tried: readonly Attempt[]): void {
   for (const { requests } of tried) {
-    if (!(requests instanceof Complaint)) requests.cluster.close();
+    if (!(requests instanceof CommandError)) requests.cluster.close();
   }
 }
 
-function findingOf({ address, requests }: Tried): Finding {
-  const isReached = !(requests instanceof Complaint);
+function findingOf({ address, requests }: Attempt): Finding {
+  const isReached = !(requests instanceof CommandError);
   const found = isReached ? "a broker answers" : requests.message;
   return { address, broker: null, reached: isReached, found, next: null };
 }
@@ -76,16 +76,16 @@ function findingOf({ address, requests }: Tried): Finding {
 /** Tries every advertised address from this machine. */
 async function follow(
   options: KafkaOptions,
-  { address, requests }: Tried,
+  { address, requests }: Attempt,
   progress: (what: string) => void,
 ): Promise<readonly Finding[]> {
   const cluster = await (requests as AdminRequests).metadata([]);
   const brokers = cluster.brokers.toSorted((a, b) => a.nodeId - b.nodeId);
   return await Promise.all(
     brokers.map(async ({ nodeId, host, port }) => {
-      const told = bootstrapAddress({ host, port });
-      progress(`follows broker ${nodeId} to ${told}`);
-      const tried = await attempt(options, told);
+      const announced = bootstrapAddress({ host, port });
+      progress(`follows broker ${nodeId} to ${announced}`);
+      const tried = await attempt(options, announced);
       try {
         return await judge(tried, { nodeId, cluster, reachedBy: address });
       } finally {
@@ -95,7 +95,7 @@ async function follow(
   );
 }
 
-type Sent = {
+type AdvertisedBroker = {
   readonly nodeId: number;
   readonly cluster: Metadata;
   /** The bootstrap address that worked. */
@@ -103,15 +103,15 @@ type Sent = {
 };
 
 async function judge(
-  { address, requests }: Tried,
-  { nodeId, cluster, reachedBy }: Sent,
+  { address, requests }: Attempt,
+  { nodeId, cluster, reachedBy }: AdvertisedBroker,
 ): Promise<Finding> {
   const finding = { address, broker: nodeId, reached: true, next: null };
   const isOnly = cluster.brokers.length === 1;
   const next = isOnly
     ? `on broker ${nodeId}: advertised.listeners=PLAINTEXT://${reachedBy}`
     : `start broker ${nodeId}; if it runs, set there: advertised.listeners=PLAINTEXT://HOST:PORT, with the address at which clients reach it`;
-  if (requests instanceof Complaint) {
+  if (requests instanceof CommandError) {
     const found = `clients are sent here, and ${requests.message}`;
     return { ...finding, reached: false, found, next };
   }

@@ -8,40 +8,39 @@ import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
 import { spans } from "../../../protocol/src/kafka/curves.ts";
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
-import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
-import type { Given } from "../frame/given.ts";
+import { CommandError, usageError } from "../frame/errors.ts";
+import type { Args } from "../frame/given.ts";
 import { verb } from "../frame/verb.ts";
-import { byCause, summaryOf } from "../history/causes.ts";
-import { spanText } from "./times.ts";
-import { momentOf, momentText, periodOf } from "../history/moments.ts";
-import { reasonOf, sentenceOf, subjectOf } from "../history/sentences.ts";
-import type { PartitionStanding } from "../history/standing.ts";
-import { partitionsAt } from "../history/standing.ts";
+import { byCause, reasonOf, sentenceOf, subjectOf, summaryOf } from "../history/events.ts";
+import { momentOf, momentText, periodOf, spanText } from "../frame/times.ts";
+import type { PartitionSnapshot } from "../history/past-state.ts";
+import { partitionsAt } from "../history/past-state.ts";
 
 const LIMIT = 100;
 const HOUR_MS = 3_600_000;
 
 export const command = verb({
-  what: "tells what changed in a cluster, when and why: leaders, replicas in sync, settings, nodes, groups",
+  description:
+    "tells what changed in a cluster, when and why: leaders, replicas in sync, settings, nodes, groups",
   options: {
-    "--topic": { what: "only this topic", value: "TOPIC", names: "topics" },
-    "--group": { what: "only this group", value: "GROUP", names: "groups" },
-    "--node": { what: "only what concerns this node", value: "ID" },
-    "--at": { what: "what held at that time, instead of what changed", value: "TIME" },
-    "--from": { what: "not what is older", value: "TIME" },
-    "--to": { what: "not what is newer", value: "TIME" },
-    "--limit": { what: `at most N lines, the newest (default ${LIMIT})`, value: "N" },
-    "--internal": { what: "also internal topics, such as __consumer_offsets" },
+    "--topic": { description: "only this topic", value: "TOPIC", names: "topics" },
+    "--group": { description: "only this group", value: "GROUP", names: "groups" },
+    "--node": { description: "only what concerns this node", value: "ID" },
+    "--at": { description: "what held at that time, instead of what changed", value: "TIME" },
+    "--from": { description: "not what is older", value: "TIME" },
+    "--to": { description: "not what is newer", value: "TIME" },
+    "--limit": { description: `at most N lines, the newest (default ${LIMIT})`, value: "N" },
+    "--internal": { description: "also internal topics, such as __consumer_offsets" },
   },
   gives: {
     at: "when it changed; with --at, since when it held, null: since before the history begins",
     about: "a topic with its partitions, a group, or a node",
     what: "what changed, or what held",
-    because: { what: "why; null: it speaks for itself", isRare: true },
-    by: { what: "who asked for it: user, client id and address", isRare: true },
-    event: { what: "the same for programs (docs/HISTORY.md)", isWide: true },
+    because: { description: "why; null: it speaks for itself", isRare: true },
+    by: { description: "who asked for it: user, client id and address", isRare: true },
+    event: { description: "the same for programs (docs/HISTORY.md)", isWide: true },
   },
-  more: `As text, all partitions that one cause has changed share a line, and internal topics are left out. Other formats list
+  details: `As text, all partitions that one cause has changed share a line, and internal topics are left out. Other formats list
 every change. A TIME is a local time of day like 10:00, how long ago it was (90m, 2h), or a date like 2026-01-31T08:00:00Z.
 Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
   examples: [
@@ -50,13 +49,13 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
     "history --node 2 --from 09:30 --to 10:15",
   ],
   async run(call) {
-    const { given, format, show, say } = call;
+    const { args, format, show, say } = call;
     const nowMs = wallMs();
     const timeText = (ms: number): string => momentText(ms, nowMs, format === "text");
-    const about = aboutIn(given);
-    const at = given.text("--at");
+    const about = aboutIn(args);
+    const at = args.text("--at");
     const atMs = at === undefined ? undefined : momentOf("--at", at, nowMs);
-    const period = periodOf(given.text("--from"), given.text("--to"), nowMs);
+    const period = periodOf(args.text("--from"), args.text("--to"), nowMs);
     const requests = await call.requests();
     if (atMs !== undefined) {
       const { events, sinceMs, curves } = await ask(requests, {
@@ -74,14 +73,14 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
           ? last === undefined
             ? []
             : [rowOf(last, timeText)]
-          : await standing(requests, topic, events, atMs, timeText);
+          : await stateRows(requests, topic, events, atMs, timeText);
       return show([...rows, ...measured(curves, atMs, about, timeText)]);
     }
-    const limit = given.number("--limit", { min: 1 }) ?? LIMIT;
+    const limit = args.number("--limit", { min: 1 }) ?? LIMIT;
     const isSummary = format === "text";
     const query = { ...about, ...period, ...(!isSummary && { limit }) };
     const { events, isCut, silent } = await ask(requests, query);
-    const showsInternal = !isSummary || given.has("--internal") || about.topic !== undefined;
+    const showsInternal = !isSummary || args.has("--internal") || about.topic !== undefined;
     const wanted = showsInternal ? events : events.filter((event) => !isInternal(event));
     const lines = isSummary ? byCause(wanted) : wanted.map((event) => [event]);
     show(lines.slice(-limit).map((line) => ({ ...rowOf(line[0]!, timeText), ...summaryOf(line) })));
@@ -98,16 +97,12 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
 type About = Pick<HistoryQuery, "topic" | "group" | "node">;
 
 /** Reads --topic, --group or --node. At most one is allowed, and --at requires one. */
-function aboutIn(given: Given): About {
-  const [topic, group, node] = [
-    given.text("--topic"),
-    given.text("--group"),
-    given.number("--node"),
-  ];
+function aboutIn(args: Args): About {
+  const [topic, group, node] = [args.text("--topic"), args.text("--group"), args.number("--node")];
   const count = [topic, group, node].filter((each) => each !== undefined).length;
-  if (count > 1) throw notUnderstood("give one of --topic, --group and --node");
-  if (count === 0 && given.text("--at") !== undefined) {
-    throw notUnderstood("--at needs --topic, --group or --node");
+  if (count > 1) throw usageError("give one of --topic, --group and --node");
+  if (count === 0 && args.text("--at") !== undefined) {
+    throw usageError("--at needs --topic, --group or --node");
   }
   if (topic !== undefined) return { topic };
   return group !== undefined ? { group } : node !== undefined ? { node } : {};
@@ -116,7 +111,7 @@ function aboutIn(given: Given): About {
 async function ask(requests: AdminRequests, query: HistoryQuery) {
   const found = await findHistory(requests, query);
   if (found !== null) return found;
-  throw new Complaint("these brokers keep no history; Gofka's nodes do");
+  throw new CommandError("these brokers keep no history; Gofka's nodes do");
 }
 
 function isInternal(event: HistoryEvent): boolean {
@@ -140,7 +135,7 @@ function rowOf(event: HistoryEvent, timeText: TimeText) {
 /**
  * Returns each partition's leader and in-sync replicas at `atMs`, and the settings changed by then.
  */
-async function standing(
+async function stateRows(
   requests: AdminRequests,
   topic: string,
   events: readonly HistoryEvent[],
@@ -153,13 +148,13 @@ async function standing(
     ...{ partition, leader, inSync },
   }));
   const partitions = partitionsAt(events, atMs, now);
-  if (partitions.length === 0) throw new Complaint(`nothing is known of a topic "${topic}"`);
+  if (partitions.length === 0) throw new CommandError(`nothing is known of a topic "${topic}"`);
   const settings = new Map<string, HistoryEvent>();
   for (const event of events) {
     if (event.what === "setting" && event.atMs <= atMs) settings.set(event.key, event);
   }
   return [
-    ...partitions.map((each) => standingRow(topic, each, timeText)),
+    ...partitions.map((each) => snapshotRow(topic, each, timeText)),
     ...[...settings.values()].map((event) => rowOf(event, timeText)),
   ];
 }
@@ -192,9 +187,9 @@ function measured(
   });
 }
 
-function standingRow(
+function snapshotRow(
   topic: string,
-  { partition, leader, inSync, by }: PartitionStanding,
+  { partition, leader, inSync, by }: PartitionSnapshot,
   timeText: TimeText,
 ) {
   const led =

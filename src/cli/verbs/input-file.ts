@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { CsvReader, separatorIn } from "../../base/csv.ts";
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
-import { Complaint, notUnderstood } from "../frame/exit-codes.ts";
+import { CommandError, usageError } from "../frame/errors.ts";
 import type { Terminal } from "../frame/terminal.ts";
 
 export async function readText(file: string, terminal: Terminal): Promise<string> {
@@ -11,7 +11,7 @@ export async function readText(file: string, terminal: Terminal): Promise<string
   try {
     return decodeText(readFileSync(file)).text;
   } catch (error) {
-    throw notUnderstood(`cannot read ${file}: ${(error as Error).message}`);
+    throw usageError(`cannot read ${file}: ${(error as Error).message}`);
   }
 }
 
@@ -33,7 +33,7 @@ export function csvLines(file: string, text: string): readonly CsvLine[] {
     const cells = rowIn(reader, line, `${file}, line ${number}`);
     if (cells !== undefined) read.push({ number, cells: cells.map(withoutGuard) });
   }
-  if (reader.isOpen) throw new Complaint(`${file}, line ${number}: a quote is not closed`);
+  if (reader.isOpen) throw new CommandError(`${file}, line ${number}: a quote is not closed`);
   return read;
 }
 
@@ -41,7 +41,7 @@ function rowIn(reader: CsvReader, line: string, where: string): readonly string[
   try {
     return reader.read(line);
   } catch (error) {
-    if (error instanceof SyntaxError) throw new Complaint(`${where}: ${error.message}`);
+    if (error instanceof SyntaxError) throw new CommandError(`${where}: ${error.message}`);
     throw error;
   }
 }

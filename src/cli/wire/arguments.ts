@@ -1,7 +1,7 @@
 // Parses the arguments of `gofka wire`.
 
 import type { OptionKinds } from "../options.ts";
-import { readWords } from "../options.ts";
+import { readWords, wantsHelp } from "../options.ts";
 
 export type BytesForm = "hex" | "base64";
 
@@ -85,39 +85,39 @@ const known: Readonly<Record<string, readonly Option[]>> = {
 
 export function parseWireArguments(words: readonly string[]): WireArguments {
   const [command, ...rest] = words;
-  if (command === undefined || words.includes("--help") || words.includes("-h")) {
+  if (command === undefined || wantsHelp(words)) {
     return { command: "help" };
   }
   const takes = Object.hasOwn(known, command) ? known[command] : undefined;
   if (takes === undefined) return invalid(`there is no command "gofka wire ${command}"`);
-  const given = collect(rest, takes);
-  if (typeof given === "string") return invalid(`gofka wire ${command}: ${given}`);
-  const version = given.get("--version") ?? null;
+  const args = collect(rest, takes);
+  if (typeof args === "string") return invalid(`gofka wire ${command}: ${args}`);
+  const version = args.get("--version") ?? null;
   if (version !== null && !/^\d{1,5}$/.test(version)) {
     return invalid(`--version takes a number, not "${version}"`);
   }
-  if (given.has("--hex") && given.has("--base64")) return invalid("either --hex or --base64");
-  return toArguments(command, given, version === null ? null : Number(version));
+  if (args.has("--hex") && args.has("--base64")) return invalid("either --hex or --base64");
+  return toArguments(command, args, version === null ? null : Number(version));
 }
 
 function toArguments(
   command: string,
-  given: ReadonlyMap<string, string>,
+  args: ReadonlyMap<string, string>,
   version: number | null,
 ): WireArguments {
   if (command === "verify") return { command };
-  const form = given.has("--hex") ? "hex" : given.has("--base64") ? "base64" : null;
-  const common = { version, form, compact: given.has("--compact") } as const;
+  const form = args.has("--hex") ? "hex" : args.has("--base64") ? "base64" : null;
+  const common = { version, form, compact: args.has("--compact") } as const;
   if (command === "frame") {
-    const api = given.get("--api") ?? given.get("--key") ?? null;
+    const api = args.get("--api") ?? args.get("--key") ?? null;
     if (api === null && version !== null) return invalid("--version goes with --api");
     if (api !== null && version === null) {
       return invalid("a response does not say its version: --version is needed with --api");
     }
-    return { command, api, records: given.has("--records"), ...common };
+    return { command, api, records: args.has("--records"), ...common };
   }
-  const message = given.get("--message") ?? null;
-  const unknownTags = given.has("--unknown-tags");
+  const message = args.get("--message") ?? null;
+  const unknownTags = args.has("--unknown-tags");
   return { command: command as "decode" | "encode", message, unknownTags, ...common };
 }
 
@@ -129,13 +129,13 @@ function collect(
   const kinds: OptionKinds = Object.fromEntries(takes.map((name) => [name, options[name]]));
   const read = readWords(words, kinds, "gofka wire --help");
   if (typeof read === "string") return read;
-  const given = new Map<string, string>();
+  const args = new Map<string, string>();
   for (const { name, value } of read) {
     if (name === null) return `"${value}" is not expected; the input is read from standard input`;
     if (value === "") return `${name} needs a value`;
-    given.set(name, value ?? "");
+    args.set(name, value ?? "");
   }
-  return given;
+  return args;
 }
 
 function invalid(problem: string): WireArguments {

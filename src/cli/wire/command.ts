@@ -5,12 +5,10 @@ import type { Json } from "../../../protocol/src/kafka/json/text.ts";
 import { printJson } from "../../../protocol/src/kafka/json/text.ts";
 import type { BytesForm, ConvertArguments, FrameArguments } from "./arguments.ts";
 import { parseWireArguments, usage } from "./arguments.ts";
-import { bytesFromInput } from "./bytes-text.ts";
+import { bytesFromInput, InputError, linesOf } from "./input.ts";
 import { decodeBytes, encodeJson } from "./convert.ts";
 import { framesToJson } from "./frame.ts";
-import { InputError } from "./input-error.ts";
-import { linesOf } from "./lines.ts";
-import { verifyLine, whatIsWrong } from "./verify.ts";
+import { verifyLine, inputErrorMessage } from "./verify.ts";
 
 const BAD_INPUT = 1;
 const BAD_COMMAND = 2;
@@ -19,7 +17,7 @@ export async function runWire(words: readonly string[]): Promise<number> {
   // EPIPE means that the reader closed the pipe, which needs no message.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     const isRead = error.code === "EPIPE";
-    process.exit(isRead ? BAD_INPUT : complain(`cannot write: ${error.message}`, BAD_INPUT));
+    process.exit(isRead ? BAD_INPUT : reportError(`cannot write: ${error.message}`, BAD_INPUT));
   });
   const parsed = parseWireArguments(words);
   switch (parsed.command) {
@@ -27,7 +25,7 @@ export async function runWire(words: readonly string[]): Promise<number> {
       process.stdout.write(usage);
       return 0;
     case "invalid":
-      return complain(parsed.problem, BAD_COMMAND);
+      return reportError(parsed.problem, BAD_COMMAND);
     case "verify":
       return await verify();
     default:
@@ -45,7 +43,7 @@ async function answer(parsed: ConvertArguments | FrameArguments): Promise<number
     else encode(parsed, input);
     return 0;
   } catch (error) {
-    return complain(whatIsWrong(error), BAD_INPUT);
+    return reportError(inputErrorMessage(error), BAD_INPUT);
   }
 }
 
@@ -67,9 +65,9 @@ function encode(parsed: ConvertArguments, input: Buffer): void {
 }
 
 function frame({ api, version, form, records, compact }: FrameArguments, input: Buffer): void {
-  const answered = api === null || version === null ? null : { api, version };
+  const respondsTo = api === null || version === null ? null : { api, version };
   const bytes = bytesFromInput(input, form);
-  for (const json of framesToJson(bytes, { answered, records })) print(json, compact);
+  for (const json of framesToJson(bytes, { respondsTo, records })) print(json, compact);
 }
 
 function textOf(bytes: Uint8Array, form: BytesForm | null): string {
@@ -101,7 +99,7 @@ function hint(text: string): void {
   process.stderr.write(`gofka: ${text}\n`);
 }
 
-function complain(text: string, code: number): number {
+function reportError(text: string, code: number): number {
   hint(text);
   return code;
 }

@@ -1,24 +1,36 @@
 // Decodes captured frames to JSON. The input may be one frame without a length prefix, or one or
 // more frames with it.
 
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
 import { apiOf, apis } from "../../../protocol/src/kafka/api-keys.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { FRAME_LENGTH_BYTES } from "../../../protocol/src/kafka/frame.ts";
 import {
   requestHeaderVersion,
   responseHeaderVersion,
 } from "../../../protocol/src/kafka/header-versions.ts";
+import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
 import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
+import { integerJson } from "../../../protocol/src/kafka/json/text.ts";
+import {
+  batchSizeAt,
+  codecNameOf,
+  codecOf,
+  impossibleBatch,
+  isControl,
+  isCrcRight,
+  isTransactional,
+  lastOffsetDeltaOf,
+  recordCountOf,
+} from "../../../protocol/src/kafka/record-batch.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
-import { batchesInFull, batchSummaries } from "./batches.ts";
-import { InputError } from "./input-error.ts";
-import type { Named } from "./named.ts";
-import { namedMessage } from "./named.ts";
+import type { NamedMessage } from "./convert.ts";
+import { namedMessage } from "./convert.ts";
+import { InputError } from "./input.ts";
 
 /** The request that the frames respond to. */
-export type Answered = { readonly api: string; readonly version: number };
-export type FrameOptions = { readonly answered: Answered | null; readonly records: boolean };
+export type RequestRef = { readonly api: string; readonly version: number };
+export type FrameOptions = { readonly respondsTo: RequestRef | null; readonly records: boolean };
 
 export function framesToJson(bytes: Uint8Array, options: FrameOptions): Json[] {
   const frames = splitFrames(bytes);
@@ -28,8 +40,8 @@ export function framesToJson(bytes: Uint8Array, options: FrameOptions): Json[] {
     );
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
-    const hints = frames === undefined ? [whyNoLength(bytes)] : [];
-    if (options.answered === null) {
+    const hints = frames === undefined ? [lengthPrefixHint(bytes)] : [];
+    if (options.respondsTo === null) {
       hints.push(
         "it was read as a request; for a response, name the request that it answers by --api and --version",
       );
@@ -55,7 +67,7 @@ function splitFrames(bytes: Uint8Array): [from: number, end: number][] | undefin
 }
 
 /** Explains why the first four bytes weren't taken as a length, which may be the real problem. */
-function whyNoLength(bytes: Uint8Array): string {
+function lengthPrefixHint(bytes: Uint8Array): string {
   const taken = "it was read as one frame without a length in front";
   if (bytes.byteLength < FRAME_LENGTH_BYTES) return taken;
   const said = new DataView(bytes.buffer, bytes.byteOffset).getInt32(0);
@@ -64,9 +76,9 @@ function whyNoLength(bytes: Uint8Array): string {
 }
 
 function frameToJson(reader: Reader, options: FrameOptions): JsonObject {
-  return options.answered === null
+  return options.respondsTo === null
     ? requestToJson(reader, options)
-    : responseToJson(reader, options.answered, options);
+    : responseToJson(reader, options.respondsTo, options);
 }
 
 const KEY_AND_VERSION_BYTES = 4;
@@ -94,7 +106,7 @@ function requestToJson(reader: Reader, options: FrameOptions): JsonObject {
   return partsToJson(reader, header, namedMessage(api.request.name, version), options);
 }
 
-function responseToJson(reader: Reader, { api, version }: Answered, options: FrameOptions) {
+function responseToJson(reader: Reader, { api, version }: RequestRef, options: FrameOptions) {
   const { key, response } = findApi(api);
   // Throws with the supported range if the version doesn't exist.
   namedMessage(response.name, version);
@@ -113,22 +125,22 @@ function isRefusal({ bytes, at, end }: Reader, key: number): boolean {
   return body.int16() === ErrorCode.UNSUPPORTED_VERSION;
 }
 
-function findApi(given: string): Api {
-  const name = given.toLowerCase().replace(/(request|response)$/, "");
-  const found = /^\d+$/.test(given)
-    ? apiOf(Number(given))
+function findApi(raw: string): Api {
+  const name = raw.toLowerCase().replace(/(request|response)$/, "");
+  const found = /^\d+$/.test(raw)
+    ? apiOf(Number(raw))
     : apis.find((api) => api.name.toLowerCase() === name);
   if (found === undefined)
     throw new InputError(
-      `there is no API ${given}; name one as Kafka does, such as Fetch, or by its key`,
+      `there is no API ${raw}; name one as Kafka does, such as Fetch, or by its key`,
     );
   return found;
 }
 
 function partsToJson(
   reader: Reader,
-  header: Named,
-  body: Named,
+  header: NamedMessage,
+  body: NamedMessage,
   { records }: FrameOptions,
 ): JsonObject {
   const shown = { unknownTags: true, batches: records ? batchesInFull : batchSummaries };
@@ -136,5 +148,55 @@ function partsToJson(
     message: body.title,
     header: header.json.toJson(header.codec.decode(reader), shown),
     body: body.json.toJson(body.codec.decodeWhole(reader), shown),
+  };
+}
+
+// ---------------------------------------------------------------- batches in a frame
+//
+// Shown in full or summarized. A fetch response may end with a partial batch.
+
+function batchesInFull(bytes: Uint8Array): Json {
+  return eachBatch(bytes, (batch) => batchToJson(batch));
+}
+
+function batchSummaries(bytes: Uint8Array): Json {
+  return eachBatch(bytes, summaryOf);
+}
+
+function eachBatch(bytes: Uint8Array, show: (batch: Uint8Array) => JsonObject): Json {
+  const shown: Json[] = [];
+  let at = 0;
+  while (at < bytes.byteLength) {
+    const size = batchSizeAt(bytes, at);
+    if (size === impossibleBatch) break;
+    if (size === 0) break;
+    shown.push(show(bytes.subarray(at, at + size)));
+    at += size;
+  }
+  if (at < bytes.byteLength) shown.push(restOf(bytes.subarray(at)));
+  return shown;
+}
+
+function restOf(rest: Uint8Array): JsonObject {
+  const isPart = batchSizeAt(rest, 0) === 0;
+  const what = isPart ? "the beginning of a batch" : "not a batch of format 2";
+  return { is: what, bytes: rest.byteLength, begins: hex(rest.subarray(0, 61)) };
+}
+
+function hex(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString("hex");
+}
+
+function summaryOf(batch: Uint8Array): JsonObject {
+  const baseOffset = new DataView(batch.buffer, batch.byteOffset).getBigInt64(0);
+  return {
+    baseOffset: integerJson(baseOffset),
+    lastOffset: integerJson(baseOffset + BigInt(lastOffsetDeltaOf(batch))),
+    records: recordCountOf(batch),
+    bytes: batch.byteLength,
+    compression: codecNameOf(batch) ?? codecOf(batch),
+    ...(isTransactional(batch) ? { transactional: true } : {}),
+    ...(isControl(batch) ? { control: true } : {}),
+    ...(isCrcRight(batch) ? {} : { crc: "wrong" }),
   };
 }

@@ -13,9 +13,9 @@ import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts"
 import { isJsonObject, parseJson } from "../../../protocol/src/kafka/json/text.ts";
 import { codecNameOf, computeCrc, crcOf } from "../../../protocol/src/kafka/record-batch.ts";
 import { DraftError, Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
-import { InputError } from "./input-error.ts";
-import type { Named } from "./named.ts";
-import { namedMessage } from "./named.ts";
+import { InputError } from "./input.ts";
+import type { NamedMessage } from "./convert.ts";
+import { namedMessage } from "./convert.ts";
 
 /** Describes the first difference, or returns undefined if there is none. */
 export function verifyLine(text: string): string | undefined {
@@ -37,12 +37,12 @@ export function verifyLine(text: string): string | undefined {
     title = `${named.title} `;
     return under(title, verifyMessage(named, json, bytes, line["unknownTags"] === true));
   } catch (error) {
-    return whatIsWrong(error, title);
+    return inputErrorMessage(error, title);
   }
 }
 
 /** Returns the message of an input error. Rethrows any other error. */
-export function whatIsWrong(error: unknown, title = ""): string {
+export function inputErrorMessage(error: unknown, title = ""): string {
   if (error instanceof JsonError) return `${title}${error.message}`;
   if (error instanceof SyntaxError) return `this is not JSON: ${error.message}`;
   if (error instanceof InputError) return error.message;
@@ -62,7 +62,7 @@ function bytesOf(hex: Json | undefined): Uint8Array {
 }
 
 function verifyMessage(
-  { codec, json: converter }: Named,
+  { codec, json: converter }: NamedMessage,
   json: Json,
   bytes: Uint8Array,
   hidesTags: boolean,

@@ -37,30 +37,30 @@ describe("arguments of gofka cluster", () => {
     assert.deepEqual([parsed.command, parsed.replicas, parsed.nodeId], ["replicate", 3, null]);
   });
 
-  const wanted = "gofka cluster replicate takes how many replicas there are to be, 1 to 5, not";
+  const wanted = "COUNT must be an integer from 1 to 5, got";
   for (const [line, problem] of [
-    ["replicate", `${wanted} nothing`],
+    ["replicate", "missing argument COUNT; usage: gofka cluster replicate COUNT"],
     ["replicate 6", `${wanted} "6"`],
     ["replicate all", `${wanted} "all"`],
-    ["replicate 3 2", `${wanted} "2"`],
-    ["replicate 3 --nodes 3", "gofka cluster replicate has no option --nodes; only start takes it"],
+    ["replicate 3 2", 'unexpected argument "2"; usage: gofka cluster replicate COUNT'],
+    ["replicate 3 --nodes 3", "--nodes only applies to gofka cluster start"],
     [
       "destroy",
-      'gofka cluster takes start, stop, kill, pause, resume, replicate, status, not "destroy"',
+      'the command must be one of start, stop, kill, pause, resume, replicate, status; got "destroy"',
     ],
-    ["kill one", 'the id of a node is a number from 1 to 5, not "one"'],
-    ["kill 0", 'the id of a node is a number from 1 to 5, not "0"'],
-    ["kill 6", 'the id of a node is a number from 1 to 5, not "6"'],
-    ["kill 1 2", 'gofka cluster kill takes one node, and "2" is a second one'],
-    ["start --nodes 6", '--nodes takes 1 to 5, not "6"'],
-    ["start --nodes 0", '--nodes takes 1 to 5, not "0"'],
-    ["start --port 70000", '--port takes 0 to 65515, not "70000"'],
-    ["start --workers many", '--workers takes 0 to 256, not "many"'],
-    ["start --set x", '--set takes KEY=VALUE, not "x"'],
+    ["kill one", 'the node ID must be an integer from 1 to 5, got "one"'],
+    ["kill 0", 'the node ID must be an integer from 1 to 5, got "0"'],
+    ["kill 6", 'the node ID must be an integer from 1 to 5, got "6"'],
+    ["kill 1 2", 'unexpected argument "2"; usage: gofka cluster kill [N]'],
+    ["start --nodes 6", '--nodes must be an integer from 1 to 5, got "6"'],
+    ["start --nodes 0", '--nodes must be an integer from 1 to 5, got "0"'],
+    ["start --port 70000", '--port must be an integer from 0 to 65515, got "70000"'],
+    ["start --workers many", '--workers must be an integer from 0 to 256, got "many"'],
+    ["start --set x", '--set must be KEY=VALUE, got "x"'],
     ["start --dir", "--dir needs a value"],
-    ["start --dir=", "--dir needs the path of a directory"],
+    ["start --dir=", "--dir must not be empty"],
     ["start --speed 3", "there is no option --speed; see gofka cluster --help"],
-    ["stop --nodes 3", "gofka cluster stop has no option --nodes; only start takes it"],
+    ["stop --nodes 3", "--nodes only applies to gofka cluster start"],
   ] as const) {
     it(`complains of "${line}"`, () => {
       assert.equal(parse(line), problem);

@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { logOf } from "../../../src/cli/cluster/plan.ts";
-import type { QuorumView } from "../../../src/cli/cluster/quorum-view.ts";
-import { ledSince } from "../../../src/cli/cluster/quorum-view.ts";
+import type { QuorumView } from "../../../src/cli/cluster/cluster-view.ts";
+import { ledSince } from "../../../src/cli/cluster/cluster-view.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
 const view: QuorumView = {

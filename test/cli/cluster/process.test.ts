@@ -14,7 +14,11 @@ import { scratchDirectory } from "../../support/scratch.ts";
 /** Several nodes start on a machine that is busy with other tests. */
 const WITHIN_MS = 180_000;
 
-type Said = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
+type CommandResult = {
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+};
 
 /** Runs commands on a cluster of its own, of which nothing outlives the test. */
 function clusterOf(t: TestContext) {
@@ -28,7 +32,7 @@ function clusterOf(t: TestContext) {
   });
   const folder = join(scratchDirectory(t), "cluster");
   place.folder = folder;
-  const run = async (line: string): Promise<Said> => {
+  const run = async (line: string): Promise<CommandResult> => {
     const program = runGofka(t, ["cluster", ...line.split(" "), "--dir", folder]);
     const { code } = await program.ended(WITHIN_MS);
     return { code, stdout: program.stdout, stderr: program.stderr };
@@ -76,9 +80,9 @@ describe("gofka cluster", () => {
     assert.equal((await run("kill 3")).stdout, "node 3 killed\n");
     const dead = await run("kill 3");
     assert.deepEqual(dead, { code: 1, stdout: "", stderr: "gofka: node 3 does not run\n" });
-    const nobody = await run("stop 4");
+    const unknown = await run("stop 4");
     assert.equal(
-      nobody.stderr,
+      unknown.stderr,
       `gofka: there is no node 4: the cluster in ${folder} has nodes 1 to 3\n`,
     );
     const back = await run("start 3");

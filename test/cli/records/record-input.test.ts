@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { readGiven } from "../../../src/cli/frame/given.ts";
-import { inputAsked } from "../../../src/cli/records/record-input.ts";
+import { parseCommandArgs } from "../../../src/cli/frame/given.ts";
+import { inputOpenerFor } from "../../../src/cli/records/record-input.ts";
 import { command } from "../../../src/cli/verbs/produce.ts";
 
 type Read = {
@@ -18,7 +18,7 @@ async function readInput(
   input: string | Uint8Array,
   chunkBytes = Infinity,
 ): Promise<Read> {
-  const given = readGiven("gofka produce", command, ["t", ...options.split(" ")], {});
+  const args = parseCommandArgs("gofka produce", command, ["t", ...options.split(" ")], {});
   const bytes = Buffer.from(input);
   async function* chunks(): AsyncGenerator<Uint8Array> {
     const size = Math.min(chunkBytes, Math.max(1, bytes.length));
@@ -27,7 +27,7 @@ async function readInput(
   const read: Read = { records: [], numbers: [], said: [] };
   const { signal } = new AbortController();
   const say = (line: string) => void read.said.push(line);
-  const { items } = await inputAsked(given)({ chunks: chunks(), signal, say });
+  const { items } = await inputOpenerFor(args)({ chunks: chunks(), signal, say });
   const textOf = (part: Uint8Array | null) => (part === null ? null : Buffer.from(part).toString());
   for await (const part of items) {
     for (const { number, record } of part) {

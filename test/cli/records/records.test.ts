@@ -5,11 +5,10 @@ import { describe, it } from "node:test";
 import fc from "fast-check";
 import type { ShownRecord } from "../../../src/cli/records/json-record.ts";
 import { fromJson, toJsonLine } from "../../../src/cli/records/json-record.ts";
-import { linesOf } from "../../../src/cli/records/lines.ts";
-import { momentOf } from "../../../src/cli/records/moments.ts";
+import { asUtf8, linesOf } from "../../../src/cli/records/lines.ts";
+import { positionOf } from "../../../src/cli/records/read-range.ts";
 import { headerFilter, keyFilter, valueFilter } from "../../../src/cli/records/record-filter.ts";
-import { compileFormat } from "../../../src/cli/records/record-format.ts";
-import { asUtf8 } from "../../../src/cli/records/utf8-input.ts";
+import { compileFormat } from "../../../src/cli/records/record-output.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -184,14 +183,14 @@ describe("where to begin", () => {
     process.env["TZ"] = "Asia/Tokyo";
     const timeMs = Date.parse("2027-01-31T11:00:00Z");
     for (const text of ["2027-01-31T11:00", "2027-01-31 11:00", "2027-01-31T13:00+02:00"]) {
-      assert.deepEqual(momentOf("--from", text, 0), { timeMs }, text);
+      assert.deepEqual(positionOf("--from", text, 0), { timeMs }, text);
     }
-    assert.deepEqual(momentOf("--from", "2027-01-31", 0), { timeMs: timeMs - 11 * 3_600_000 });
+    assert.deepEqual(positionOf("--from", "2027-01-31", 0), { timeMs: timeMs - 11 * 3_600_000 });
   });
 
   it("is an offset, a time, or how long ago", () => {
     const nowMs = Date.parse("2027-01-31T12:00:00Z");
-    const at = (text: string) => momentOf("--from", text, nowMs);
+    const at = (text: string) => positionOf("--from", text, nowMs);
     assert.deepEqual(at("beginning"), { at: "earliest" });
     assert.deepEqual(at("end"), { at: "latest" });
     assert.deepEqual(at("17"), { offset: 17 });

@@ -11,22 +11,22 @@ const late = new ClientError("unknown", "REQUEST_TIMED_OUT", "t");
 describe("Tally", () => {
   it("has no complaint when everything is written, in any order", () => {
     const tally = new Tally();
-    const told = [3, 4, 7].map((line) => tally.begin(line));
-    for (const tell of told.toReversed()) tell(undefined);
+    const callbacks = [3, 4, 7].map((line) => tally.begin(line));
+    for (const callback of callbacks.toReversed()) callback(undefined);
     assert.equal(tally.written, 3);
-    assert.equal(tally.complaint(), undefined);
+    assert.equal(tally.errorReport(), undefined);
   });
 
   it("continues with the first line that isn't written, and counts later ones", () => {
     const tally = new Tally();
-    const told = [1, 2, 3, 4, 5].map((line) => tally.begin(line));
-    told[4]!(undefined);
-    told[3]!(tooLarge);
-    told[2]!(undefined);
-    told[1]!(tooLarge);
-    told[0]!(undefined);
+    const callbacks = [1, 2, 3, 4, 5].map((line) => tally.begin(line));
+    callbacks[4]!(undefined);
+    callbacks[3]!(tooLarge);
+    callbacks[2]!(undefined);
+    callbacks[1]!(tooLarge);
+    callbacks[0]!(undefined);
     assert.equal(
-      tally.complaint(),
+      tally.errorReport(),
       "2 lines from 2 to 4 are not written: MESSAGE_TOO_LARGE: t\n" +
         "3 records written; to continue, add --skip 1; that writes 2 records a second time",
     );
@@ -38,21 +38,21 @@ describe("Tally", () => {
     const sentence =
       "line 2 cannot be read: it is empty\n1 record written; to continue, add --skip 1";
     tally.stop(2, "it is empty");
-    assert.equal(tally.complaint(), sentence);
+    assert.equal(tally.errorReport(), sentence);
   });
 
   it("asks for no --skip before anything is written, or beyond the one that was given", () => {
     const fresh = new Tally();
     fresh.stop(3, "it has a title");
-    assert.match(fresh.complaint()!, /\n0 records written; run the command again$/);
+    assert.match(fresh.errorReport()!, /\n0 records written; run the command again$/);
     const resumed = new Tally(4);
     resumed.begin(5)(tooLarge);
-    assert.match(resumed.complaint()!, /; run the command again$/);
+    assert.match(resumed.errorReport()!, /; run the command again$/);
   });
 
   it("doesn't call a record lost that may have been written", () => {
     const tally = new Tally();
     tally.begin(1)(late);
-    assert.match(tally.complaint()!, /^line 1 may be missing: REQUEST_TIMED_OUT.*\n.*may pass/);
+    assert.match(tally.errorReport()!, /^line 1 may be missing: REQUEST_TIMED_OUT.*\n.*may pass/);
   });
 });

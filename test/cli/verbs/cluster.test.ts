@@ -107,9 +107,9 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.deepEqual(await rowsOf(run, "transactions find-hanging"), []);
     assert.match(
       (await run("transactions list --state open")).err,
-      /takes Empty, Ongoing, .*"open"/,
+      /one of Empty, Ongoing, .*"open"/,
     );
-    assert.match((await run("groups list --state idle")).err, /takes Stable, Empty, .*"idle"/);
+    assert.match((await run("groups list --state idle")).err, /one of Stable, Empty, .*"idle"/);
     assert.match((await run("transactions describe nix")).out, /TRANSACTIONAL_ID_NOT_FOUND/);
     assert.match(
       (await run("transactions abort orders:0")).err,

@@ -99,10 +99,10 @@ describe("gofka dev", () => {
 
   it("refuses what it cannot do", async () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
-      ["dev --nodes 9", /--nodes takes a whole number from 1 to 5/],
-      ["dev --topic orders:many", /--topic orders: takes a whole number/],
+      ["dev --nodes 9", /--nodes must be an integer from 1 to 5/],
+      ["dev --topic orders:many", /--topic orders: must be an integer/],
       ["dev --nodes 3 --advertise x", /--advertise is for one node/],
-      ["dev --set nonsense", /--set takes KEY=VALUE/],
+      ["dev --set nonsense", /--set must be KEY=VALUE/],
     ];
     for (const [line, pattern] of wrong) {
       const { code, err } = await gofka(line);

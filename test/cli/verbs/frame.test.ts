@@ -3,8 +3,8 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { describe, it } from "node:test";
 import { formOf } from "../../../src/cli/frame/call.ts";
-import { explained } from "../../../src/cli/frame/explain-error.ts";
-import type { Row } from "../../../src/cli/frame/text-form.ts";
+import { explainError } from "../../../src/cli/frame/errors.ts";
+import type { Row } from "../../../src/cli/frame/output.ts";
 import type { Fields } from "../../../src/cli/frame/verb.ts";
 import { ClientError } from "../../../clients/node/src/client-error.ts";
 import { Gofka } from "../../../src/library/index.ts";
@@ -13,8 +13,8 @@ import { gofka } from "./stage.ts";
 const fields = {
   name: "a name",
   count: "a number",
-  note: { what: "hardly ever there", isRare: true },
-  more: { what: "for --format wide", isWide: true },
+  note: { description: "hardly ever there", isRare: true },
+  more: { description: "for --format wide", isWide: true },
 } as const satisfies Fields;
 const row: Row = { name: "orders", count: 12, note: null, more: ["x", "y"] };
 
@@ -48,7 +48,10 @@ describe("the formats of gofka's answers", () => {
       shown([cells], { format: "csv" }),
       'name,count,note,more\r\n"\'=HYPERLINK(""x"")",-1,-1,\'+a\r\n',
     );
-    const nested = { group: "its id", parts: { what: "its partitions", of: { at: "where" } } };
+    const nested = {
+      group: "its id",
+      parts: { description: "its partitions", of: { at: "where" } },
+    };
     const rows = [
       { group: "g", parts: [{ at: 1 }, { at: 2 }] },
       { group: "h", parts: [] },
@@ -72,7 +75,7 @@ describe("the formats of gofka's answers", () => {
 });
 
 describe("what was typed wrongly", () => {
-  const cases: readonly (readonly [line: string, complaint: string])[] = [
+  const cases: readonly (readonly [line: string, message: string])[] = [
     ["topcis list", 'there is no command "topcis"; did you mean gofka topics?'],
     ["topics lst", 'there is no command "gofka topics lst"; did you mean gofka topics list?'],
     [
@@ -80,14 +83,11 @@ describe("what was typed wrongly", () => {
       'there is no command "gofka cluster pasue"; did you mean gofka cluster pause?',
     ],
     ["topics list --foramt json", "there is no option --foramt; did you mean --format?"],
-    ["topics list --format xml", '--format takes text, wide, json, yaml, csv, not "xml"'],
+    ["topics list --format xml", '--format must be one of text, wide, json, yaml, csv; got "xml"'],
     ["topics create", "gofka topics create needs TOPIC...: gofka topics create TOPIC..."],
     ["groups explain a b", '"b" is one word too many: gofka groups explain takes only GROUP'],
-    [
-      "topics create a --partitions 0",
-      '--partitions takes a whole number from 1 to 100000, not "0"',
-    ],
-    ["topics create a --config b", '--config takes KEY=VALUE, not "b"'],
+    ["topics create a --partitions 0", '--partitions must be an integer from 1 to 100000, got "0"'],
+    ["topics create a --config b", '--config must be KEY=VALUE, got "b"'],
     [
       "topics list -b here",
       '--bootstrap-server: brokers: "here" is not host:port; write it like "here:9092"',
@@ -101,15 +101,15 @@ describe("what was typed wrongly", () => {
       '--to-datetime takes a time like 2026-01-31T08:00:00Z, not "noon"',
     ],
   ];
-  for (const [line, complaint] of cases) {
+  for (const [line, message] of cases) {
     it(`gofka ${line}`, async () => {
-      assert.deepEqual(await gofka(line), { code: 2, out: "", err: `gofka: ${complaint}\n` });
+      assert.deepEqual(await gofka(line), { code: 2, out: "", err: `gofka: ${message}\n` });
     });
   }
 
   it("a variable is as good as an option, and as wrong", async () => {
     const wrong = await gofka("topics list", { set: { GOFKA_FORMAT: "xml" } });
-    assert.match(wrong.err, /^gofka: GOFKA_FORMAT takes text/);
+    assert.match(wrong.err, /^gofka: GOFKA_FORMAT must be one of text/);
     const late = await gofka("topics list", { set: { GOFKA_TIMEOUT: "soon" } });
     assert.match(late.err, /^gofka: GOFKA_TIMEOUT takes seconds/);
   });
@@ -143,7 +143,7 @@ describe("no cluster there", () => {
 
   it("adds its advice to a broker's sentence without the full stop", () => {
     const error = new ClientError("refused", "TOPIC_ALREADY_EXISTS", "Topic 'a' already exists.");
-    assert.match(explained(error).message, /already exists; gofka topics describe/);
+    assert.match(explainError(error).message, /already exists; gofka topics describe/);
   });
 
   it("says so when nothing listens", async () => {

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { inParts } from "../../../clients/node/src/admin/parts.ts";
-import { patternOf } from "../../../src/cli/frame/pattern.ts";
+import { patternOf } from "../../../src/cli/verbs/choose.ts";
 import { csvLines } from "../../../src/cli/verbs/input-file.ts";
 import { offsetsInFile } from "../../../src/cli/verbs/groups/reset-plan.ts";
 import { planIn } from "../../../src/cli/verbs/partitions/reassign.ts";
 import { spread } from "../../../src/cli/verbs/partitions/spread.ts";
-import { durationOf, spanText, timeOf } from "../../../src/cli/verbs/times.ts";
+import { durationOf, spanText, timeOf } from "../../../src/cli/frame/times.ts";
 
 const brokers = (...racks: readonly (string | null)[]) =>
   racks.map((rack, at) => ({ nodeId: at + 1, rack }));

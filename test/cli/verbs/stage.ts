@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { runTyped } from "../../../src/cli/frame/run.ts";
 import type { Terminal } from "../../../src/cli/frame/terminal.ts";
 
-export type Typed = {
+export type TerminalSetup = {
   /** Of the environment. */
   readonly set?: Readonly<Record<string, string>>;
   /** What is typed when the command asks; without it nobody sits there. */
@@ -14,10 +14,15 @@ export type Typed = {
   readonly stdin?: string;
 };
 
-export type Answered = { readonly code: number; readonly out: string; readonly err: string };
+export type CommandResult = { readonly code: number; readonly out: string; readonly err: string };
 
 /** A terminal that remembers what was written to it. */
-export function testTerminal({ set = {}, says, columns = Infinity, stdin = "" }: Typed = {}) {
+export function testTerminal({
+  set = {},
+  says,
+  columns = Infinity,
+  stdin = "",
+}: TerminalSetup = {}) {
   const answers = [...(says ?? [])];
   let out = "";
   let err = "";
@@ -25,35 +30,35 @@ export function testTerminal({ set = {}, says, columns = Infinity, stdin = "" }:
   const terminal: Terminal = {
     environment: set,
     columns,
-    isManned: says !== undefined,
+    isInteractive: says !== undefined,
     write: (text) => void (out += typeof text === "string" ? text : decoder.decode(text)),
-    tell: (text) => void (err += text),
+    writeError: (text) => void (err += text),
     ask: async (question) => {
       err += question;
       return answers.shift() ?? "";
     },
     readAll: async () => new TextEncoder().encode(stdin),
     input: () => ReadableStream.from([new TextEncoder().encode(stdin)]),
-    isSeen: false,
+    isStdoutTty: false,
     drained: async () => {},
   };
   return { terminal, written: () => ({ out, err }) };
 }
 
 /** Runs a line as a shell would cut it: at spaces, but not within quotes. */
-export async function gofka(line: string, typed: Typed = {}): Promise<Answered> {
+export async function gofka(line: string, setup: TerminalSetup = {}): Promise<CommandResult> {
   const words = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare!);
-  const { terminal, written } = testTerminal(typed);
+  const { terminal, written } = testTerminal(setup);
   const code = await runTyped(words, terminal);
   return { code, ...written() };
 }
 
 /** The same against one node. */
 export function gofkaAt(bootstrapServers: string) {
-  return async (line: string, typed: Typed = {}): Promise<Answered> =>
+  return async (line: string, setup: TerminalSetup = {}): Promise<CommandResult> =>
     await gofka(line, {
-      ...typed,
-      set: { GOFKA_BOOTSTRAP_SERVER: bootstrapServers, ...typed.set },
+      ...setup,
+      set: { GOFKA_BOOTSTRAP_SERVER: bootstrapServers, ...setup.set },
     });
 }
 

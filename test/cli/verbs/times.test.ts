@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
-import { momentOf, momentText, periodOf } from "../../../src/cli/history/moments.ts";
+import { momentOf, momentText, periodOf } from "../../../src/cli/frame/times.ts";
 import { fromJson } from "../../../src/cli/records/json-record.ts";
 import { Gofka } from "../../../src/library/index.ts";
 import { gofka, gofkaAt } from "./stage.ts";

@@ -4,7 +4,7 @@ import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import type { FrameOptions } from "../../../src/cli/wire/frame.ts";
 import { framesToJson } from "../../../src/cli/wire/frame.ts";
-import { InputError } from "../../../src/cli/wire/input-error.ts";
+import { InputError } from "../../../src/cli/wire/input.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { beginFrame, endFrame, writeResponseHeader } from "../../../protocol/src/kafka/frame.ts";
 import { writeRequestHeader } from "../../../protocol/src/kafka/frame.ts";
@@ -15,9 +15,9 @@ import { ApiVersionsResponse } from "../../../protocol/src/kafka/messages/18-api
 import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { WireError } from "../../../protocol/src/kafka/wire.ts";
 
-const request: FrameOptions = { answered: null, records: false };
+const request: FrameOptions = { respondsTo: null, records: false };
 const answerTo = (api: string, version: number): FrameOptions => ({
-  answered: { api, version },
+  respondsTo: { api, version },
   records: false,
 });
 

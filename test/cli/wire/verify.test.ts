@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
-import { linesOf } from "../../../src/cli/wire/lines.ts";
+import { linesOf } from "../../../src/cli/wire/input.ts";
 import { verifyLine } from "../../../src/cli/wire/verify.ts";
 import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
 import { printJson } from "../../../protocol/src/kafka/json/text.ts";

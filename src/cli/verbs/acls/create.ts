@@ -1,15 +1,19 @@
 // `gofka acls create`.
 
 import { createAcls } from "../../../../clients/node/src/admin/acls.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
 import { verb } from "../../frame/verb.ts";
-import { aclFields, aclRow, doubtsAbout, entriesOf, resourceOptions } from "./entries.ts";
+import { aclFields, aclRow, aclWarnings, entriesOf, resourceOptions } from "./entries.ts";
 
 export const command = verb({
-  what: "lets somebody do something, or forbids it",
+  description: "lets somebody do something, or forbids it",
   options: {
-    "--allow": { what: "who may; User:*: everybody", value: "User:NAME", isMany: true },
-    "--deny": { what: "who must not, whatever else allows it", value: "User:NAME", isMany: true },
+    "--allow": { description: "who may; User:*: everybody", value: "User:NAME", isMany: true },
+    "--deny": {
+      description: "who must not, whatever else allows it",
+      value: "User:NAME",
+      isMany: true,
+    },
     ...resourceOptions,
   },
   gives: { ...aclFields, ...errorField },
@@ -19,9 +23,9 @@ export const command = verb({
     "acls create --allow User:bob --operation write --topic shop- --prefixed",
   ],
   async run(call) {
-    const entries = entriesOf(call.given);
+    const entries = entriesOf(call.args);
     const errors = await createAcls(await call.requests(), entries);
-    for (const doubt of doubtsAbout(entries)) call.say(`gofka: ${doubt}`);
+    for (const warning of aclWarnings(entries)) call.say(`gofka: ${warning}`);
     return showChanges(
       call,
       entries.map((acl, at) => ({ ...aclRow(acl), error: errors[at] ?? null })),

@@ -10,8 +10,8 @@ import {
   AclResourceTypes,
   ResourcePatternTypes,
 } from "../../../../clients/node/src/admin/acls.ts";
-import { notUnderstood } from "../../frame/exit-codes.ts";
-import type { Given } from "../../frame/given.ts";
+import { usageError } from "../../frame/errors.ts";
+import type { Args } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";
 
 /** Fixed resource name of the cluster in ACLs. */
@@ -30,20 +30,34 @@ function nameOf(codes: Readonly<Record<string, number>>, code: number): string {
 }
 
 export const resourceOptions = {
-  "--topic": { what: "on this topic; *: on all", value: "NAME", isMany: true, names: "topics" },
-  "--group": { what: "on this group; *: on all", value: "NAME", isMany: true, names: "groups" },
-  "--transactional-id": { what: "on this transactional id", value: "NAME", isMany: true },
-  "--user": { what: "on this user: may handle his delegation tokens", value: "NAME", isMany: true },
-  "--token": { what: "on this delegation token", value: "ID", isMany: true },
-  "--cluster": { what: "on the cluster itself" },
-  "--prefixed": { what: "on all whose names begin so; * still means all" },
+  "--topic": {
+    description: "on this topic; *: on all",
+    value: "NAME",
+    isMany: true,
+    names: "topics",
+  },
+  "--group": {
+    description: "on this group; *: on all",
+    value: "NAME",
+    isMany: true,
+    names: "groups",
+  },
+  "--transactional-id": { description: "on this transactional id", value: "NAME", isMany: true },
+  "--user": {
+    description: "on this user: may handle his delegation tokens",
+    value: "NAME",
+    isMany: true,
+  },
+  "--token": { description: "on this delegation token", value: "ID", isMany: true },
+  "--cluster": { description: "on the cluster itself" },
+  "--prefixed": { description: "on all whose names begin so; * still means all" },
   "--operation": {
-    what: "what may be done",
+    description: "what may be done",
     value: "NAME",
     among: wordsOf(AclOperationTypes),
     isMany: true,
   },
-  "--host": { what: "from this address; left out: from anywhere", value: "ADDRESS" },
+  "--host": { description: "from this address; left out: from anywhere", value: "ADDRESS" },
 } as const satisfies Options;
 
 export const aclFields = {
@@ -84,26 +98,26 @@ const typeOfOption = {
   "--token": AclResourceTypes.DELEGATION_TOKEN,
 } as const;
 
-function resourcesIn(given: Given): readonly Resource[] {
+function resourcesIn(args: Args): readonly Resource[] {
   const names = Object.keys(typeOfOption) as (keyof typeof typeOfOption)[];
   const resources: Resource[] = names.flatMap((option) =>
-    given.all(option).map((resourceName) => ({
+    args.all(option).map((resourceName) => ({
       resourceType: typeOfOption[option],
       resourceName,
     })),
   );
-  if (!given.has("--cluster")) return resources;
+  if (!args.has("--cluster")) return resources;
   return [...resources, { resourceType: AclResourceTypes.CLUSTER, resourceName: CLUSTER }];
 }
 
-function operationsIn(given: Given): readonly number[] {
+function operationsIn(args: Args): readonly number[] {
   const codes: Readonly<Record<string, number>> = AclOperationTypes;
-  return given.all("--operation").map((name) => codes[name.toUpperCase().replaceAll("-", "_")]!);
+  return args.all("--operation").map((name) => codes[name.toUpperCase().replaceAll("-", "_")]!);
 }
 
 export function principalIn(name: string, text: string): string {
   if (/^[^:\s]+:./.test(text)) return text;
-  throw notUnderstood(`${name} takes a principal like User:${text || "alice"}, not "${text}"`);
+  throw usageError(`${name} takes a principal like User:${text || "alice"}, not "${text}"`);
 }
 
 const { READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE } = AclOperationTypes;
@@ -129,22 +143,22 @@ function fits({ resourceType }: Resource, operation: number): boolean {
 }
 
 /** Builds an ACL for every combination of principal, resource and applicable operation. */
-export function entriesOf(given: Given): readonly AclEntry[] {
+export function entriesOf(args: Args): readonly AclEntry[] {
   const principals = [
-    ...given.all("--allow").map((each) => [principalIn("--allow", each), "ALLOW"] as const),
-    ...given.all("--deny").map((each) => [principalIn("--deny", each), "DENY"] as const),
+    ...args.all("--allow").map((each) => [principalIn("--allow", each), "ALLOW"] as const),
+    ...args.all("--deny").map((each) => [principalIn("--deny", each), "DENY"] as const),
   ];
-  const resources = resourcesIn(given);
-  const operations = operationsIn(given);
-  if (principals.length === 0) throw notUnderstood("name who with --allow or --deny User:NAME");
+  const resources = resourcesIn(args);
+  const operations = operationsIn(args);
+  if (principals.length === 0) throw usageError("name who with --allow or --deny User:NAME");
   if (resources.length === 0) {
-    throw notUnderstood("name what it is on: --topic, --group, --transactional-id or --cluster");
+    throw usageError("name what it is on: --topic, --group, --transactional-id or --cluster");
   }
-  if (operations.length === 0) throw notUnderstood("name what may be done with --operation");
-  const pattern = given.all("--topic").find(looksLikePattern);
+  if (operations.length === 0) throw usageError("name what may be done with --operation");
+  const pattern = args.all("--topic").find(looksLikePattern);
   if (pattern !== undefined) {
     const prefix = pattern.replace(/[*?].*/, "") || "PREFIX";
-    throw notUnderstood(
+    throw usageError(
       `"${pattern}" matches no topic, because ACLs have no patterns; use --topic ${prefix} --prefixed`,
     );
   }
@@ -155,7 +169,7 @@ export function entriesOf(given: Given): readonly AclEntry[] {
       ...new Set(resources.flatMap(({ resourceType }) => supported[resourceType] ?? [])),
     ];
     const known = all.map((each) => nameOf(AclOperationTypes, each)).join(", ");
-    throw notUnderstood(`--operation ${operation} means nothing there; there are all, ${known}`);
+    throw usageError(`--operation ${operation} means nothing there; there are all, ${known}`);
   }
   return principals.flatMap(([principal, permission]) =>
     resources.flatMap((resource) =>
@@ -163,8 +177,8 @@ export function entriesOf(given: Given): readonly AclEntry[] {
         .filter((operation) => fits(resource, operation))
         .map((operation) => ({
           ...resource,
-          resourcePatternType: patternsOf(resource, given)[0]!,
-          ...{ principal, operation, host: hostIn(given) ?? "*" },
+          resourcePatternType: patternsOf(resource, args)[0]!,
+          ...{ principal, operation, host: hostIn(args) ?? "*" },
           permissionType: AclPermissionTypes[permission],
         })),
     ),
@@ -175,14 +189,14 @@ export function entriesOf(given: Given): readonly AclEntry[] {
  * Brokers treat `*` as a wildcard only in literal ACLs. Creating uses the first pattern type;
  * listing and deleting use all of them.
  */
-function patternsOf({ resourceName }: Resource, given: Given): readonly number[] {
+function patternsOf({ resourceName }: Resource, args: Args): readonly number[] {
   const { LITERAL, PREFIXED } = ResourcePatternTypes;
-  if (!given.has("--prefixed")) return [LITERAL];
+  if (!args.has("--prefixed")) return [LITERAL];
   return resourceName === "*" ? [LITERAL, PREFIXED] : [PREFIXED];
 }
 
-function hostIn(given: Given): string | undefined {
-  const host = given.text("--host");
+function hostIn(args: Args): string | undefined {
+  const host = args.text("--host");
   return host === undefined ? undefined : withoutBrackets(host);
 }
 
@@ -191,7 +205,7 @@ function looksLikePattern(name: string): boolean {
 }
 
 /** Warnings for ACLs that are valid, but unlikely to match anything. */
-export function doubtsAbout(entries: readonly AclEntry[]): ReadonlySet<string> {
+export function aclWarnings(entries: readonly AclEntry[]): ReadonlySet<string> {
   const names = entries.flatMap(({ resourceName, principal }) => [resourceName, principal]);
   const hosts = entries.map(({ host }) => host);
   return new Set([
@@ -205,18 +219,18 @@ export function doubtsAbout(entries: readonly AclEntry[]): ReadonlySet<string> {
 }
 
 /** Builds a filter for each combination of the options. Without options, it matches all ACLs. */
-export function filtersOf(given: Given): readonly AclFilter[] {
-  const resources = resourcesIn(given).flatMap((resource) =>
-    patternsOf(resource, given).map((resourcePatternType) => ({
+export function filtersOf(args: Args): readonly AclFilter[] {
+  const resources = resourcesIn(args).flatMap((resource) =>
+    patternsOf(resource, args).map((resourcePatternType) => ({
       ...resource,
       resourcePatternType,
     })),
   );
-  const operations = orNone(operationsIn(given));
-  const principals = orNone(given.all("--principal"));
+  const operations = orNone(operationsIn(args));
+  const principals = orNone(args.all("--principal"));
   return orNone(resources).flatMap((resource) =>
     operations.flatMap((operation) =>
-      principals.map((principal) => ({ ...resource, principal, operation, host: hostIn(given) })),
+      principals.map((principal) => ({ ...resource, principal, operation, host: hostIn(args) })),
     ),
   );
 }

@@ -5,17 +5,17 @@ import { verb } from "../../frame/verb.ts";
 import { aclFields, aclRow, filtersOf, resourceOptions } from "./entries.ts";
 
 export const command = verb({
-  what: "shows who may do what",
+  description: "shows who may do what",
   options: {
-    "--principal": { what: "only what is about this one", value: "User:NAME", isMany: true },
+    "--principal": { description: "only what is about this one", value: "User:NAME", isMany: true },
     ...resourceOptions,
   },
   gives: aclFields,
   examples: ["acls list --principal User:alice", "acls list --topic orders"],
-  async run({ given, show, requests: connect }) {
+  async run({ args, show, requests: connect }) {
     const requests = await connect();
     const found = new Map<string, ReturnType<typeof aclRow>>();
-    for (const filter of filtersOf(given)) {
+    for (const filter of filtersOf(args)) {
       for (const acl of await describeAcls(requests, filter)) {
         const row = aclRow(acl);
         found.set(Object.values(row).join(" "), row);

@@ -4,30 +4,32 @@ import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
 import { Consumer } from "../../../../clients/node/src/consumer.ts";
 import { realClock } from "../../../../protocol/src/adapters/clock.ts";
 import { verb } from "../../frame/verb.ts";
-import { placesToRead } from "../../records/places-to-read.ts";
+import { assignmentsFor } from "../../records/read-range.ts";
 
 const MEBIBYTE = 1024 * 1024;
 
 export const command = verb({
-  what: "reads a topic from the beginning as fast as it goes",
+  description: "reads a topic from the beginning as fast as it goes",
   takes: "TOPIC",
   names: "topics",
-  options: { "--records": { what: "ends after so many (default all that are there)", value: "N" } },
-  more: "The lines are those of kafka-consumer-perf-test.sh.",
+  options: {
+    "--records": { description: "ends after so many (default all that are there)", value: "N" },
+  },
+  details: "The lines are those of kafka-consumer-perf-test.sh.",
   examples: ["bench consume orders"],
-  async run({ given, terminal, requests, progress }) {
-    const wanted = given.number("--records", { min: 1 }) ?? Infinity;
-    const asked = await requests();
+  async run({ args, terminal, requests, progress }) {
+    const wanted = args.number("--records", { min: 1 }) ?? Infinity;
+    const admin = await requests();
     const startedMs = realClock.wallMs();
     const fromMs = monotonicMs();
-    const places = await placesToRead(asked, {
-      topics: given.words,
+    const places = await assignmentsFor(admin, {
+      topics: args.words,
       partitions: [],
       from: { at: "earliest" },
       until: { at: "latest" },
       readCommitted: false,
     });
-    const consumer = new Consumer(asked.cluster, places, {});
+    const consumer = new Consumer(admin.cluster, places, {});
     const read = { records: 0, bytes: 0 };
     let firstMs: number | undefined;
     while (read.records < wanted) {

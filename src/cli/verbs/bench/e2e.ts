@@ -2,41 +2,41 @@
 
 import { monotonicMs } from "../../../../protocol/src/base/timers.ts";
 import { Consumer } from "../../../../clients/node/src/consumer.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { Latencies } from "../../records/latencies.ts";
-import { placesToRead } from "../../records/places-to-read.ts";
+import { Latencies } from "./latencies.ts";
+import { assignmentsFor } from "../../records/read-range.ts";
 import { RecordSender } from "../../records/sender.ts";
 
 const RECORD_BYTES_MAX = 64 * 1024 * 1024;
 const MARK_BYTES = 8;
 
 export const command = verb({
-  what: "sends one record after another, and tells how long each takes to be read",
+  description: "sends one record after another, and tells how long each takes to be read",
   takes: "TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--records": { what: "how many (default 1000)", value: "N" },
-    "--record-size": { what: "of each, in bytes (default 100)", value: "BYTES" },
+    "--records": { description: "how many (default 1000)", value: "N" },
+    "--record-size": { description: "of each, in bytes (default 100)", value: "BYTES" },
   },
-  more: "The last two lines are those of kafka-e2e-latency.sh.",
+  details: "The last two lines are those of kafka-e2e-latency.sh.",
   examples: ["bench e2e orders"],
-  async run({ given, terminal, requests, progress }) {
-    const [topic = ""] = given.words;
-    const count = given.number("--records", { min: 1 }) ?? 1_000;
+  async run({ args, terminal, requests, progress }) {
+    const [topic = ""] = args.words;
+    const count = args.number("--records", { min: 1 }) ?? 1_000;
     const limits = { min: MARK_BYTES, max: RECORD_BYTES_MAX };
-    const value = Buffer.alloc(given.number("--record-size", limits) ?? 100);
-    const asked = await requests();
-    const places = await placesToRead(asked, {
+    const value = Buffer.alloc(args.number("--record-size", limits) ?? 100);
+    const admin = await requests();
+    const places = await assignmentsFor(admin, {
       topics: [topic],
       partitions: [],
       from: { at: "latest" },
       until: undefined,
       readCommitted: false,
     });
-    const consumer = new Consumer(asked.cluster, places, { maxWaitMs: 500 });
-    const sender = new RecordSender(asked.cluster, { lingerMs: 0 });
+    const consumer = new Consumer(admin.cluster, places, { maxWaitMs: 500 });
+    const sender = new RecordSender(admin.cluster, { lingerMs: 0 });
     const latencies = new Latencies();
     try {
       for (let sent = 0; sent < count; sent++) {
@@ -48,7 +48,7 @@ export const command = verb({
         const failed = new Promise<never>((_, reject) => {
           sender.send(topic, { ...record, partition: undefined, timestampMs: undefined }, (why) => {
             if (why !== undefined)
-              reject(new Complaint(`record ${sent + 1} failed: ${why.message}`));
+              reject(new CommandError(`record ${sent + 1} failed: ${why.message}`));
           });
         });
         await Promise.race([arrival(consumer, bytes), failed]);

@@ -3,11 +3,11 @@
 import { monotonicMs, pause } from "../../../../protocol/src/base/timers.ts";
 import { codecNames } from "../../../../protocol/src/codec/compression.ts";
 import { realRandom } from "../../../../protocol/src/adapters/random.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { Interruption } from "../../records/interruption.ts";
-import { Latencies } from "../../records/latencies.ts";
-import { mayBeCreated, RecordSender } from "../../records/sender.ts";
+import { Interruption } from "../../signals.ts";
+import { Latencies } from "./latencies.ts";
+import { ensureWritable, RecordSender } from "../../records/sender.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const RECORD_BYTES_MAX = 64 * MEBIBYTE;
@@ -15,34 +15,35 @@ const RECORD_BYTES_MAX = 64 * MEBIBYTE;
 const AT_ONCE = 100;
 
 export const command = verb({
-  what: "writes records as fast as it goes, or at a steady rate",
+  description: "writes records as fast as it goes, or at a steady rate",
   takes: "TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--records": { what: "how many (default 100000)", value: "N" },
-    "--record-size": { what: "of each, in bytes (default 100)", value: "BYTES" },
-    "--throughput": { what: "records a second at most", value: "N" },
-    "--compression": { what: "of what is sent", value: "NAME", among: codecNames },
+    "--records": { description: "how many (default 100000)", value: "N" },
+    "--record-size": { description: "of each, in bytes (default 100)", value: "BYTES" },
+    "--throughput": { description: "records a second at most", value: "N" },
+    "--compression": { description: "of what is sent", value: "NAME", among: codecNames },
     "--acks": {
-      what: "who has to have a record (default all)",
+      description: "who has to have a record (default all)",
       value: "WHO",
       among: ["all", "1", "0"],
     },
   },
-  more: "The last line is that of kafka-producer-perf-test.sh, so scripts that read one read the other.",
+  details:
+    "The last line is that of kafka-producer-perf-test.sh, so scripts that read one read the other.",
   examples: ["bench produce orders --records 1000000 --record-size 1024"],
-  async run({ given, terminal, requests, progress }) {
-    const [topic = ""] = given.words;
-    const count = given.number("--records", { min: 1 }) ?? 100_000;
-    const size = given.number("--record-size", { max: RECORD_BYTES_MAX }) ?? 100;
-    const rate = given.number("--throughput", { min: 1 }) ?? Infinity;
-    const acks = given.text("--acks") ?? "all";
-    const asked = await requests();
-    await mayBeCreated(asked, topic);
-    const sender = new RecordSender(asked.cluster, {
+  async run({ args, terminal, requests, progress }) {
+    const [topic = ""] = args.words;
+    const count = args.number("--records", { min: 1 }) ?? 100_000;
+    const size = args.number("--record-size", { max: RECORD_BYTES_MAX }) ?? 100;
+    const rate = args.number("--throughput", { min: 1 }) ?? Infinity;
+    const acks = args.text("--acks") ?? "all";
+    const admin = await requests();
+    await ensureWritable(admin, topic);
+    const sender = new RecordSender(admin.cluster, {
       acks: acks === "all" ? -1 : Number(acks),
-      compression: codecNames.find((name) => name === given.text("--compression")) ?? "none",
+      compression: codecNames.find((name) => name === args.text("--compression")) ?? "none",
     });
     // Random letters, so values compress as well as in Kafka's test.
     const value = realRandom.bytes(size).map((byte) => 65 + (byte % 26));
@@ -68,7 +69,7 @@ export const command = verb({
     await sender.settled();
     interruption.stop();
     terminal.write(`${summary(latencies, size, monotonicMs() - fromMs)}\n`);
-    if (failed.count > 0) throw new Complaint(`${failed.count} records failed: ${failed.why}`);
+    if (failed.count > 0) throw new CommandError(`${failed.count} records failed: ${failed.why}`);
     return interruption.exitCode;
   },
 });

@@ -9,8 +9,8 @@ import {
   describeFeatures,
   updateFeatures,
 } from "../../../../clients/node/src/admin/cluster-state.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import { wholeNumberOf } from "../../frame/given.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import { integerOf } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";
 
 const LEVEL_MAX = 32_767;
@@ -20,15 +20,15 @@ const types: Readonly<Record<string, NonNullable<FeatureUpdate["type"]>>> = {
 };
 
 export const command = verb({
-  what: "shows the levels on which a cluster has settled, or moves it to others",
+  description: "shows the levels on which a cluster has settled, or moves it to others",
   options: {
-    "--set": { what: "moves a feature to this level", value: "NAME=LEVEL", isMany: true },
+    "--set": { description: "moves a feature to this level", value: "NAME=LEVEL", isMany: true },
     "--downgrade": {
-      what: "lets --set go down; unsafe: also where something is lost",
+      description: "lets --set go down; unsafe: also where something is lost",
       value: "HOW",
       among: ["safe", "unsafe"],
     },
-    "--dry-run": { what: "with --set: checks all and changes nothing" },
+    "--dry-run": { description: "with --set: checks all and changes nothing" },
   },
   gives: {
     feature: "its name",
@@ -37,27 +37,27 @@ export const command = verb({
     max: "the highest that it can do",
   },
   changes: true,
-  asksFirst: "--set",
-  more: "Most levels cannot be taken back: nodes of older releases cannot join any more.",
-  async run({ given, show, say, confirm, requests: connect }) {
+  confirms: "--set",
+  details: "Most levels cannot be taken back: nodes of older releases cannot join any more.",
+  async run({ args, show, say, confirm, requests: connect }) {
     const requests = await connect();
-    const how = given.text("--downgrade");
+    const how = args.text("--downgrade");
     const type = types[how ?? "upgrade"] ?? "upgrade";
-    const updates = given.pairs("--set").map(([feature, level]) => ({
+    const updates = args.pairs("--set").map(([feature, level]) => ({
       ...{ feature, type },
-      level: wholeNumberOf(`--set ${feature}`, level, { max: LEVEL_MAX }),
+      level: integerOf(`--set ${feature}`, level, { max: LEVEL_MAX }),
     }));
     const before = await describeFeatures(requests);
     for (const update of updates) check(update, before);
     if (updates.length > 0) {
-      const validateOnly = given.has("--dry-run");
+      const validateOnly = args.has("--dry-run");
       const names = updates.map(({ feature, level }) => `${feature} to ${level}`).join(", ");
       if (!validateOnly) await confirm(`This moves the cluster: ${names}`);
       for (const { error } of await updateFeatures(requests, updates, { validateOnly })) {
-        if (error !== null) throw new Complaint(error.message);
+        if (error !== null) throw new CommandError(error.message);
       }
       if (validateOnly) say("nothing has been changed: this was --dry-run");
-    } else if (how !== undefined) throw notUnderstood("--downgrade goes with --set NAME=LEVEL");
+    } else if (how !== undefined) throw usageError("--downgrade goes with --set NAME=LEVEL");
     const features = updates.length === 0 ? before : await describeFeatures(requests);
     show(
       features.map(({ feature, level, supportedMin: min, supportedMax: max }) => ({
@@ -75,10 +75,10 @@ function check({ feature, level, type }: FeatureUpdate, known: readonly Describe
     const nearest = nearestName(feature, names);
     const hint =
       nearest === undefined ? `there are ${names.join(", ")}` : `did you mean ${nearest}?`;
-    throw new Complaint(`there is no feature "${feature}"; ${hint}`);
+    throw new CommandError(`there is no feature "${feature}"; ${hint}`);
   }
   if (level < found.level && type === "upgrade") {
-    throw new Complaint(
+    throw new CommandError(
       `${feature} is on level ${found.level}: it goes down to ${level} only with --downgrade safe`,
     );
   }

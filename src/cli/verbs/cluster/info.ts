@@ -9,21 +9,21 @@ import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
-  what: "shows the brokers of a cluster, and how much it has",
+  description: "shows the brokers of a cluster, and how much it has",
   gives: {
     cluster: "its id",
     software: "Gofka or Kafka, as far as its features tell",
     topics: "how many there are, without those that the cluster keeps for itself",
     partitions: "how many those have",
     brokers: {
-      what: "those that are there",
+      description: "those that are there",
       of: {
         broker: "its id",
         address: "where clients find it",
         leads: "of how many partitions it is the leader",
         replicas: "of how many it keeps one",
-        rack: { what: "where it stands", isRare: true },
-        fenced: { what: "clients are not sent to it", isRare: true },
+        rack: { description: "where it stands", isRare: true },
+        fenced: { description: "clients are not sent to it", isRare: true },
       },
     },
   },

@@ -8,8 +8,8 @@ import { addVoter, removeVoter } from "../../../../clients/node/src/admin/cluste
 import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { parseAddress } from "../../../config/quorum.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import type { Given } from "../../frame/given.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import type { Args } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";
 import {
   checkMajorityWithout,
@@ -21,29 +21,30 @@ import {
 } from "./voters.ts";
 
 export const command = verb({
-  what: "gives a running controller a vote in the metadata quorum",
+  description: "gives a running controller a vote in the metadata quorum",
   takes: "ID",
   options: {
     "--address": {
-      what: "where the other controllers reach it; not needed for a voter with a new disk",
+      description: "where the other controllers reach it; not needed for a voter with a new disk",
       value: "HOST:PORT",
     },
     "--directory-id": {
-      what: "directory.id in its meta.properties; needed only while an earlier release of Gofka leads",
+      description:
+        "directory.id in its meta.properties; needed only while an earlier release of Gofka leads",
       value: "ID",
     },
-    "--listener": { what: "the name of that listener (default CONTROLLER)", value: "NAME" },
+    "--listener": { description: "the name of that listener (default CONTROLLER)", value: "NAME" },
   },
   changes: true,
-  more: `A voter whose disk was replaced gets its vote back by itself, unless an earlier release of Gofka or Apache Kafka
+  details: `A voter whose disk was replaced gets its vote back by itself, unless an earlier release of Gofka or Apache Kafka
 leads the quorum. There this command moves the vote from the lost disk to the new one.`,
   examples: ["cluster quorum add 4 --address 10.0.0.4:9093"],
-  async run({ given, say, requests: connect }) {
-    const nodeId = nodeIdOf(given.words[0]!);
-    const named = listenerIn(given);
-    const disk = given.text("--directory-id");
+  async run({ args, say, requests: connect }) {
+    const nodeId = nodeIdOf(args.words[0]!);
+    const named = listenerIn(args);
+    const disk = args.text("--directory-id");
     if (disk !== undefined && !writeUuid(new Uint8Array(16), 0, disk)) {
-      throw notUnderstood(`--directory-id takes the 22 characters of an id, not "${disk}"`);
+      throw usageError(`--directory-id takes the 22 characters of an id, not "${disk}"`);
     }
     const requests = await connect();
     const quorum = await quorumOf(requests);
@@ -60,15 +61,13 @@ leads the quorum. There this command moves the vote from the lost disk to the ne
     }
     const directoryId = disk ?? observerWith(quorum, nodeId)?.directoryId;
     if (directoryId === undefined) {
-      throw new Complaint(`node ${nodeId} does not follow the quorum; start it first`);
+      throw new CommandError(`node ${nodeId} does not follow the quorum; start it first`);
     }
-    if (directoryId === null) throw new Complaint("the voters of this cluster can't be changed");
+    if (directoryId === null) throw new CommandError("the voters of this cluster can't be changed");
     await checkIsController(requests, nodeId);
     const listeners = named === undefined ? (voter?.listeners ?? []) : [named];
     if (listeners.length === 0) {
-      throw notUnderstood(
-        `--address is needed: where node ${nodeId} listens for other controllers`,
-      );
+      throw usageError(`--address is needed: where node ${nodeId} listens for other controllers`);
     }
     if (voter !== undefined && voter.directoryId !== null && !isVacant(voter)) {
       checkMajorityWithout(quorum, nodeId);
@@ -83,12 +82,12 @@ leads the quorum. There this command moves the vote from the lost disk to the ne
   },
 });
 
-function listenerIn(given: Given): VoterListener | undefined {
-  const text = given.text("--address");
+function listenerIn(args: Args): VoterListener | undefined {
+  const text = args.text("--address");
   if (text === undefined) return undefined;
   const address = parseAddress(text, "--address");
-  if (typeof address === "string") throw notUnderstood(address);
-  return { name: given.text("--listener") ?? "CONTROLLER", ...address };
+  if (typeof address === "string") throw usageError(address);
+  return { name: args.text("--listener") ?? "CONTROLLER", ...address };
 }
 
 /** Brokers follow the quorum too. Adding one would create a voter that never runs for election. */
@@ -98,5 +97,7 @@ async function checkIsController(requests: AdminRequests, nodeId: number): Promi
   const resource = { type: "broker", name: String(nodeId), keys: ["process.roles"] } as const;
   const [described] = await describeConfigs(requests, [resource]);
   if (described?.configs[0]?.value?.trim() !== "broker") return;
-  throw new Complaint(`node ${nodeId} is no controller; add controller to its process.roles first`);
+  throw new CommandError(
+    `node ${nodeId} is no controller; add controller to its process.roles first`,
+  );
 }

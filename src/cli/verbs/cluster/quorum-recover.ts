@@ -7,40 +7,44 @@ import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-addres
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { knock } from "../../../net/knock.ts";
 import { realClock } from "../../../../protocol/src/adapters/clock.ts";
-import { counted } from "../../frame/counted.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
+import { counted, namesInLine } from "../../frame/text.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { brokersOf, namesInLine } from "../choose.ts";
+import { brokersOf } from "../choose.ts";
 import { withStoppedNode } from "./stopped-node.ts";
 
 export const command = verb({
-  what: "makes a stopped node the only voter, after most voters have lost their disks",
+  description: "makes a stopped node the only voter, after most voters have lost their disks",
   takes: "DATA-DIR",
   names: "files",
   options: {
-    "--lost": { what: "the nodes whose data is gone for good", value: "ID,..." },
-    "--metadata-log-dir": { what: "metadata.log.dir, if it is set", value: "DIR", names: "files" },
-    "--dry-run": { what: "shows what may be lost and changes nothing" },
+    "--lost": { description: "the nodes whose data is gone for good", value: "ID,..." },
+    "--metadata-log-dir": {
+      description: "metadata.log.dir, if it is set",
+      value: "DIR",
+      names: "files",
+    },
+    "--dry-run": { description: "shows what may be lost and changes nothing" },
   },
   changes: true,
-  asksFirst: true,
+  confirms: true,
   isLocal: true,
-  more: `DATA-DIR is the first directory of the node's log.dirs. Run this on one node only. If several voters survive, stop
+  details: `DATA-DIR is the first directory of the node's log.dirs. Run this on one node only. If several voters survive, stop
 them and choose the one for which --dry-run shows the highest term, and then the highest offset.
 
 Start this node first, then the others. Each gets its vote back once it has caught up.`,
   examples: ["cluster quorum recover /var/lib/gofka --lost 2,3"],
-  async run({ given, say, confirm }) {
-    const named = given.text("--lost");
-    if (named === undefined) throw notUnderstood("--lost is needed: the ids of the lost nodes");
+  async run({ args, say, confirm }) {
+    const named = args.text("--lost");
+    if (named === undefined) throw usageError("--lost is needed: the ids of the lost nodes");
     const lost = brokersOf("--lost", named);
-    const dataDirectory = resolve(given.words[0]!);
-    const metadataLogDirectory = resolve(given.text("--metadata-log-dir") ?? dataDirectory);
+    const dataDirectory = resolve(args.words[0]!);
+    const metadataLogDirectory = resolve(args.text("--metadata-log-dir") ?? dataDirectory);
     await withStoppedNode([dataDirectory, metadataLogDirectory], async (run) => {
       const survivor = { dataDirectory, metadataLogDirectory, lost };
       const plan = await run(planRecovery(survivor, realClock.wallMs()));
       say(consequences(plan, lost));
-      if (given.has("--dry-run")) return say("nothing has been changed: this was --dry-run");
+      if (args.has("--dry-run")) return say("nothing has been changed: this was --dry-run");
       await confirm("This can't be undone.");
       await checkAreDown(plan, lost);
       await run(plan.carryOut(realClock.wallMs()));
@@ -65,16 +69,16 @@ function consequences(plan: RecoveryPlan, lost: readonly number[]): string {
 
 /** Lost voters that are still running could form a second quorum. */
 async function checkAreDown({ voters }: RecoveryPlan, lost: readonly number[]): Promise<void> {
-  const knocks = voters
+  const probes = voters
     .filter(({ nodeId }) => lost.includes(nodeId))
     .flatMap(({ nodeId, endpoints }) => endpoints.map((address) => ({ nodeId, address })))
     .map(async ({ nodeId, address }) => {
       const answer = await new Promise<Outcome<null>>((done) => knock(address, done));
       return answer.ok ? [`node ${nodeId} at ${bootstrapAddress(address)}`] : [];
     });
-  const running = (await Promise.all(knocks)).flat();
+  const running = (await Promise.all(probes)).flat();
   if (running.length === 0) return;
-  throw new Complaint(
+  throw new CommandError(
     `still running: ${running.join(", ")}; stop the lost nodes first. Nothing has been changed`,
   );
 }

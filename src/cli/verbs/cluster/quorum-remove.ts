@@ -2,27 +2,29 @@
 
 import { LOST_DIRECTORY } from "../../../actors/raft-node/core/voters.ts";
 import { removeVoter } from "../../../../clients/node/src/admin/cluster-state.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { checkMajorityWithout, nodeIdOf, quorumOf, voterWith } from "./voters.ts";
 
 export const command = verb({
-  what: "takes a controller's vote in the metadata quorum away",
+  description: "takes a controller's vote in the metadata quorum away",
   takes: "ID",
   changes: true,
-  asksFirst: true,
-  more: `A node that still runs stays a broker. With controller.quorum.auto.join.enable it gets its vote back at once.`,
+  confirms: true,
+  details: `A node that still runs stays a broker. With controller.quorum.auto.join.enable it gets its vote back at once.`,
   examples: ["cluster quorum remove 3"],
-  async run({ given, say, confirm, requests: connect }) {
-    const nodeId = nodeIdOf(given.words[0]!);
+  async run({ args, say, confirm, requests: connect }) {
+    const nodeId = nodeIdOf(args.words[0]!);
     const requests = await connect();
     const quorum = await quorumOf(requests);
     const directoryId = voterWith(quorum, nodeId)?.directoryId;
     if (directoryId === undefined) {
-      throw new Complaint(`node ${nodeId} is not a voter; gofka cluster quorum shows the voters`);
+      throw new CommandError(
+        `node ${nodeId} is not a voter; gofka cluster quorum shows the voters`,
+      );
     }
     const others = quorum.members.filter((member) => member.votes && member.nodeId !== nodeId);
-    if (others.length === 0) throw new Complaint(`node ${nodeId} is the only voter`);
+    if (others.length === 0) throw new CommandError(`node ${nodeId} is the only voter`);
     checkMajorityWithout(quorum, nodeId);
     const ids = others.map((member) => member.nodeId).join(", ");
     await confirm(`Node ${nodeId} loses its vote. Voters afterwards: ${ids}.`);

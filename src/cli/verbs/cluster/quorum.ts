@@ -1,28 +1,28 @@
 // `gofka cluster quorum`.
 
 import { verb } from "../../frame/verb.ts";
-import { isoTime } from "../times.ts";
+import { isoTime } from "../../frame/times.ts";
 import { quorumOf, voterProblems } from "./voters.ts";
 
 export const command = verb({
-  what: "shows which controller leads the metadata, and how far the others are",
+  description: "shows which controller leads the metadata, and how far the others are",
   gives: {
     leader: "its id; null: none leads",
     term: "in which epoch it leads",
     committed: "up to where the metadata is committed",
     members: {
-      what: "those that have the metadata",
+      description: "those that have the metadata",
       of: {
         node: "its id",
         role: "leader, voter or observer",
         lag: "how many entries it is behind the leader",
-        lastFetch: { what: "when it last asked the leader; null: not known", isWide: true },
+        lastFetch: { description: "when it last asked the leader; null: not known", isWide: true },
         lastCaughtUp: "when it last had all; null: not known",
       },
     },
   },
   isOne: true,
-  more: "gofka cluster quorum add, remove and recover change the voters.",
+  details: "gofka cluster quorum add, remove and recover change the voters.",
   async run({ show, say, requests }) {
     const quorum = await quorumOf(await requests());
     const { leaderId, leaderEpoch, highWatermark, members } = quorum;

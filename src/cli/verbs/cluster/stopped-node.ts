@@ -12,7 +12,7 @@ import { attempt } from "../../../runtime/routine.ts";
 import type { DirectoryLock } from "../../../storage/directory-lock/directory-lock.ts";
 import { lockDirectory } from "../../../storage/directory-lock/directory-lock.ts";
 import { realDisk } from "../../../storage/real-disk/disk.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 
 const METADATA_LOG = `${METADATA_TOPIC}-0`;
 
@@ -28,7 +28,7 @@ export async function withStoppedNode<T>(
     for (const directory of new Set(directories)) {
       // Check first, because taking the lock would create the directory.
       if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
-        throw new Complaint(`there is no directory ${directory}`);
+        throw new CommandError(`there is no directory ${directory}`);
       }
       locks.set(directory, valueOf(await lockDirectory(directory)));
     }
@@ -43,7 +43,7 @@ export async function withStoppedNode<T>(
 }
 
 function valueOf<T>(outcome: Outcome<T>): T {
-  if (!outcome.ok) throw new Complaint(outcome.detail);
+  if (!outcome.ok) throw new CommandError(outcome.detail);
   return outcome.value;
 }
 

@@ -8,8 +8,8 @@ import type {
 import { describeQuorum } from "../../../../clients/node/src/admin/cluster-state.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
 import { ClientError } from "../../../../clients/node/src/client-error.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
-import { wholeNumberOf } from "../../frame/given.ts";
+import { CommandError } from "../../frame/errors.ts";
+import { integerOf } from "../../frame/given.ts";
 
 /** A voter that hasn't fetched for this long is considered down. */
 const SILENT_MS = 10_000;
@@ -30,12 +30,12 @@ export async function quorumOf(requests: AdminRequests): Promise<DescribedQuorum
     return await describeQuorum(requests);
   } catch (error) {
     if (!isLeaderless(error)) throw error;
-    throw new Complaint(`${NO_LEADER}; gofka cluster health shows who is missing`);
+    throw new CommandError(`${NO_LEADER}; gofka cluster health shows who is missing`);
   }
 }
 
 export function nodeIdOf(word: string): number {
-  return wholeNumberOf("ID", word, { max: 0x7fff_ffff });
+  return integerOf("ID", word, { max: 0x7fff_ffff });
 }
 
 export function voterWith({ members }: DescribedQuorum, id: number): QuorumMember | undefined {
@@ -79,7 +79,7 @@ export function checkMajorityWithout(quorum: DescribedQuorum, id: number): void 
   const away = remaining.filter((member) => !isFollowing(quorum, member));
   if (2 * away.length < remaining.length || away.length === 0) return;
   const ids = away.map(({ nodeId }) => nodeId).join(", ");
-  throw new Complaint(
+  throw new CommandError(
     `without node ${id} no majority of the voters would be running; first start or remove node ${ids}`,
   );
 }

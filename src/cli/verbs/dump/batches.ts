@@ -15,13 +15,13 @@ import {
   recordCountOf,
 } from "../../../../protocol/src/kafka/record-batch.ts";
 import { batchesIn } from "../../dump/batch-file.ts";
-import { ExitCode } from "../../frame/exit-codes.ts";
+import { ExitCode } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 
 const AT_ONCE = 1_000;
 
 export const command = verb({
-  what: "shows the batches in segments and snapshots",
+  description: "shows the batches in segments and snapshots",
   takes: "FILE...",
   names: "files",
   isLocal: true,
@@ -33,19 +33,20 @@ export const command = verb({
     bytes: "how many it has",
     compression: "of its records",
     crc: "right, or wrong: the batch is damaged",
-    time: { what: "the latest of its records, in milliseconds", isWide: true },
-    leaderEpoch: { what: "of the leader that took it", isWide: true },
-    producerId: { what: "-1: its producer has none", isWide: true },
-    producerEpoch: { what: "-1: its producer has none", isWide: true },
-    sequence: { what: "of its first record, -1: none", isWide: true },
-    transactional: { what: "whether it is part of a transaction", isWide: true },
-    control: { what: "whether it was written by a broker, for brokers", isWide: true },
+    time: { description: "the latest of its records, in milliseconds", isWide: true },
+    leaderEpoch: { description: "of the leader that took it", isWide: true },
+    producerId: { description: "-1: its producer has none", isWide: true },
+    producerEpoch: { description: "-1: its producer has none", isWide: true },
+    sequence: { description: "of its first record, -1: none", isWide: true },
+    transactional: { description: "whether it is part of a transaction", isWide: true },
+    control: { description: "whether it was written by a broker, for brokers", isWide: true },
   },
-  more: "It reads data of Gofka and of Kafka, also while a node runs. The exit code is 3 where a checksum is wrong.",
+  details:
+    "It reads data of Gofka and of Kafka, also while a node runs. The exit code is 3 where a checksum is wrong.",
   examples: ["dump batches data/orders-0/00000000000000000000.log"],
-  async run({ given, showNext }) {
+  async run({ args, showNext }) {
     let isWhole = true;
-    for (const path of given.words) {
+    for (const path of args.words) {
       let rows: ReturnType<typeof rowOf>[] = [];
       for (const placed of batchesIn(path)) {
         const row = rowOf(placed.position, placed.batch);
@@ -57,7 +58,7 @@ export const command = verb({
       }
       if (rows.length > 0) showNext(rows);
     }
-    return isWhole ? ExitCode.DONE : ExitCode.NOT_WELL;
+    return isWhole ? ExitCode.OK : ExitCode.UNHEALTHY;
   },
 });
 

@@ -4,42 +4,44 @@ import { isControl, isCrcRight, recordsOf } from "../../../../protocol/src/kafka
 import { batchesIn } from "../../dump/batch-file.ts";
 import type { StoredKind } from "../../dump/stored-records.ts";
 import { kindOfFile, readStored, storedKinds } from "../../dump/stored-records.ts";
-import { ExitCode } from "../../frame/exit-codes.ts";
+import { ExitCode } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { textOf } from "../../records/json-record.ts";
 
 const AT_ONCE = 1_000;
 
 export const command = verb({
-  what: "shows the records in segments and snapshots, also of the topics that a cluster keeps for itself",
+  description:
+    "shows the records in segments and snapshots, also of the topics that a cluster keeps for itself",
   takes: "FILE...",
   names: "files",
   isLocal: true,
   options: {
     "--as": {
-      what: "what is in them, where the name of their folder does not say it",
+      description: "what is in them, where the name of their folder does not say it",
       value: "KIND",
       among: storedKinds,
     },
   },
   gives: {
     offset: "its own",
-    time: { what: "in milliseconds", isWide: true },
-    type: { what: "of records that the cluster keeps for itself", isRare: true },
-    key: { what: "as text or JSON; as base64 where it is neither", isRare: true },
+    time: { description: "in milliseconds", isWide: true },
+    type: { description: "of records that the cluster keeps for itself", isRare: true },
+    key: { description: "as text or JSON; as base64 where it is neither", isRare: true },
     value: "likewise",
-    headers: { what: "names and values", isRare: true },
+    headers: { description: "names and values", isRare: true },
   },
-  more: "Salts and keys of users are hidden. The exit code is 3 where a batch is damaged; its records are left out.",
+  details:
+    "Salts and keys of users are hidden. The exit code is 3 where a batch is damaged; its records are left out.",
   examples: [
     "dump records data/__consumer_offsets-3/00000000000000000000.log --format json",
     "dump records data/gofka-metadata-0/*.log",
   ],
-  async run({ given, showNext, say }) {
-    const kind = storedKinds.find((each) => each === given.text("--as"));
+  async run({ args, showNext, say }) {
+    const kind = storedKinds.find((each) => each === args.text("--as"));
     let isWhole = true;
     let shown: NonNullable<ReturnType<typeof rowsOf>> = [];
-    for (const path of given.words) {
+    for (const path of args.words) {
       for (const { position, batch } of batchesIn(path)) {
         const rows = isCrcRight(batch) ? rowsOf(batch, kind ?? kindOfFile(path)) : undefined;
         if (rows === undefined) {
@@ -55,7 +57,7 @@ export const command = verb({
       }
     }
     if (shown.length > 0) showNext(shown);
-    return isWhole ? ExitCode.DONE : ExitCode.NOT_WELL;
+    return isWhole ? ExitCode.OK : ExitCode.UNHEALTHY;
   },
 });
 

@@ -2,8 +2,7 @@
 
 import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
 import type { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
-import { explained } from "../../frame/explain-error.ts";
+import { CommandError, explainError } from "../../frame/errors.ts";
 import { chooseNames } from "../choose.ts";
 
 /**
@@ -20,8 +19,8 @@ export async function chooseGroups(
   const known = new Set(existing);
   const unknown = words.find((word) => !known.has(word));
   if (error === undefined || unknown === undefined) return chooseNames("group", words, existing);
-  const { message, exitCode } = explained(error);
-  throw new Complaint(
+  const { message, exitCode } = explainError(error);
+  throw new CommandError(
     `not all groups are known, so "${unknown}" may be missing: ${message}`,
     exitCode,
   );

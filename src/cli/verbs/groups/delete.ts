@@ -5,20 +5,20 @@ import {
   fetchGroupOffsets,
 } from "../../../../clients/node/src/admin/group-offsets.ts";
 import { deleteGroups } from "../../../../clients/node/src/admin/groups.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
-import { namesInLine, partitionsOf } from "../choose.ts";
+import { counted, namesInLine } from "../../frame/text.ts";
+import { partitionsOf } from "../choose.ts";
 import { chooseGroups } from "./choose-groups.ts";
 
 export const command = verb({
-  what: "deletes groups, or what a group has committed for some topics",
+  description: "deletes groups, or what a group has committed for some topics",
   takes: "GROUP...",
   names: "groups",
   options: {
     "--offsets": {
-      what: "deletes what the group has committed for this topic, and leaves the rest of it",
+      description: "deletes what the group has committed for this topic, and leaves the rest of it",
       value: "TOPIC[:PARTITION,...]",
       isMany: true,
       names: "topics",
@@ -26,18 +26,18 @@ export const command = verb({
   },
   gives: {
     group: "its id",
-    topic: { what: "with --offsets: whose offset is gone", isRare: true },
-    partition: { what: "with --offsets: its number", isRare: true },
+    topic: { description: "with --offsets: whose offset is gone", isRare: true },
+    partition: { description: "with --offsets: its number", isRare: true },
     ...errorField,
   },
   changes: true,
-  asksFirst: true,
-  more: "A group must have no members; --offsets only none that read the topic.",
+  confirms: true,
+  details: "A group must have no members; --offsets only none that read the topic.",
   async run(call) {
-    const { given, confirm } = call;
+    const { args, confirm } = call;
     const requests = await call.requests();
-    const groupIds = await chooseGroups(requests, given.words);
-    const topics = given.all("--offsets").map(partitionsOf);
+    const groupIds = await chooseGroups(requests, args.words);
+    const topics = args.all("--offsets").map(partitionsOf);
     if (topics.length === 0) {
       await confirm(
         `This deletes ${counted(groupIds.length, "group")} with all that they have committed: ${namesInLine(groupIds)}`,
@@ -50,7 +50,7 @@ export const command = verb({
       );
     }
     const [groupId = "", ...others] = groupIds;
-    if (others.length > 0) throw notUnderstood("--offsets is for one group at a time");
+    if (others.length > 0) throw usageError("--offsets is for one group at a time");
     const [stored] = await fetchGroupOffsets(requests, [groupId]);
     const chosen = (stored?.offsets ?? []).filter((offset) =>
       topics.some(
@@ -59,7 +59,7 @@ export const command = verb({
       ),
     );
     if (chosen.length === 0) {
-      throw new Complaint(
+      throw new CommandError(
         `group ${groupId} has committed nothing there; gofka groups describe ${groupId} shows what it has`,
       );
     }

@@ -4,31 +4,29 @@ import { wallMs } from "../../../../protocol/src/base/timers.ts";
 import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import { findHistory } from "../../../../clients/node/src/admin/history.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
-import { momentOf, momentText } from "../../history/moments.ts";
-import { lagSentences } from "../../history/lag.ts";
-import { storyText } from "../../history/story-text.ts";
-import { episodesOf } from "../../history/story.ts";
+import { counted } from "../../frame/text.ts";
+import { momentOf, momentText } from "../../frame/times.ts";
+import { episodesOf, lagSentences, reportText } from "../../history/group-report.ts";
 
 const EPISODES = 5;
 const DAY_MS = 86_400_000;
 
 export const command = verb({
-  what: "says in sentences why a group has rebalanced, who held it up, and what to do",
+  description: "says in sentences why a group has rebalanced, who held it up, and what to do",
   takes: "GROUP",
   names: "groups",
   options: {
-    "--from": { what: "not what is older (default: a day ago)", value: "TIME" },
+    "--from": { description: "not what is older (default: a day ago)", value: "TIME" },
   },
   gives: {
     group: "its id",
     state: "Stable, Empty, PreparingRebalance and so on",
     now: "what can be said of its state, in sentences",
-    slowest: { what: "the partition with the most records left to read", isRare: true },
+    slowest: { description: "the partition with the most records left to read", isRare: true },
     lately: {
-      what: `what happened, the newest first, at most ${EPISODES}; null: the brokers do not tell, as Kafka's do not`,
+      description: `what happened, the newest first, at most ${EPISODES}; null: the brokers do not tell, as Kafka's do not`,
       of: {
         from: "when it began",
         to: "when it was over",
@@ -39,12 +37,12 @@ export const command = verb({
     },
   },
   isOne: true,
-  more: `Rebalances that follow each other within three minutes are told as one. gofka history --group GROUP has each of them.
+  details: `Rebalances that follow each other within three minutes are told as one. gofka history --group GROUP has each of them.
 Kafka's brokers keep no history: of their groups only the present is told.`,
-  async run({ given, format, show, say, requests, terminal }) {
+  async run({ args, format, show, say, requests, terminal }) {
     const nowMs = wallMs();
-    const [groupId = ""] = given.words;
-    const from = given.text("--from");
+    const [groupId = ""] = args.words;
+    const from = args.text("--from");
     const fromMs = from === undefined ? nowMs - DAY_MS : momentOf("--from", from, nowMs);
     const admin = await requests();
     const [[group], history] = await Promise.all([
@@ -54,7 +52,7 @@ Kafka's brokers keep no history: of their groups only the present is told.`,
     const isGone = group?.error?.code === "GROUP_ID_NOT_FOUND";
     const isRemembered = isGone && (history?.events.length ?? 0) > 0;
     if (group === undefined || (group.error !== null && !isRemembered)) {
-      throw new Complaint(
+      throw new CommandError(
         isGone
           ? `there is no group "${groupId}"; gofka groups list shows which there are`
           : (group?.error?.message ?? "no answer"),
@@ -77,7 +75,7 @@ Kafka's brokers keep no history: of their groups only the present is told.`,
           ...{ from: timeText(began), to: timeText(toMs), rebalances, what, advice },
         })) ?? null,
     };
-    if (format === "text") terminal.write(storyText(row, terminal.columns));
+    if (format === "text") terminal.write(reportText(row, terminal.columns));
     else show([row]);
     if (history === null) say("the brokers do not tell why groups have rebalanced; Gofka's do");
     else if (episodes?.length === 0) say(`it has not rebalanced since ${timeText(fromMs)}`);

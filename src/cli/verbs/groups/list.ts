@@ -1,11 +1,9 @@
 // `gofka groups list`.
 
 import { listGroups } from "../../../../clients/node/src/admin/groups.ts";
-import { ExitCode } from "../../frame/exit-codes.ts";
-import { explained } from "../../frame/explain-error.ts";
-import { patternOf } from "../../frame/pattern.ts";
+import { ExitCode, explainError } from "../../frame/errors.ts";
+import { patternOf, statesIn } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
-import { statesIn } from "../choose.ts";
 
 /** `GroupState` in Kafka. */
 const known = [
@@ -14,12 +12,12 @@ const known = [
 ];
 
 export const command = verb({
-  what: "shows the groups",
+  description: "shows the groups",
   takes: "[PATTERN...]",
   names: "groups",
   options: {
     "--state": {
-      what: "only those in this state, like stable or empty",
+      description: "only those in this state, like stable or empty",
       value: "STATE",
       isMany: true,
     },
@@ -29,12 +27,12 @@ export const command = verb({
     type: "classic, consumer, share or streams; null: not told",
     state: "Stable, Empty, PreparingRebalance and so on; null: not told",
     coordinator: "the broker that looks after it",
-    protocol: { what: "what it is for; consumer: it reads topics", isWide: true },
+    protocol: { description: "what it is for; consumer: it reads topics", isWide: true },
   },
-  async run({ given, show, say, requests }) {
-    const states = new Set(statesIn(given.all("--state"), known));
+  async run({ args, show, say, requests }) {
+    const states = new Set(statesIn(args.all("--state"), known));
     const { groups, errors } = await listGroups(await requests());
-    const isWanted = patternOf(given.words);
+    const isWanted = patternOf(args.words);
     const rows = groups
       .filter(({ groupId }) => isWanted(groupId))
       .filter(({ state }) => states.size === 0 || states.has(state))
@@ -47,7 +45,7 @@ export const command = verb({
       }));
     show(rows);
     for (const error of errors.values())
-      say(`gofka: groups are missing: ${explained(error).message}`);
-    return errors.size === 0 ? ExitCode.DONE : ExitCode.FAILED;
+      say(`gofka: groups are missing: ${explainError(error).message}`);
+    return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });

@@ -4,55 +4,59 @@ import type { GroupOffsets } from "../../../../clients/node/src/admin/group-offs
 import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
 import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 import { wallMs } from "../../../../protocol/src/base/timers.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import type { Given } from "../../frame/given.ts";
-import { wholeNumberOf } from "../../frame/given.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import type { Args } from "../../frame/given.ts";
+import { integerOf } from "../../frame/given.ts";
 import type { Options } from "../../frame/verb.ts";
 import { csvLines } from "../input-file.ts";
-import { durationOf, timeOf } from "../times.ts";
+import { durationOf, timeOf } from "../../frame/times.ts";
 
-export const wayOptions = {
-  "--to-earliest": { what: "to the first record that is there" },
-  "--to-latest": { what: "behind the last record" },
-  "--to-offset": { what: "to this offset", value: "N" },
-  "--to-datetime": { what: "to the first record that is not older", value: "TIME" },
-  "--by-duration": { what: "to where it was so long ago, like 90m or PT1H", value: "DURATION" },
-  "--shift-by": { what: "so many records on, or back if negative", value: "N" },
-  "--to-current": { what: "to where it is: commits it again" },
+export const resetOptions = {
+  "--to-earliest": { description: "to the first record that is there" },
+  "--to-latest": { description: "behind the last record" },
+  "--to-offset": { description: "to this offset", value: "N" },
+  "--to-datetime": { description: "to the first record that is not older", value: "TIME" },
+  "--by-duration": {
+    description: "to where it was so long ago, like 90m or PT1H",
+    value: "DURATION",
+  },
+  "--shift-by": { description: "so many records on, or back if negative", value: "N" },
+  "--to-current": { description: "to where it is: commits it again" },
   "--from-file": {
-    what: "to what a CSV file has: topic,partition,offset with or without the group before it; -: stdin",
+    description:
+      "to what a CSV file has: topic,partition,offset with or without the group before it; -: stdin",
     value: "FILE",
     names: "files",
   },
 } as const satisfies Options;
 
-type Way =
+type ResetTarget =
   | { readonly at: "earliest" | "latest" | number }
   | { readonly offset: number }
   | { readonly shift: number }
   | { readonly file: string };
 
-export function wayOf(given: Pick<Given, "called" | "has" | "text">): Way {
-  const names = Object.keys(wayOptions) as (keyof typeof wayOptions)[];
-  const ways = names.filter((name) => given.has(name));
-  const [way] = ways;
-  if (way === undefined || ways.length > 1) {
-    throw notUnderstood(`${given.called} needs one of ${names.join(", ")}`);
+export function resetTargetOf(args: Pick<Args, "called" | "has" | "text">): ResetTarget {
+  const names = Object.keys(resetOptions) as (keyof typeof resetOptions)[];
+  const targets = names.filter((name) => args.has(name));
+  const [target] = targets;
+  if (target === undefined || targets.length > 1) {
+    throw usageError(`${args.called} needs one of ${names.join(", ")}`);
   }
-  const value = given.text(way) ?? "";
-  switch (way) {
+  const value = args.text(target) ?? "";
+  switch (target) {
     case "--to-earliest":
       return { at: "earliest" };
     case "--to-latest":
       return { at: "latest" };
     case "--to-offset":
-      return { offset: wholeNumberOf(way, value) };
+      return { offset: integerOf(target, value) };
     case "--to-datetime":
-      return { at: timeOf(way, value) };
+      return { at: timeOf(target, value) };
     case "--by-duration":
-      return { at: wallMs() - durationOf(way, value) };
+      return { at: wallMs() - durationOf(target, value) };
     case "--shift-by":
-      return { shift: wholeNumberOf(way, value, { min: -Number.MAX_SAFE_INTEGER }) };
+      return { shift: integerOf(target, value, { min: -Number.MAX_SAFE_INTEGER }) };
     case "--to-current":
       return { shift: 0 };
     case "--from-file":
@@ -71,7 +75,7 @@ export type PlannedOffset = TopicPartition & {
 /** Like Kafka's tool, clamps each offset to the partition's range. */
 export async function planReset(
   requests: AdminRequests,
-  way: Exclude<Way, { readonly file: string }>,
+  target: Exclude<ResetTarget, { readonly file: string }>,
   stored: GroupOffsets,
   partitions: readonly TopicPartition[],
 ): Promise<PlannedOffset[]> {
@@ -79,16 +83,16 @@ export async function planReset(
     stored.offsets.map((each) => [`${each.topic} ${each.partition}`, each.offset]),
   );
   const bounds = await boundsOf(requests, partitions);
-  const times = "at" in way ? await listOffsets(requests, at(partitions, way.at)) : [];
+  const times = "at" in target ? await listOffsets(requests, at(partitions, target.at)) : [];
   return partitions.map((each, i) => {
     const before = committed.get(`${each.topic} ${each.partition}`) ?? null;
     const { begin, end } = bounds[i]!;
     const wanted = (): number => {
-      if ("offset" in way) return way.offset;
-      if ("at" in way) return times[i]!.offset < 0 ? end : times[i]!.offset;
-      if (before !== null) return before + way.shift;
-      if (way.shift === 0) return end;
-      throw new Complaint(
+      if ("offset" in target) return target.offset;
+      if ("at" in target) return times[i]!.offset < 0 ? end : times[i]!.offset;
+      if (before !== null) return before + target.shift;
+      if (target.shift === 0) return end;
+      throw new CommandError(
         `${stored.groupId} has committed nothing for ${each.topic}-${each.partition}, so there is nothing to shift; ` +
           "take --to-earliest, --to-latest or --to-offset",
       );
@@ -113,7 +117,7 @@ export async function boundsOf(
   return partitions.map(({ topic, partition }, i) => {
     const error = begins[i]!.error ?? ends[i]!.error;
     if (error?.code === "LEADER_NOT_AVAILABLE") {
-      throw new Complaint(
+      throw new CommandError(
         `no broker leads ${topic}-${partition}, or it doesn't exist; gofka topics describe shows which there are`,
       );
     }
@@ -137,7 +141,7 @@ export function offsetsInFile(
   const hasHeads = heads.includes("partition");
   const one = groups.length === 1 ? groups[0] : undefined;
   const rows = lines.slice(hasHeads ? 1 : 0);
-  if (rows.length === 0) throw notUnderstood(`${file} has no offsets`);
+  if (rows.length === 0) throw usageError(`${file} has no offsets`);
   return rows.map(({ number, cells }) => {
     const names = hasHeads ? heads : cells.length === 3 ? columns.slice(1) : columns;
     const cellOf = (name: string): string | undefined => cells[names.indexOf(name)];
@@ -153,10 +157,10 @@ export function offsetsInFile(
         odd === undefined
           ? `"${cells.join().slice(0, 80)}"`
           : `"${odd.slice(0, 80)}" isn't a whole number`;
-      throw notUnderstood(`${file}, line ${number} is not ${wanted}: ${what}`);
+      throw usageError(`${file}, line ${number} is not ${wanted}: ${what}`);
     }
     if (!groups.includes(group)) {
-      throw notUnderstood(`${file}, line ${number} is for group "${group}", which was not named`);
+      throw usageError(`${file}, line ${number} is for group "${group}", which was not named`);
     }
     return { group, topic, partition: Number(partition), offset: Number(offset) };
   });

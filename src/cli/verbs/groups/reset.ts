@@ -8,32 +8,32 @@ import {
 } from "../../../../clients/node/src/admin/group-offsets.ts";
 import type { AdminRequests, TopicPartition } from "../../../../clients/node/src/admin/requests.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import { textOfRows } from "../../frame/text-form.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import { textOfRows } from "../../frame/output.ts";
 import { verb } from "../../frame/verb.ts";
 import type { ChosenPartitions } from "../choose.ts";
-import { counted } from "../../frame/counted.ts";
+import { counted } from "../../frame/text.ts";
 import { chooseNames, partitionsOf } from "../choose.ts";
 import { readText } from "../input-file.ts";
 import type { PlannedOffset } from "./reset-plan.ts";
-import { boundsOf, offsetsInFile, planReset, wayOf, wayOptions } from "./reset-plan.ts";
+import { boundsOf, offsetsInFile, planReset, resetTargetOf, resetOptions } from "./reset-plan.ts";
 
 const ROWS_SHOWN = 30;
 
 export const command = verb({
-  what: "lets groups go on somewhere else",
+  description: "lets groups go on somewhere else",
   takes: "GROUP...",
   names: "groups",
   options: {
-    ...wayOptions,
+    ...resetOptions,
     "--topic": {
-      what: "only there (default: all topics that the group has committed something for)",
+      description: "only there (default: all topics that the group has committed something for)",
       value: "TOPIC[:PARTITION,...]",
       isMany: true,
       names: "topics",
     },
-    "--dry-run": { what: "shows where they would go on, and changes nothing" },
+    "--dry-run": { description: "shows where they would go on, and changes nothing" },
   },
   gives: {
     group: "its id",
@@ -45,8 +45,8 @@ export const command = verb({
     ...errorField,
   },
   changes: true,
-  asksFirst: true,
-  more: `A group must have no members meanwhile: stop its consumers first. An offset that the partition does not
+  confirms: true,
+  details: `A group must have no members meanwhile: stop its consumers first. An offset that the partition does not
 have becomes the nearest one that it has. With --format csv and --dry-run --to-current the answer is a file
 for --from-file.`,
   examples: [
@@ -54,22 +54,22 @@ for --from-file.`,
     "groups reset billing --topic orders:0,1 --to-datetime 2026-01-31T08:00:00Z",
   ],
   async run(call) {
-    const { given, terminal, say, confirm } = call;
-    const way = wayOf(given);
-    if ("file" in way && given.has("--topic")) {
-      throw notUnderstood("--from-file says for which topics: leave out --topic");
+    const { args, terminal, say, confirm } = call;
+    const target = resetTargetOf(args);
+    if ("file" in target && args.has("--topic")) {
+      throw usageError("--from-file says for which topics: leave out --topic");
     }
     const requests = await call.requests();
-    const groups = [...new Set(given.words)];
+    const groups = [...new Set(args.words)];
     const plan =
-      "file" in way
-        ? await planFromFile(requests, groups, way.file, await readText(way.file, terminal))
-        : await planFor(requests, groups, given.all("--topic").map(partitionsOf), way);
+      "file" in target
+        ? await planFromFile(requests, groups, target.file, await readText(target.file, terminal))
+        : await planFor(requests, groups, args.all("--topic").map(partitionsOf), target);
     const rows = plan.map(({ group, topic, partition, before, offset, end }) => ({
       ...{ group, topic, partition, before, offset },
       lag: end - offset,
     }));
-    if (given.has("--dry-run")) {
+    if (args.has("--dry-run")) {
       const code = showChanges(
         call,
         rows.map((row) => ({ ...row, error: null })),
@@ -106,7 +106,7 @@ for --from-file.`,
 async function refuseIfRead(requests: AdminRequests, groups: readonly string[]): Promise<void> {
   for (const { groupId, members, state } of await describeGroups(requests, groups)) {
     if (members.length === 0) continue;
-    throw new Complaint(
+    throw new CommandError(
       `group ${groupId} is ${state} and has ${counted(members.length, "member")}: stop them first; ` +
         `gofka groups describe ${groupId} shows them`,
     );
@@ -117,21 +117,21 @@ export async function planFor(
   requests: AdminRequests,
   groups: readonly string[],
   chosen: readonly ChosenPartitions[],
-  way: Parameters<typeof planReset>[1],
+  target: Parameters<typeof planReset>[1],
 ): Promise<PlannedOffset[]> {
   const stored = await fetchGroupOffsets(requests, groups);
   const named = chosen.length === 0 ? undefined : await namedPartitions(requests, chosen);
   const plans: PlannedOffset[] = [];
   for (const group of stored) {
     if (group.error !== null) throw group.error;
-    plans.push(...(await planReset(requests, way, group, named ?? ownPartitions(group))));
+    plans.push(...(await planReset(requests, target, group, named ?? ownPartitions(group))));
   }
   return plans;
 }
 
 function ownPartitions({ groupId, offsets }: GroupOffsets): readonly TopicPartition[] {
   if (offsets.length === 0) {
-    throw new Complaint(
+    throw new CommandError(
       `there is no group "${groupId}", or it has committed nothing; name topics with --topic to begin it there`,
     );
   }
@@ -159,7 +159,7 @@ async function namedPartitions(
         const all = partitions.map(({ partition }) => partition);
         const missing = some?.find((partition) => !all.includes(partition));
         if (missing !== undefined) {
-          throw new Complaint(
+          throw new CommandError(
             `${topic} has ${counted(all.length, "partition")}, and no ${missing}`,
           );
         }

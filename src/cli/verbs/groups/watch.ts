@@ -3,20 +3,20 @@
 import type { GroupProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import { describeProgress } from "../../../../clients/node/src/admin/group-progress.ts";
 import { pause, wallMs } from "../../../../protocol/src/base/timers.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { isoTime } from "../times.ts";
+import { isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  what: "shows again and again how far a group is, and how fast it reads",
+  description: "shows again and again how far a group is, and how fast it reads",
   takes: "GROUP",
   names: "groups",
   options: {
     "--every": {
-      what: "how long to wait in between: seconds, or with a unit as in 500ms (default 2)",
+      description: "how long to wait in between: seconds, or with a unit as in 500ms (default 2)",
       value: "SECONDS",
     },
-    "--count": { what: "ends after so many times; else with Ctrl-C", value: "N" },
+    "--count": { description: "ends after so many times; else with Ctrl-C", value: "N" },
   },
   gives: {
     at: "when it was looked at",
@@ -27,18 +27,18 @@ export const command = verb({
     written: "the same of what was written to its partitions",
   },
   isOne: true,
-  more: "In JSON each time is a line.",
-  async run({ given, format, terminal, showNext, requests: connect }) {
-    const everyMs = given.durationMs("--every") ?? 2_000;
-    const count = given.number("--count", { min: 1 }) ?? Infinity;
-    const [groupId = ""] = given.words;
+  details: "In JSON each time is a line.",
+  async run({ args, format, terminal, showNext, requests: connect }) {
+    const everyMs = args.durationMs("--every") ?? 2_000;
+    const count = args.number("--count", { min: 1 }) ?? Infinity;
+    const [groupId = ""] = args.words;
     const requests = await connect();
     let before: { readonly atMs: number; readonly group: GroupProgress } | undefined;
     for (let times = 0; times < count; times++) {
       if (times > 0) await pause(everyMs);
       const [group] = await describeProgress(requests, [groupId]);
       if (group === undefined || (before === undefined && isNowhere(group))) {
-        throw new Complaint(
+        throw new CommandError(
           `there is no group "${groupId}"; gofka groups list shows which there are`,
         );
       }
@@ -84,8 +84,8 @@ function lineOf(
       .join("")
       .trimEnd()}\n`;
   const head = names.map((name) => {
-    const given = heads[name];
-    return typeof given === "string" ? given : name.toUpperCase();
+    const title = heads[name];
+    return typeof title === "string" ? title : name.toUpperCase();
   });
   const cells = names.map((name) =>
     name === "at" ? String(row.at).slice(11, 19) : String(row[name] ?? "-"),

@@ -2,29 +2,30 @@
 
 import { electLeaders } from "../../../../clients/node/src/admin/partitions.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
+import { counted } from "../../frame/text.ts";
 import { choosePartitions } from "../choose.ts";
 
 export const command = verb({
-  what: "lets the first replica of each partition lead again",
+  description: "lets the first replica of each partition lead again",
   takes: "[TOPIC[:PARTITION,...]...]",
   names: "topics",
   options: {
     "--unclean": {
-      what: "for partitions without a leader: any replica that lives leads, and records that it lacks are lost",
+      description:
+        "for partitions without a leader: any replica that lives leads, and records that it lacks are lost",
     },
   },
   gives: { topic: "its name", partition: "its number", ...errorField },
   changes: true,
-  asksFirst: "--unclean",
+  confirms: "--unclean",
   async run(call) {
-    const { given, confirm } = call;
+    const { args, confirm } = call;
     const requests = await call.requests();
     const topics = await describeTopics(requests, null);
-    const isUnclean = given.has("--unclean");
-    const chosen = choosePartitions(given.words, topics)
+    const isUnclean = args.has("--unclean");
+    const chosen = choosePartitions(args.words, topics)
       .filter(({ leader, replicas }) => (isUnclean ? leader < 0 : leader !== replicas[0]))
       .map(({ topic, partition }) => ({ topic, partition }));
     if (chosen.length === 0) {

@@ -5,12 +5,12 @@ import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
 
 export const command = verb({
-  what: "shows who leads each partition, and who would by preference",
+  description: "shows who leads each partition, and who would by preference",
   takes: "[TOPIC...]",
   names: "topics",
   options: {
-    "--not-preferred": { what: "only those that another than the first replica leads" },
-    "--broker": { what: "only those with a replica on this broker", value: "ID" },
+    "--not-preferred": { description: "only those that another than the first replica leads" },
+    "--broker": { description: "only those with a replica on this broker", value: "ID" },
   },
   gives: {
     topic: "its name",
@@ -20,13 +20,13 @@ export const command = verb({
     replicas: "the brokers that keep it",
     inSync: "those of them that have all",
   },
-  async run({ given, show, requests }) {
-    const broker = given.number("--broker");
+  async run({ args, show, requests }) {
+    const broker = args.number("--broker");
     const topics = await describeTopics(await requests(), null);
     const names = new Set(
       chooseNames(
         "topic",
-        given.words,
+        args.words,
         topics.map(({ name }) => name),
       ),
     );
@@ -38,7 +38,7 @@ export const command = verb({
           ...{ preferred: replicas[0] ?? null, replicas, inSync: isr },
         })),
       )
-      .filter(({ leader, preferred }) => !given.has("--not-preferred") || leader !== preferred)
+      .filter(({ leader, preferred }) => !args.has("--not-preferred") || leader !== preferred)
       .filter(({ replicas }) => broker === undefined || replicas.includes(broker));
     show(rows.sort((a, b) => (a.topic === b.topic ? 0 : a.topic < b.topic ? -1 : 1)));
   },

@@ -4,7 +4,7 @@ import { listPartitionReassignments } from "../../../../clients/node/src/admin/p
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
-  what: "shows which replicas are on their way to other brokers",
+  description: "shows which replicas are on their way to other brokers",
   gives: {
     topic: "its name",
     partition: "its number",

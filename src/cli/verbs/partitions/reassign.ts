@@ -11,13 +11,13 @@ import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.t
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { ClientError } from "../../../../clients/node/src/client-error.ts";
 import type { Call } from "../../frame/call.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import { textOfRows } from "../../frame/text-form.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import { textOfRows } from "../../frame/output.ts";
 import type { Fields } from "../../frame/verb.ts";
 import { verb } from "../../frame/verb.ts";
-import { Interruption } from "../../records/interruption.ts";
-import { counted } from "../../frame/counted.ts";
+import { Interruption } from "../../signals.ts";
+import { counted } from "../../frame/text.ts";
 import { brokersOf, choosePartitions } from "../choose.ts";
 import { readText } from "../input-file.ts";
 import type { PlacedPartition } from "./spread.ts";
@@ -36,36 +36,36 @@ const moveFields = {
 const fields = { ...moveFields, ...errorField };
 
 export const command = verb({
-  what: "moves replicas of topics to other brokers",
+  description: "moves replicas of topics to other brokers",
   takes: "[TOPIC[:PARTITION,...]...]",
   names: "topics",
   options: {
     "--brokers": {
-      what: "those that are to keep them; as few replicas move as can be",
+      description: "those that are to keep them; as few replicas move as can be",
       value: "ID,...",
     },
-    "--replicas": { what: "how many each partition is to have", value: "N" },
+    "--replicas": { description: "how many each partition is to have", value: "N" },
     "--from-file": {
-      what: "a plan as JSON, as kafka-reassign-partitions.sh has it; -: stdin",
+      description: "a plan as JSON, as kafka-reassign-partitions.sh has it; -: stdin",
       value: "FILE",
       names: "files",
     },
-    "--cancel": { what: "calls off what is under way" },
-    "--dry-run": { what: "shows the plan and moves nothing" },
-    "--no-wait": { what: "does not wait until all have arrived" },
+    "--cancel": { description: "calls off what is under way" },
+    "--dry-run": { description: "shows the plan and moves nothing" },
+    "--no-wait": { description: "does not wait until all have arrived" },
   },
   gives: fields,
   changes: true,
-  asksFirst: true,
+  confirms: true,
   examples: [
     "partitions reassign orders --brokers 1,2,3",
     "partitions reassign '*' --brokers 1,2 --dry-run --format json",
   ],
   async run(call) {
-    const { given, confirm, say, terminal } = call;
+    const { args, confirm, say, terminal } = call;
     const requests = await call.requests();
     const topics = await describeTopics(requests, null);
-    if (given.has("--cancel")) return await cancel(call, requests, topics);
+    if (args.has("--cancel")) return await cancel(call, requests, topics);
     const plan = await planOf(call, requests, topics);
     const known = new Map(choosePartitions([], topics).map((each) => [keyOf(each), each.replicas]));
     const rows = plan
@@ -75,7 +75,7 @@ export const command = verb({
       })
       .filter(({ from, to }) => from.join() !== to.join());
     if (rows.length === 0) say("all replicas are where they should be");
-    if (given.has("--dry-run") || rows.length === 0) {
+    if (args.has("--dry-run") || rows.length === 0) {
       const { brokers } = await describeCluster(requests);
       const nodeIds = brokers.map(({ nodeId }) => nodeId);
       return showChanges(
@@ -91,7 +91,7 @@ export const command = verb({
     const changed = await alterPartitionReassignments(requests, moves);
     const errors = new Map(changed.map((each) => [keyOf(each), each.error]));
     const begun = changed.filter(({ error }) => error === null);
-    const interrupted = given.has("--no-wait") ? 0 : await arrive(call, requests, begun);
+    const interrupted = args.has("--no-wait") ? 0 : await arrive(call, requests, begun);
     const code = showChanges(
       call,
       rows.map((row) => ({ ...row, error: errors.get(keyOf(row)) ?? null })),
@@ -119,35 +119,37 @@ function foreseenError(
 }
 
 async function planOf(
-  { given, terminal }: Pick<Call, "given" | "terminal">,
+  { args, terminal }: Pick<Call, "args" | "terminal">,
   requests: AdminRequests,
   topics: readonly DescribedTopic[],
 ): Promise<readonly PlacedPartition[]> {
-  const file = given.text("--from-file");
+  const file = args.text("--from-file");
   if (file !== undefined) {
-    if (given.words.length > 0 || given.has("--brokers") || given.has("--replicas")) {
-      throw notUnderstood("--from-file says all: leave out topics, --brokers and --replicas");
+    if (args.words.length > 0 || args.has("--brokers") || args.has("--replicas")) {
+      throw usageError("--from-file says all: leave out topics, --brokers and --replicas");
     }
     return planIn(file, await readText(file, terminal));
   }
-  const named = given.text("--brokers");
-  const count = given.number("--replicas", { min: 1, max: REPLICAS_MAX });
-  if (given.words.length === 0 || (named === undefined && count === undefined)) {
-    throw notUnderstood(
-      `${given.called} needs TOPIC... with --brokers or --replicas, or --from-file FILE`,
+  const named = args.text("--brokers");
+  const count = args.number("--replicas", { min: 1, max: REPLICAS_MAX });
+  if (args.words.length === 0 || (named === undefined && count === undefined)) {
+    throw usageError(
+      `${args.called} needs TOPIC... with --brokers or --replicas, or --from-file FILE`,
     );
   }
   const { brokers } = await describeCluster(requests);
   const wanted = named === undefined ? undefined : brokersOf("--brokers", named);
   const missing = wanted?.find((id) => !brokers.some(({ nodeId }) => nodeId === id));
   if (missing !== undefined) {
-    throw new Complaint(`there is no broker ${missing}; gofka cluster info shows which there are`);
+    throw new CommandError(
+      `there is no broker ${missing}; gofka cluster info shows which there are`,
+    );
   }
   const there = brokers.filter(({ nodeId, isFenced }) => wanted?.includes(nodeId) ?? !isFenced);
   if (count !== undefined && count > there.length) {
-    throw new Complaint(`${count} replicas need as many brokers, and there are ${there.length}`);
+    throw new CommandError(`${count} replicas need as many brokers, and there are ${there.length}`);
   }
-  return spread(choosePartitions(given.words, topics), there, count);
+  return spread(choosePartitions(args.words, topics), there, count);
 }
 
 /** Parses the JSON format of kafka-reassign-partitions.sh. */
@@ -157,10 +159,10 @@ export function planIn(file: string, text: string): readonly PlacedPartition[] {
   try {
     plan = JSON.parse(text);
   } catch (error) {
-    throw notUnderstood(`${file} is not JSON: ${(error as Error).message}`);
+    throw usageError(`${file} is not JSON: ${(error as Error).message}`);
   }
   const { partitions } = (plan ?? {}) as { readonly partitions?: unknown };
-  if (!Array.isArray(partitions)) throw notUnderstood(`${file} has no list "partitions"`);
+  if (!Array.isArray(partitions)) throw usageError(`${file} has no list "partitions"`);
   return partitions.map((each: Partial<PlacedPartition> | null, at) => {
     const { topic, partition, replicas } = each ?? {};
     const isRight =
@@ -170,7 +172,7 @@ export function planIn(file: string, text: string): readonly PlacedPartition[] {
       replicas.length > 0 &&
       replicas.every(isNumber);
     if (isRight) return { topic, partition, replicas };
-    throw notUnderstood(
+    throw usageError(
       `${file}: number ${at + 1} of its partitions is not {"topic": ..., "partition": N, "replicas": [N, ...]}`,
     );
   });
@@ -210,7 +212,7 @@ async function cancel(
   requests: AdminRequests,
   topics: readonly DescribedTopic[],
 ): Promise<number> {
-  const chosen = new Set(choosePartitions(call.given.words, topics).map(keyOf));
+  const chosen = new Set(choosePartitions(call.args.words, topics).map(keyOf));
   const moves = (await listPartitionReassignments(requests)).filter((each) =>
     chosen.has(keyOf(each)),
   );
@@ -218,7 +220,7 @@ async function cancel(
     call.say("nothing is under way");
     return showChanges(call, []);
   }
-  const isDry = call.given.has("--dry-run");
+  const isDry = call.args.has("--dry-run");
   if (!isDry) {
     await call.confirm(`This calls off the moves of ${counted(moves.length, "partition")}`);
   }

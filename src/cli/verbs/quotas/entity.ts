@@ -1,16 +1,16 @@
 // Converts between quota entities and their command-line form.
 
 import type { QuotaEntity } from "../../../../clients/node/src/admin/quotas.ts";
-import { notUnderstood } from "../../frame/exit-codes.ts";
-import type { Given } from "../../frame/given.ts";
+import { usageError } from "../../frame/errors.ts";
+import type { Args } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";
 
 export const entityOptions = {
-  "--user": { what: "this user", value: "NAME" },
-  "--client-id": { what: "clients that call themselves so", value: "NAME" },
-  "--ip": { what: "whoever connects from this address", value: "ADDRESS" },
+  "--user": { description: "this user", value: "NAME" },
+  "--client-id": { description: "clients that call themselves so", value: "NAME" },
+  "--ip": { description: "whoever connects from this address", value: "ADDRESS" },
   "--default": {
-    what: "whoever has no quota of his own",
+    description: "whoever has no quota of his own",
     value: "WHAT",
     among: ["user", "client-id", "ip"],
     isMany: true,
@@ -18,21 +18,21 @@ export const entityOptions = {
 } as const satisfies Options;
 
 export const entityFields = {
-  user: { what: "the user; (default): those without a quota of their own", isRare: true },
-  clientId: { what: "the client id, or (default)", isRare: true },
-  ip: { what: "the address, or (default)", isRare: true },
+  user: { description: "the user; (default): those without a quota of their own", isRare: true },
+  clientId: { description: "the client id, or (default)", isRare: true },
+  ip: { description: "the address, or (default)", isRare: true },
 } as const satisfies Fields;
 
 const DEFAULT = "(default)";
 
 /** Returns undefined if no entity option was passed. */
-export function entityOf(given: Given): QuotaEntity | undefined {
+export function entityOf(args: Args): QuotaEntity | undefined {
   const types = ["user", "client-id", "ip"] as const;
-  const defaults = given.all("--default");
+  const defaults = args.all("--default");
   const named = types.flatMap((type): readonly (readonly [string, string | null])[] => {
-    const name = given.text(`--${type}`);
+    const name = args.text(`--${type}`);
     if (name !== undefined && defaults.includes(type)) {
-      throw notUnderstood(`--${type} ${name} and --default ${type} are two different quotas`);
+      throw usageError(`--${type} ${name} and --default ${type} are two different quotas`);
     }
     if (name !== undefined) return [[type, name]];
     return defaults.includes(type) ? [[type, null]] : [];

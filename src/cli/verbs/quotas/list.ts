@@ -5,15 +5,15 @@ import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";
 
 export const command = verb({
-  what: "shows the quotas of users, client ids and addresses",
+  description: "shows the quotas of users, client ids and addresses",
   options: entityOptions,
   gives: {
     ...entityFields,
     quota: "producer_byte_rate, consumer_byte_rate, request_percentage, ...",
     value: "how much a second, for each broker",
   },
-  async run({ given, show, requests }) {
-    const quotas = await describeQuotas(await requests(), entityOf(given));
+  async run({ args, show, requests }) {
+    const quotas = await describeQuotas(await requests(), entityOf(args));
     show(
       quotas.flatMap(({ entity, values }) =>
         Object.entries(values)

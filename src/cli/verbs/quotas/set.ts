@@ -1,41 +1,41 @@
 // `gofka quotas set`.
 
 import { alterQuotas } from "../../../../clients/node/src/admin/quotas.ts";
-import { notUnderstood } from "../../frame/exit-codes.ts";
+import { usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";
 
 export const command = verb({
-  what: "limits how much somebody may send, fetch or ask, or lifts a limit",
+  description: "limits how much somebody may send, fetch or ask, or lifts a limit",
   takes: "QUOTA=VALUE...",
-  options: { ...entityOptions, "--dry-run": { what: "checks all and changes nothing" } },
+  options: { ...entityOptions, "--dry-run": { description: "checks all and changes nothing" } },
   gives: {
     ...entityFields,
     quota: "its name",
     value: "how much a second, for each broker; null: there is no such limit any more",
   },
   changes: true,
-  more: `Quotas are producer_byte_rate and consumer_byte_rate in bytes, request_percentage of a thread's time,
+  details: `Quotas are producer_byte_rate and consumer_byte_rate in bytes, request_percentage of a thread's time,
 controller_mutation_rate, and connection_creation_rate for addresses. An empty value lifts one.`,
   examples: [
     "quotas set --user alice producer_byte_rate=1048576",
     "quotas set --default client-id consumer_byte_rate=",
   ],
-  async run({ given, show, say, requests }) {
-    const entity = entityOf(given);
+  async run({ args, show, say, requests }) {
+    const entity = entityOf(args);
     if (entity === undefined) {
-      throw notUnderstood(`${given.called} needs --user, --client-id, --ip or --default`);
+      throw usageError(`${args.called} needs --user, --client-id, --ip or --default`);
     }
-    const values = given.words.map((word) => {
+    const values = args.words.map((word) => {
       const [, quota, text = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
       const value = text === "" ? null : Number(text);
       if (quota === undefined || Number.isNaN(value)) {
-        throw notUnderstood(`"${word}" is not QUOTA=VALUE, like producer_byte_rate=1048576`);
+        throw usageError(`"${word}" is not QUOTA=VALUE, like producer_byte_rate=1048576`);
       }
       return [quota, value] as const;
     });
     const change = { entity, values: Object.fromEntries(values) };
-    const validateOnly = given.has("--dry-run");
+    const validateOnly = args.has("--dry-run");
     const [error] = await alterQuotas(await requests(), [change], { validateOnly });
     if (error) throw error;
     if (validateOnly) say("nothing has been changed: this was --dry-run");

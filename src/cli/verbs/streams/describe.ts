@@ -9,7 +9,7 @@ import type { StreamsApplication } from "./applications.ts";
 import { findApplications, kindOf } from "./applications.ts";
 
 export const command = verb({
-  what: "shows what an application of streams reads and keeps, and how far it is",
+  description: "shows what an application of streams reads and keeps, and how far it is",
   takes: "APPLICATION...",
   names: "groups",
   gives: {
@@ -21,17 +21,17 @@ export const command = verb({
     end: "behind the last record; null: not known",
     lag: "how many records are between the two",
     client: "who reads it now; null: nobody",
-    host: { what: "where that is", isWide: true },
+    host: { description: "where that is", isWide: true },
   },
-  async run({ given, show, requests }) {
-    const asked = await requests();
-    const applications = await findApplications(asked);
+  async run({ args, show, requests }) {
+    const admin = await requests();
+    const applications = await findApplications(admin);
     const names = applications.map(({ groupId }) => groupId);
-    const chosen = new Set(chooseNames("application", given.words, names));
+    const chosen = new Set(chooseNames("application", args.words, names));
     const rows = [];
     for (const application of applications) {
       if (!chosen.has(application.groupId)) continue;
-      rows.push(...readRows(application), ...(await changelogRows(asked, application)));
+      rows.push(...readRows(application), ...(await changelogRows(admin, application)));
     }
     show(rows);
   },

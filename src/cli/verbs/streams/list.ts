@@ -1,11 +1,11 @@
 // `gofka streams list`.
 
-import { patternOf } from "../../frame/pattern.ts";
+import { patternOf } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
 import { findApplications } from "./applications.ts";
 
 export const command = verb({
-  what: "shows the applications of streams",
+  description: "shows the applications of streams",
   takes: "[PATTERN...]",
   names: "groups",
   gives: {
@@ -16,8 +16,8 @@ export const command = verb({
     topics: "how many topics it has made for itself",
   },
   examples: ["streams list", "streams list 'orders-*'"],
-  async run({ given, show, requests }) {
-    const isWanted = patternOf(given.words);
+  async run({ args, show, requests }) {
+    const isWanted = patternOf(args.words);
     const applications = await findApplications(await requests());
     show(
       applications

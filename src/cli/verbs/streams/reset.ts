@@ -11,17 +11,17 @@ import {
   isStateDirectory,
   openStateDirectory,
 } from "../../../../clients/streams/src/state/disk/state-directory.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
+import { counted } from "../../frame/text.ts";
 import { chooseNames } from "../choose.ts";
 import type { PlannedOffset } from "../groups/reset-plan.ts";
-import { planReset, wayOf, wayOptions } from "../groups/reset-plan.ts";
+import { planReset, resetTargetOf, resetOptions } from "../groups/reset-plan.ts";
 import type { StreamsApplication } from "./applications.ts";
 import { findApplications, kindOf } from "./applications.ts";
 
-const { "--from-file": _, "--to-current": __, ...ways } = wayOptions;
+const { "--from-file": _, "--to-current": __, ...targets } = resetOptions;
 
 type Step = {
   readonly does: string;
@@ -32,17 +32,18 @@ type Step = {
 };
 
 export const command = verb({
-  what: "lets an application of streams begin anew: its topics and its state go, its inputs are read again",
+  description:
+    "lets an application of streams begin anew: its topics and its state go, its inputs are read again",
   takes: "APPLICATION",
   names: "groups",
   options: {
-    ...ways,
+    ...targets,
     "--state-dir": {
-      what: "deletes the state in this directory, too; each machine has one",
+      description: "deletes the state in this directory, too; each machine has one",
       value: "DIRECTORY",
       names: "files",
     },
-    "--dry-run": { what: "shows what would be done, and changes nothing" },
+    "--dry-run": { description: "shows what would be done, and changes nothing" },
   },
   gives: {
     does: "read: an input is read from another offset. delete: a topic of the application goes. forget: the state of a task goes",
@@ -53,33 +54,35 @@ export const command = verb({
     ...errorField,
   },
   changes: true,
-  asksFirst: true,
-  more: `Without one of the options that begin with --to, --by and --shift inputs are read from their first record.
+  confirms: true,
+  details: `Without one of the options that begin with --to, --by and --shift inputs are read from their first record.
 Stop the application everywhere before.`,
   examples: [
     "streams reset orders-per-shop --dry-run",
     "streams reset orders-per-shop --to-datetime 2026-01-31T08:00:00Z --state-dir /var/lib/orders",
   ],
   async run(call) {
-    const { given, say, confirm } = call;
-    const [word = "", ...others] = given.words;
-    if (others.length > 0) throw notUnderstood("streams reset takes one application at a time");
+    const { args, say, confirm } = call;
+    const [word = "", ...others] = args.words;
+    if (others.length > 0) throw usageError("streams reset takes one application at a time");
     const requests = await call.requests();
     const applications = await findApplications(requests);
     const names = applications.map(({ groupId }) => groupId);
     const [chosen] = chooseNames("application", [word], names);
     const application = applications.find(({ groupId }) => groupId === chosen)!;
-    const hasWay = (Object.keys(ways) as (keyof typeof ways)[]).some((name) => given.has(name));
-    const way = hasWay ? wayOf(given) : { at: "earliest" as const };
-    if ("file" in way) throw notUnderstood("streams reset takes no file");
+    const hasTarget = (Object.keys(targets) as (keyof typeof targets)[]).some((name) =>
+      args.has(name),
+    );
+    const target = hasTarget ? resetTargetOf(args) : { at: "earliest" as const };
+    if ("file" in target) throw usageError("streams reset takes no file");
     const inputs = application.partitions.filter(
       ({ topic }) => kindOf(topic, application) === "input",
     );
-    const offsets = await planReset(requests, way, storedOf(application), inputs.map(placeOf));
-    const directory = stateIn(given.text("--state-dir"), say);
+    const offsets = await planReset(requests, target, storedOf(application), inputs.map(placeOf));
+    const directory = stateIn(args.text("--state-dir"), say);
     const tasks = directory === undefined ? [] : tasksIn(directory, application.groupId);
     const steps = stepsOf(application, offsets, tasks);
-    if (given.has("--dry-run")) {
+    if (args.has("--dry-run")) {
       const code = showChanges(
         call,
         steps.map((step) => ({ ...step, error: null })),
@@ -88,7 +91,7 @@ Stop the application everywhere before.`,
       return code;
     }
     if (application.members.length > 0) {
-      throw new Complaint(
+      throw new CommandError(
         `${application.groupId} runs in ${counted(application.members.length, "place")}: stop it first; ` +
           `gofka groups describe ${application.groupId} shows where`,
       );

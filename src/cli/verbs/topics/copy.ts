@@ -8,33 +8,33 @@ import type { MovedRecords } from "../../records/new-topic.ts";
 import {
   aboutRetention,
   fillNewTopic,
+  knownTopic,
   newTopicFields,
   newTopicOptions,
 } from "../../records/new-topic.ts";
-import { placesToRead } from "../../records/places-to-read.ts";
-import { knownTopic } from "./known-topic.ts";
+import { assignmentsFor } from "../../records/read-range.ts";
 
 export const command = verb({
-  what: "copies a topic, also into another cluster",
+  description: "copies a topic, also into another cluster",
   takes: "TOPIC NEW-TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--to-server": { what: "brokers of the other cluster", value: "HOST:PORT" },
+    "--to-server": { description: "brokers of the other cluster", value: "HOST:PORT" },
     ...newTopicOptions,
   },
   gives: newTopicFields,
   isOne: true,
-  more:
+  details:
     "The new topic must not exist yet. It gets the partitions and the settings of the old one. Records that are written after the " +
     `copy has begun are left out, and so are those of open transactions. ${aboutRetention}`,
   examples: ["topics copy orders orders-2027", "topics copy orders orders --to-server test:9092"],
   async run(call) {
-    const { given, show } = call;
-    const [from = "", topic = ""] = given.words;
+    const { args, show } = call;
+    const [from = "", topic = ""] = args.words;
     const source = await call.requests();
-    const server = given.text("--to-server");
-    const options = await kafkaOptionsOf(given);
+    const server = args.text("--to-server");
+    const options = await kafkaOptionsOf(args);
     const target =
       server === undefined ? source : await connectWith({ ...options, brokers: server });
     try {
@@ -48,7 +48,7 @@ export const command = verb({
 });
 
 async function* recordsOf(source: AdminRequests, topic: string): AsyncGenerator<MovedRecords> {
-  const places = await placesToRead(source, {
+  const places = await assignmentsFor(source, {
     topics: [topic],
     partitions: [],
     from: { at: "earliest" },

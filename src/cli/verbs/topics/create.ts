@@ -1,8 +1,8 @@
 // `gofka topics create`.
 
 import { createTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { notUnderstood } from "../../frame/exit-codes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { brokersOf } from "../choose.ts";
 
@@ -10,30 +10,30 @@ const PARTITIONS_MAX = 100_000;
 const REPLICAS_MAX = 32_767;
 
 export const command = verb({
-  what: "makes topics",
+  description: "makes topics",
   takes: "TOPIC...",
   options: {
     "--partitions": {
-      what: "how many each is to have (default: as the brokers are set)",
+      description: "how many each is to have (default: as the brokers are set)",
       value: "N",
     },
     "--replicas": {
-      what: "on how many brokers each partition is kept (default: as the brokers are set)",
+      description: "on how many brokers each partition is kept (default: as the brokers are set)",
       value: "N",
     },
     "--assignment": {
-      what: "the brokers of each partition, with commas between partitions: 1:2,2:3,3:1",
+      description: "the brokers of each partition, with commas between partitions: 1:2,2:3,3:1",
       value: "BROKERS",
     },
-    "--config": { what: "a setting of the topics", value: "KEY=VALUE", isMany: true },
-    "--if-not-exists": { what: "leaves alone those that are there already" },
-    "--dry-run": { what: "checks all and makes nothing" },
+    "--config": { description: "a setting of the topics", value: "KEY=VALUE", isMany: true },
+    "--if-not-exists": { description: "leaves alone those that are there already" },
+    "--dry-run": { description: "checks all and makes nothing" },
   },
   gives: {
     topic: "its name",
     partitions: "how many it has; null: not told",
     replicas: "how many of each partition; null: not told",
-    id: { what: "its id; null: not told", isWide: true },
+    id: { description: "its id; null: not told", isWide: true },
     ...errorField,
   },
   changes: true,
@@ -42,29 +42,29 @@ export const command = verb({
     "topics create state --config cleanup.policy=compact --config retention.ms=-1",
   ],
   async run(call) {
-    const { given, say, progress } = call;
-    const assignment = given
+    const { args, say, progress } = call;
+    const assignment = args
       .text("--assignment")
       ?.split(",")
       .map((brokers) => {
         return brokersOf("--assignment", brokers.replaceAll(":", ","));
       });
-    const partitions = given.number("--partitions", { min: 1, max: PARTITIONS_MAX });
-    const replicationFactor = given.number("--replicas", { min: 1, max: REPLICAS_MAX });
+    const partitions = args.number("--partitions", { min: 1, max: PARTITIONS_MAX });
+    const replicationFactor = args.number("--replicas", { min: 1, max: REPLICAS_MAX });
     if (assignment !== undefined && (partitions ?? replicationFactor) !== undefined) {
-      throw notUnderstood("--assignment says all: leave out --partitions and --replicas");
+      throw usageError("--assignment says all: leave out --partitions and --replicas");
     }
-    const configs = Object.fromEntries(given.pairs("--config"));
-    const plans = [...new Set(given.words)].map((topic) => ({
+    const configs = Object.fromEntries(args.pairs("--config"));
+    const plans = [...new Set(args.words)].map((topic) => ({
       ...{ topic, partitions, replicationFactor, assignment, configs },
     }));
-    const isDry = given.has("--dry-run");
+    const isDry = args.has("--dry-run");
     const created = await createTopics(await call.requests(), plans, {
       validateOnly: isDry,
       told: (count) => progress(`${count} of ${plans.length} topics`),
     });
     const known = (count: number): number | null => (count < 0 ? null : count);
-    const isThere = given.has("--if-not-exists");
+    const isThere = args.has("--if-not-exists");
     const code = showChanges(
       call,
       created.map(({ topic, topicId, partitions: count, replicationFactor: factor, error }) => ({

@@ -1,44 +1,43 @@
 // `gofka topics delete`.
 
 import { deleteTopics, describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { patternOf } from "../../frame/pattern.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { chooseNames, patternOf } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
-import { chooseNames, namesInLine } from "../choose.ts";
+import { counted, namesInLine } from "../../frame/text.ts";
 
 export const command = verb({
-  what: "deletes topics with all their records",
+  description: "deletes topics with all their records",
   takes: "TOPIC...",
   names: "topics",
-  options: { "--if-exists": { what: "passes over names that do not exist" } },
+  options: { "--if-exists": { description: "passes over names that do not exist" } },
   gives: { topic: "its name", ...errorField },
   changes: true,
-  asksFirst: true,
+  confirms: true,
   examples: ["topics delete orders", "topics delete 'test-*' --yes"],
   async run(call) {
-    const { given, confirm, progress } = call;
+    const { args, confirm, progress } = call;
     const requests = await call.requests();
     const topics = await describeTopics(requests, null);
     const names = topics.map(({ name }) => name);
-    const words = given.has("--if-exists")
-      ? given.words.filter((word) => names.some(patternOf([word])))
-      : given.words;
+    const words = args.has("--if-exists")
+      ? args.words.filter((word) => names.some(patternOf([word])))
+      : args.words;
     if (words.length === 0) return showChanges(call, []);
     const chosen = new Set(chooseNames("topic", words, names));
     // Patterns never match internal topics. They must be named exactly.
-    const doomed = topics
+    const toDelete = topics
       .filter(({ name, isInternal }) => chosen.has(name) && (!isInternal || words.includes(name)))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
-    const partitions = doomed.reduce((sum, topic) => sum + topic.partitions.length, 0);
+    const partitions = toDelete.reduce((sum, topic) => sum + topic.partitions.length, 0);
     await confirm(
-      `This deletes ${counted(doomed.length, "topic")} with ${counted(partitions, "partition")} ` +
-        `and all their records: ${namesInLine(doomed.map(({ name }) => name))}`,
+      `This deletes ${counted(toDelete.length, "topic")} with ${counted(partitions, "partition")} ` +
+        `and all their records: ${namesInLine(toDelete.map(({ name }) => name))}`,
     );
     const deleted = await deleteTopics(
       requests,
-      doomed.map(({ name }) => name),
-      { told: (count) => progress(`${count} of ${doomed.length} topics`) },
+      toDelete.map(({ name }) => name),
+      { told: (count) => progress(`${count} of ${toDelete.length} topics`) },
     );
     // Brokers return results in any order.
     return showChanges(

@@ -4,14 +4,14 @@ import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
 import { listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
 import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { ExitCode } from "../../frame/exit-codes.ts";
-import { explained } from "../../frame/explain-error.ts";
+import { ExitCode, explainError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
+import { counted } from "../../frame/text.ts";
 import { chooseNames } from "../choose.ts";
 
 export const command = verb({
-  what: "shows the partitions of topics, where they are, and the settings that differ from the default",
+  description:
+    "shows the partitions of topics, where they are, and the settings that differ from the default",
   takes: "[TOPIC...]",
   names: "topics",
   gives: {
@@ -20,10 +20,10 @@ export const command = verb({
     replicas: "how many of each partition",
     settings: "those that somebody has set, by their names",
     records: {
-      what: "between the beginnings and the ends, those included that compaction has taken",
+      description: "between the beginnings and the ends, those included that compaction has taken",
     },
     partitions: {
-      what: "where each of them is",
+      description: "where each of them is",
       of: {
         partition: "its number",
         leader: "the broker that serves it; null: none does",
@@ -35,14 +35,14 @@ export const command = verb({
     },
   },
   examples: ["topics describe orders", "topics describe 'orders-*' --format json"],
-  async run({ given, show, say, progress, requests: connect }) {
+  async run({ args, show, say, progress, requests: connect }) {
     const requests = await connect();
     const all = await describeTopics(requests, null);
-    const seen = all.filter(({ isInternal }) => !isInternal || given.words.length > 0);
+    const seen = all.filter(({ isInternal }) => !isInternal || args.words.length > 0);
     const names = new Set(
       chooseNames(
         "topic",
-        given.words,
+        args.words,
         seen.map(({ name }) => name),
       ),
     );
@@ -80,7 +80,7 @@ export const command = verb({
       say(`gofka: no broker leads ${leaderless[0]}; gofka cluster health shows what is missing`);
     }
     for (const error of errors) say(`gofka: offsets are missing: ${error}`);
-    return errors.size === 0 ? ExitCode.DONE : ExitCode.FAILED;
+    return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });
 
@@ -120,7 +120,7 @@ async function endsOf(requests: Requests, topics: readonly DescribedTopic[]): Pr
         led.map((one) => ({ ...one, at })),
       )) {
         if (each.error === null) ends.set(`${at} ${each.topic} ${each.partition}`, each.offset);
-        else errors.add(explained(each.error).message);
+        else errors.add(explainError(each.error).message);
       }
     }),
   );

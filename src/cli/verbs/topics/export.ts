@@ -9,16 +9,15 @@ import { checkFetched } from "../../../../clients/node/src/fetched-records.ts";
 import type { Fetched } from "../../../../clients/node/src/fetcher.ts";
 import { Fetcher } from "../../../../clients/node/src/fetcher.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import type { TopicFile } from "../../archive/layout.ts";
-import { LAYOUT_VERSION } from "../../archive/layout.ts";
-import { SegmentWriter, writeWhole } from "../../archive/segment-writer.ts";
-import { Complaint } from "../../frame/exit-codes.ts";
+import type { TopicFile } from "../../records/archive.ts";
+import { LAYOUT_VERSION, SegmentWriter, writeWhole } from "../../records/archive.ts";
+import { CommandError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
-import { placesToRead } from "../../records/places-to-read.ts";
-import { knownTopic } from "./known-topic.ts";
+import { assignmentsFor } from "../../records/read-range.ts";
+import { knownTopic } from "../../records/new-topic.ts";
 
 export const command = verb({
-  what: "writes all of a topic into files, batches as they are",
+  description: "writes all of a topic into files, batches as they are",
   takes: "TOPIC FOLDER",
   names: "topics",
   gives: {
@@ -27,17 +26,17 @@ export const command = verb({
     end: "the offset behind the last one",
     segments: "how many files with batches it has",
   },
-  more:
+  details:
     "Each topic has a folder of its own there, and each file of batches one beside it that describes it and is written last. " +
     "What is under way in transactions is left out. A topic goes into a folder only once. For people `gofka consume TOPIC --until end --format json` writes lines.",
   examples: ["topics export orders ./backup"],
-  async run({ given, requests: connect, show, progress }) {
-    const [name = "", folder = ""] = given.words;
+  async run({ args, requests: connect, show, progress }) {
+    const [name = "", folder = ""] = args.words;
     const requests = await connect();
     const topic = await describe(requests, name);
     const own = join(folder, topic.clusterId, `${name}-${topic.topicId}`);
     makeEmpty(own);
-    const places = await placesToRead(requests, {
+    const places = await assignmentsFor(requests, {
       topics: [name],
       partitions: [],
       from: { at: "earliest" },
@@ -64,11 +63,13 @@ function makeEmpty(own: string): void {
     mkdirSync(own, { recursive: true });
     names = readdirSync(own);
   } catch (error) {
-    throw new Complaint(`cannot write to ${own}: ${(error as Error).message}`);
+    throw new CommandError(`cannot write to ${own}: ${(error as Error).message}`);
   }
   if (names.length === 0) return;
   const found = names.includes("topic.json") ? "has an export" : "has the beginning of an export";
-  throw new Complaint(`${own} ${found} of this topic already; take another folder, or remove it`);
+  throw new CommandError(
+    `${own} ${found} of this topic already; take another folder, or remove it`,
+  );
 }
 
 async function describe(requests: AdminRequests, name: string): Promise<TopicFile> {
@@ -128,7 +129,7 @@ async function copyBatches(
         return take(fetched);
       } catch (error) {
         // A full disk, for example.
-        reject(error instanceof ClientError ? error : new Complaint((error as Error).message));
+        reject(error instanceof ClientError ? error : new CommandError((error as Error).message));
         return undefined;
       }
     });

@@ -1,7 +1,7 @@
 // `gofka topics import`.
 
-import type { FoundSegment } from "../../archive/archive-reader.ts";
-import { checkSegment, openArchive, recordsIn } from "../../archive/archive-reader.ts";
+import type { FoundSegment } from "../../records/archive.ts";
+import { checkSegment, openArchive, recordsIn } from "../../records/archive.ts";
 import { verb } from "../../frame/verb.ts";
 import type { MovedRecords } from "../../records/new-topic.ts";
 import {
@@ -12,21 +12,21 @@ import {
 } from "../../records/new-topic.ts";
 
 export const command = verb({
-  what: "creates a topic from the files of topics export",
+  description: "creates a topic from the files of topics export",
   takes: "FOLDER [TOPIC]",
   names: "files",
   changes: true,
   options: newTopicOptions,
   gives: newTopicFields,
   isOne: true,
-  more:
+  details:
     "The topic must not exist yet. It gets the partitions and the settings of the exported one, and its name unless you give " +
     "another. Records keep keys, headers, times and partitions; offsets are new. All files are checked before anything is " +
     `written. ${aboutRetention}`,
   examples: ["topics import ./backup orders-restored"],
   async run(call) {
-    const { given, show, progress } = call;
-    const [folder = "", name] = given.words;
+    const { args, show, progress } = call;
+    const [folder = "", name] = args.words;
     const { topic: exported, segments } = openArchive(folder);
     for (const [at, segment] of segments.entries()) {
       progress(`checks file ${at + 1} of ${segments.length}`);

@@ -2,33 +2,33 @@
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { verb } from "../../frame/verb.ts";
-import { patternOf } from "../../frame/pattern.ts";
+import { patternOf } from "../choose.ts";
 
 export const command = verb({
-  what: "shows the topics",
+  description: "shows the topics",
   takes: "[PATTERN...]",
   names: "topics",
   options: {
-    "--internal": { what: "also those that the cluster keeps for itself" },
-    "--unhealthy": { what: "only those that lack a leader or a replica" },
+    "--internal": { description: "also those that the cluster keeps for itself" },
+    "--unhealthy": { description: "only those that lack a leader or a replica" },
   },
   gives: {
     topic: "its name",
     partitions: "how many it has",
     replicas: "how many of each partition",
     lacking: {
-      what: "partitions without a leader, or with a replica that is offline or out of sync",
+      description: "partitions without a leader, or with a replica that is offline or out of sync",
       isRare: true,
     },
-    internal: { what: "whether the cluster keeps it for itself", isWide: true },
-    id: { what: "its id; null: the broker does not tell", isWide: true },
+    internal: { description: "whether the cluster keeps it for itself", isWide: true },
+    id: { description: "its id; null: the broker does not tell", isWide: true },
   },
   examples: ["topics list", "topics list 'orders-*' --format json"],
-  async run({ given, show, requests }) {
+  async run({ args, show, requests }) {
     // Use the raw response: converting it is slow with tens of thousands of topics.
     const { topics } = await (await requests()).metadata(null);
-    const isWanted = patternOf(given.words);
-    const [showsInternal, onlyLacking] = [given.has("--internal"), given.has("--unhealthy")];
+    const isWanted = patternOf(args.words);
+    const [showsInternal, onlyLacking] = [args.has("--internal"), args.has("--unhealthy")];
     const rows = [];
     for (const { name, partitions, isInternal, topicId } of topics) {
       if (name === null || (isInternal && !showsInternal) || !isWanted(name)) continue;

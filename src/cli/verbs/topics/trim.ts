@@ -2,22 +2,22 @@
 
 import { deleteRecords, listOffsets } from "../../../../clients/node/src/admin/offsets.ts";
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { Complaint, notUnderstood } from "../../frame/exit-codes.ts";
-import type { Given } from "../../frame/given.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { CommandError, usageError } from "../../frame/errors.ts";
+import type { Args } from "../../frame/given.ts";
 import { verb } from "../../frame/verb.ts";
-import { counted } from "../../frame/counted.ts";
+import { counted } from "../../frame/text.ts";
 import { choosePartitions } from "../choose.ts";
-import { timeOf } from "../times.ts";
+import { timeOf } from "../../frame/times.ts";
 
 export const command = verb({
-  what: "deletes the oldest records of topics",
+  description: "deletes the oldest records of topics",
   takes: "TOPIC[:PARTITION,...]...",
   names: "topics",
   options: {
-    "--before-offset": { what: "all before this one", value: "N" },
-    "--before-time": { what: "all that are older", value: "TIME" },
-    "--all": { what: "all that is there now" },
+    "--before-offset": { description: "all before this one", value: "N" },
+    "--before-time": { description: "all that are older", value: "TIME" },
+    "--all": { description: "all that is there now" },
   },
   gives: {
     topic: "its name",
@@ -28,17 +28,17 @@ export const command = verb({
     ...errorField,
   },
   changes: true,
-  asksFirst: true,
+  confirms: true,
   examples: [
     "topics trim orders --before-time 2026-01-31T00:00:00Z",
     "topics trim orders:0,3 --all",
   ],
   async run(call) {
-    const { given, confirm } = call;
-    const at = wantedOf(given);
+    const { args, confirm } = call;
+    const at = wantedOf(args);
     const requests = await call.requests();
     const topics = await describeTopics(requests, null);
-    const partitions = choosePartitions(given.words, topics).map(({ topic, partition }) => ({
+    const partitions = choosePartitions(args.words, topics).map(({ topic, partition }) => ({
       topic,
       partition,
     }));
@@ -55,7 +55,7 @@ export const command = verb({
     const plans = partitions.map((each, i) => {
       const [begin, end] = [begins[i]!, ends[i]!];
       const error = begin.error ?? end.error;
-      if (error !== null) throw new Complaint(error.message);
+      if (error !== null) throw new CommandError(error.message);
       // No offset for that time means that every record is older.
       const byTime = (found[i]?.offset ?? -1) < 0 ? end.offset : found[i]!.offset;
       const wanted = "offset" in at ? at.offset : byTime;
@@ -73,11 +73,11 @@ export const command = verb({
       );
     }
     const deleted = await deleteRecords(requests, within);
-    const told = new Map(deleted.map((each) => [`${each.topic} ${each.partition}`, each]));
+    const results = new Map(deleted.map((each) => [`${each.topic} ${each.partition}`, each]));
     return showChanges(
       call,
       plans.map(({ topic, partition, begin, offset }) => {
-        const { error = null, lowWatermark = begin } = told.get(`${topic} ${partition}`) ?? {};
+        const { error = null, lowWatermark = begin } = results.get(`${topic} ${partition}`) ?? {};
         const newBegin = error === null ? lowWatermark : begin;
         return {
           topic,
@@ -92,14 +92,12 @@ export const command = verb({
   },
 });
 
-function wantedOf(given: Given): { readonly offset: number } | { readonly time: number } {
-  const offset = given.number("--before-offset");
-  const time = given.text("--before-time");
-  const isAll = given.has("--all");
+function wantedOf(args: Args): { readonly offset: number } | { readonly time: number } {
+  const offset = args.number("--before-offset");
+  const time = args.text("--before-time");
+  const isAll = args.has("--all");
   if ([offset !== undefined, time !== undefined, isAll].filter(Boolean).length !== 1) {
-    throw notUnderstood(
-      `${given.called} needs one of --before-offset N, --before-time TIME and --all`,
-    );
+    throw usageError(`${args.called} needs one of --before-offset N, --before-time TIME and --all`);
   }
   if (time !== undefined) return { time: timeOf("--before-time", time) };
   return { offset: offset ?? Infinity };

@@ -7,14 +7,13 @@ import {
   describeTransactions,
   listTransactions,
 } from "../../../../clients/node/src/admin/transactions.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { isPattern } from "../../frame/pattern.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { chooseNames, isPattern } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
-import { chooseNames } from "../choose.ts";
-import { isoTime } from "../times.ts";
+import { isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  what: "shows what a transactional id is at, and where",
+  description: "shows what a transactional id is at, and where",
   takes: "ID...",
   gives: {
     id: "the transactional id",
@@ -23,14 +22,14 @@ export const command = verb({
     epoch: "its epoch",
     coordinator: "the broker that looks after it",
     started: "when its open transaction began; null: none is open",
-    runsMs: { what: "for how many ms it has run; null: none is open", isRare: true },
+    runsMs: { description: "for how many ms it has run; null: none is open", isRare: true },
     timeoutMs: "after how many ms the cluster ends it",
     partitions: "where it has written, as topic-partition",
     ...errorField,
   },
   async run(call) {
     const requests = await call.requests();
-    const described = await describeTransactions(requests, await idsIn(requests, call.given.words));
+    const described = await describeTransactions(requests, await idsIn(requests, call.args.words));
     return showChanges(
       call,
       described.map(({ transactionalId, startedMs, partitions, error, ...each }) => ({

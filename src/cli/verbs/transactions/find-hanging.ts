@@ -4,15 +4,17 @@ import { findHangingTransactions } from "../../../../clients/node/src/admin/hang
 import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
-import { durationOf, isoTime } from "../times.ts";
+import { durationOf, isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  what: "finds transactions that nobody will end; readers of committed records wait behind them",
+  description:
+    "finds transactions that nobody will end; readers of committed records wait behind them",
   takes: "[TOPIC...]",
   names: "topics",
   options: {
     "--older-than": {
-      what: "at least the brokers' transaction.max.timeout.ms, or slow ones are taken for hanging (default 15m)",
+      description:
+        "at least the brokers' transaction.max.timeout.ms, or slow ones are taken for hanging (default 15m)",
       value: "DURATION",
     },
   },
@@ -25,14 +27,14 @@ export const command = verb({
     id: "the transactional id; null: no coordinator knows the producer",
   },
   examples: ["transactions find-hanging", "transactions abort orders:0 --start 4711"],
-  async run({ given, show, progress, requests: connect }) {
-    const olderThanMs = durationOf("--older-than", given.text("--older-than") ?? "15m");
+  async run({ args, show, progress, requests: connect }) {
+    const olderThanMs = durationOf("--older-than", args.text("--older-than") ?? "15m");
     const requests = await connect();
     const topics = await describeTopics(requests, null);
     const names = new Set(
       chooseNames(
         "topic",
-        given.words,
+        args.words,
         topics.map(({ name }) => name),
       ),
     );

@@ -1,11 +1,10 @@
 // `gofka transactions list`.
 
 import { listTransactions } from "../../../../clients/node/src/admin/transactions.ts";
-import { ExitCode } from "../../frame/exit-codes.ts";
-import { explained } from "../../frame/explain-error.ts";
+import { ExitCode, explainError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { statesIn } from "../choose.ts";
-import { durationOf } from "../times.ts";
+import { durationOf } from "../../frame/times.ts";
 
 /** `TransactionState` in Kafka. */
 const states = [
@@ -14,11 +13,21 @@ const states = [
 ];
 
 export const command = verb({
-  what: "shows the transactional ids and what they are at",
+  description: "shows the transactional ids and what they are at",
   options: {
-    "--state": { what: "only those in this state, like Ongoing", value: "STATE", isMany: true },
-    "--longer-than": { what: "only those that have run for longer, like 10m", value: "DURATION" },
-    "--matching": { what: "only ids that a regular expression (RE2) fits", value: "PATTERN" },
+    "--state": {
+      description: "only those in this state, like Ongoing",
+      value: "STATE",
+      isMany: true,
+    },
+    "--longer-than": {
+      description: "only those that have run for longer, like 10m",
+      value: "DURATION",
+    },
+    "--matching": {
+      description: "only ids that a regular expression (RE2) fits",
+      value: "PATTERN",
+    },
   },
   gives: {
     id: "the transactional id",
@@ -26,13 +35,13 @@ export const command = verb({
     producer: "the producer id",
     coordinator: "the broker that looks after it",
   },
-  async run({ given, show, say, requests }) {
-    const wanted = statesIn(given.all("--state"), states);
-    const longer = given.text("--longer-than");
+  async run({ args, show, say, requests }) {
+    const wanted = statesIn(args.all("--state"), states);
+    const longer = args.text("--longer-than");
     const { transactions, errors } = await listTransactions(await requests(), {
       states: wanted,
       longerThanMs: longer === undefined ? undefined : durationOf("--longer-than", longer),
-      idPattern: given.text("--matching"),
+      idPattern: args.text("--matching"),
     });
     show(
       transactions.map(({ transactionalId, state, producerId, coordinator }) => ({
@@ -40,7 +49,7 @@ export const command = verb({
       })),
     );
     for (const error of errors.values())
-      say(`gofka: transactions are missing: ${explained(error).message}`);
-    return errors.size === 0 ? ExitCode.DONE : ExitCode.FAILED;
+      say(`gofka: transactions are missing: ${explainError(error).message}`);
+    return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });

@@ -1,13 +1,12 @@
 // `gofka users list`.
 
 import { describeScramUsers } from "../../../../clients/node/src/admin/users.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { isPattern } from "../../frame/pattern.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { chooseNames, isPattern } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
-import { chooseNames } from "../choose.ts";
 
 export const command = verb({
-  what: "shows who can log in by SCRAM",
+  description: "shows who can log in by SCRAM",
   takes: "[USER...]",
   gives: {
     user: "his name",
@@ -16,7 +15,7 @@ export const command = verb({
     ...errorField,
   },
   async run(call) {
-    const { words } = call.given;
+    const { words } = call.args;
     const requests = await call.requests();
     const isForAll = words.length === 0 || words.some(isPattern);
     const found = await describeScramUsers(requests, isForAll ? null : words);

@@ -4,8 +4,8 @@ import { randomBytes } from "node:crypto";
 import type { ScramMechanism } from "../../../../clients/node/src/admin/users.ts";
 import { alterScramUsers } from "../../../../clients/node/src/admin/users.ts";
 import type { Call } from "../../frame/call.ts";
-import { errorField, showChanges } from "../../frame/changes.ts";
-import { notUnderstood } from "../../frame/exit-codes.ts";
+import { errorField, showChanges } from "../../frame/call.ts";
+import { usageError } from "../../frame/errors.ts";
 import { verb } from "../../frame/verb.ts";
 import { readText } from "../input-file.ts";
 
@@ -15,32 +15,32 @@ const ITERATIONS_MIN = 4_096;
 const ITERATIONS_MAX = 16_384;
 
 export const command = verb({
-  what: "gives a user a password to log in with by SCRAM, or another one",
+  description: "gives a user a password to log in with by SCRAM, or another one",
   takes: "USER",
   options: {
     "--password-file": {
-      what: "its first line is the password; -: stdin. Left out: you are asked",
+      description: "its first line is the password; -: stdin. Left out: you are asked",
       value: "FILE",
       names: "files",
     },
     "--mechanism": {
-      what: "how the user logs in (default SCRAM-SHA-512)",
+      description: "how the user logs in (default SCRAM-SHA-512)",
       value: "NAME",
       among: mechanisms,
     },
-    "--iterations": { what: "how often the password is hashed (default 4096)", value: "N" },
+    "--iterations": { description: "how often the password is hashed (default 4096)", value: "N" },
   },
   gives: { user: "his name", mechanism: "how he logs in", ...errorField },
   changes: true,
-  more: `The password is never taken from the command line, where other users of the machine and the shell's history
+  details: `The password is never taken from the command line, where other users of the machine and the shell's history
 would have it. Brokers are told what it proves itself by, and not the password.`,
   examples: ["users set alice", "users set alice --password-file - < alice.txt"],
   async run(call) {
-    const { given } = call;
-    const [user = ""] = given.words;
-    const mechanism = (given.text("--mechanism") ?? "SCRAM-SHA-512") as ScramMechanism;
+    const { args } = call;
+    const [user = ""] = args.words;
+    const mechanism = (args.text("--mechanism") ?? "SCRAM-SHA-512") as ScramMechanism;
     const bounds = { min: ITERATIONS_MIN, max: ITERATIONS_MAX };
-    const iterations = given.number("--iterations", bounds) ?? ITERATIONS_MIN;
+    const iterations = args.number("--iterations", bounds) ?? ITERATIONS_MIN;
     const password = await passwordFor(user, call);
     const requests = await call.requests();
     const salt = randomBytes(SALT_BYTES);
@@ -55,22 +55,22 @@ would have it. Brokers are told what it proves itself by, and not the password.`
 
 async function passwordFor(
   user: string,
-  { given, terminal }: Pick<Call, "given" | "terminal">,
+  { args, terminal }: Pick<Call, "args" | "terminal">,
 ): Promise<string> {
-  const file = given.text("--password-file");
+  const file = args.text("--password-file");
   if (file !== undefined) {
     const [password = ""] = (await readText(file, terminal)).split(/\r\n|\r|\n/);
-    if (password === "") throw notUnderstood(`the first line of ${file} is empty`);
+    if (password === "") throw usageError(`the first line of ${file} is empty`);
     return password;
   }
-  if (!terminal.isManned) {
-    throw notUnderstood(
+  if (!terminal.isInteractive) {
+    throw usageError(
       "nobody is there to be asked for the password: name a file with --password-file",
     );
   }
   const typed = await terminal.ask(`Password for ${user}: `, { isSecret: true });
-  if (typed === "") throw notUnderstood("the password is empty; nothing has been done");
+  if (typed === "") throw usageError("the password is empty; nothing has been done");
   const again = await terminal.ask("The same again: ", { isSecret: true });
-  if (again !== typed) throw notUnderstood("the two are not the same; nothing has been done");
+  if (again !== typed) throw usageError("the two are not the same; nothing has been done");
   return typed;
 }

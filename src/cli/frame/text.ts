@@ -1,0 +1,34 @@
+// Helpers for text that people read: escaping, plurals and lists of names.
+
+/** Control characters and bidirectional overrides. */
+const obeyed = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
+
+/**
+ * Escapes control characters as `\u001b`. Names and messages come from other clients, which could
+ * otherwise send escape sequences to the user's terminal.
+ */
+export function visible(text: string): string {
+  return text.replace(obeyed, escaped);
+}
+
+/** Like `visible`, but keeps newlines and tabs. */
+export function visibleLines(text: string): string {
+  return text.replace(obeyed, (letter) =>
+    letter === "\n" || letter === "\t" ? letter : escaped(letter),
+  );
+}
+
+function escaped(letter: string): string {
+  return `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
+}
+
+/** Returns "1 record" or "2 records". */
+export function counted(count: number, what: string): string {
+  return `${count} ${what}${count === 1 ? "" : "s"}`;
+}
+
+/** Lists the first `max` names and counts the rest. */
+export function namesInLine(names: readonly string[], max = 10): string {
+  const rest = names.length - max;
+  return rest <= 0 ? names.join(", ") : `${names.slice(0, max).join(", ")} and ${rest} more`;
+}

@@ -1,0 +1,315 @@
+// The report of `gofka groups explain`. Rebalances in quick succession, as in a deploy, form one
+// episode. Each episode says what happened, which member caused delays, and what to do.
+
+import type { Curves } from "../../../protocol/src/kafka/curves.ts";
+import { spans } from "../../../protocol/src/kafka/curves.ts";
+import type {
+  HistoryEvent,
+  MemberChange,
+  RebalanceBegan,
+  RebalanceOver,
+} from "../../../protocol/src/kafka/history-event.ts";
+import { counted, namesInLine, visible } from "../frame/text.ts";
+import { spanText } from "../frame/times.ts";
+import { causeOf, heldUpBy, clientText } from "./events.ts";
+
+/** Rebalances that are further apart belong to separate episodes. */
+const PAUSE_MS = 3 * 60_000;
+const SLOW_SHOWN = 3;
+/** In a smaller group, being among the last three to rejoin means nothing. */
+const MANY_MEMBERS = 8;
+const MANY_REBALANCES = 5;
+const TOO_LARGE_ADVICE =
+  "The record holds the topics of every member, and its size is in the log of the group's coordinator. " +
+  "To make it smaller, subscribe to fewer topics, or use group.protocol=consumer.";
+
+type RebalanceStart = RebalanceBegan & HistoryEvent;
+type RebalanceEnd = RebalanceOver & HistoryEvent;
+
+export type Episode = {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly rebalances: number;
+  /** Sentences that describe the episode. */
+  readonly what: readonly string[];
+  readonly advice: readonly string[];
+};
+
+/** Returns the episodes, newest first. */
+export function episodesOf(events: readonly HistoryEvent[]): Episode[] {
+  const runs: HistoryEvent[][] = [];
+  for (const event of events) {
+    if (event.what !== "rebalance" && event.what !== "shared") continue;
+    const run = runs.at(-1);
+    const isClose = run !== undefined && event.atMs - run.at(-1)!.atMs <= PAUSE_MS;
+    // The end of a rebalance belongs with its start, however long it took.
+    if (isClose || (run !== undefined && event.what === "shared")) run.push(event);
+    else runs.push([event]);
+  }
+  return runs.map(episodeOf).reverse();
+}
+
+function episodeOf(run: readonly HistoryEvent[]): Episode {
+  const began = run.filter((event): event is RebalanceStart => event.what === "rebalance");
+  const over = run.filter((event): event is RebalanceEnd => event.what === "shared");
+  const changes = over.flatMap((event) => event.changes);
+  const count = (...did: readonly MemberChange["did"][]): number =>
+    changes.filter((change) => did.includes(change.did)).length;
+  const facts: Facts = {
+    ...{ began, over, changes },
+    joined: count("joined", "came back"),
+    left: count("left", "timed out", "late"),
+    leftInOrder: count("left"),
+    silent: silentOf(began, changes),
+    waits: longWaits(over),
+    laggard: laggardOf(over),
+  };
+  const span = {
+    fromMs: run[0]!.atMs,
+    toMs: run.at(-1)!.atMs,
+    rebalances: Math.max(began.length, over.length),
+  };
+  // This error makes members leave and rejoin, so any other diagnosis would mislead.
+  const unstored = began.find(({ cause, reason }) => cause === "assignment not stored" && reason);
+  if (unstored !== undefined) {
+    const what = `The assignment couldn't be written to __consumer_offsets: ${unstored.reason}`;
+    return { ...span, what: [what], advice: [TOO_LARGE_ADVICE] };
+  }
+  return {
+    ...span,
+    what: [
+      ...silentSentences(facts),
+      mainSentence(facts),
+      ...waitSentences(facts),
+      ...lateSentences(facts),
+    ],
+    advice: adviceFor(facts),
+  };
+}
+
+type MemberWait = { readonly who: string; readonly ms: number; readonly times: number };
+type Laggard = { readonly who: string; readonly times: number; readonly of: number };
+type Facts = {
+  readonly began: readonly RebalanceStart[];
+  readonly over: readonly RebalanceEnd[];
+  readonly changes: readonly MemberChange[];
+  readonly joined: number;
+  readonly left: number;
+  /** Members that left cleanly, as they do in a deploy. */
+  readonly leftInOrder: number;
+  /** Members whose session expired. */
+  readonly silent: readonly string[];
+  readonly waits: readonly MemberWait[];
+  readonly laggard: Laggard | undefined;
+};
+
+function isDeploy({ joined, left, leftInOrder }: Facts): boolean {
+  return Math.min(joined, leftInOrder) >= 2 && leftInOrder > left / 2;
+}
+
+function silentOf(began: readonly RebalanceStart[], changes: readonly MemberChange[]): string[] {
+  const expired = began.filter(({ cause }) => cause === "session expired");
+  const timedOut = changes.filter(({ did }) => did === "timed out");
+  return [...new Set([...expired, ...timedOut].map(clientText))];
+}
+
+function silentSentences({ silent }: Facts): string[] {
+  if (silent.length === 0) return [];
+  const names = namesInLine(silent, SLOW_SHOWN);
+  const whose = silent.length === 1 ? "its process" : "their processes";
+  return [`${names} stopped sending heartbeats: ${whose} may have died.`];
+}
+
+function mainSentence(facts: Facts): string {
+  const { began, over, joined, left } = facts;
+  const [first] = began;
+  const members = over.at(-1)?.members ?? 0;
+  const end =
+    members === 0 ? "Nobody is left in it." : `It has ${counted(members, "member")} since.`;
+  const times = began.length === 1 ? "once" : `${began.length} times`;
+  if (isDeploy(facts)) {
+    return (
+      `${counted(left, "member")} went and ${joined} came, one after another: that is what a rolling deploy or restart ` +
+      `looks like. For that the group shared its partitions anew ${times}. ${end}`
+    );
+  }
+  if (first === undefined) return `The group shared its partitions. ${end}`;
+  if (began.length === 1 && joined + left <= 1)
+    return `The group shared its partitions anew because ${causeOf(first)}. ${end}`;
+  const moves = [
+    joined > 0 ? `${counted(joined, "member")} came` : "",
+    left > 0 ? `${counted(left, "member")} went` : "",
+  ].filter((part) => part !== "");
+  const why = moves.length === 0 ? `at first because ${causeOf(first)}` : moves.join(" and ");
+  return `The group shared its partitions anew ${times}: ${why}. ${end}`;
+}
+
+/** Returns the members that the group waited for, longest wait first. */
+function longWaits(over: readonly RebalanceEnd[]): MemberWait[] {
+  const waits = new Map<string, { ms: number; times: number }>();
+  for (const late of over.flatMap(heldUpBy)) {
+    const who = clientText(late);
+    const known = waits.get(who) ?? { ms: 0, times: 0 };
+    waits.set(who, { ms: known.ms + late.afterMs, times: known.times + 1 });
+  }
+  return [...waits].map(([who, wait]) => ({ who, ...wait })).sort((a, b) => b.ms - a.ms);
+}
+
+/**
+ * Finds a member that is repeatedly among the last to rejoin, even if no single wait stands out.
+ */
+function laggardOf(over: readonly RebalanceEnd[]): Laggard | undefined {
+  const shared = over.filter(({ members, last }) => members >= MANY_MEMBERS && last.length > 1);
+  if (shared.length < MANY_REBALANCES) return undefined;
+  const times = new Map<string, number>();
+  for (const { last } of shared) {
+    for (const who of new Set(last.map(clientText))) times.set(who, (times.get(who) ?? 0) + 1);
+  }
+  const [worst] = [...times].sort(([, a], [, b]) => b - a);
+  if (worst === undefined || worst[1] < shared.length / 2) return undefined;
+  return { who: worst[0], times: worst[1], of: shared.length };
+}
+
+function waitSentences({ over, waits, laggard }: Facts): string[] {
+  const tookMs = over.reduce((sum, event) => sum + event.tookMs, 0);
+  const longest = Math.max(0, ...over.map((event) => event.tookMs));
+  const total =
+    over.length > 1
+      ? `Sharing took ${spanText(tookMs)} altogether, ${spanText(longest)} at the longest.`
+      : `It took ${spanText(tookMs)}.`;
+  const slowest = waits.slice(0, SLOW_SHOWN).map(({ who, ms, times }) => {
+    const often = times === 1 ? "" : ` in ${times} rebalances`;
+    return `${who} (${spanText(ms)}${often})`;
+  });
+  const more = waits.length - slowest.length;
+  const rest = more > 0 ? ` and ${counted(more, "other")}` : "";
+  const often =
+    laggard === undefined
+      ? []
+      : [`${laggard.who} was among the last to be back ${laggard.times} of ${laggard.of} times.`];
+  if (slowest.length === 0) return [total, ...often];
+  return [total, `All others had to wait for ${slowest.join(", ")}${rest}.`, ...often];
+}
+
+function lateSentences({ changes }: Facts): string[] {
+  const late = [...new Set(changes.filter(({ did }) => did === "late").map(clientText))];
+  if (late.length === 0) return [];
+  return [`Left behind, because they did not come back in time: ${namesInLine(late, SLOW_SHOWN)}.`];
+}
+
+function adviceFor(facts: Facts): string[] {
+  const { changes, waits, began, laggard } = facts;
+  const advice: string[] = [];
+  if (facts.silent.length > 0) {
+    advice.push(
+      "Check whether the process crashed, was killed or ran out of memory; if it still runs, look for long pauses and network " +
+        "errors. Close consumers when their process ends, or the group waits for session.timeout.ms.",
+    );
+  }
+  if (isDeploy(facts)) {
+    advice.push(
+      "Give each consumer a group.instance.id of its own: one that is back within its session.timeout.ms gets its partitions " +
+        "again, and the others notice nothing. Or set group.protocol=consumer: then the others read on meanwhile.",
+    );
+  }
+  const slowest = laggard?.who ?? waits[0]?.who;
+  if (slowest !== undefined) {
+    advice.push(
+      `Let ${slowest} poll more often: it comes back only when it has worked off what it polled last. A smaller ` +
+        "max.poll.records does that.",
+    );
+  }
+  if (changes.some(({ did }) => did === "late")) {
+    advice.push(
+      "Who was left behind works longer on one poll than max.poll.interval.ms allows: raise that, or poll fewer records.",
+    );
+  }
+  if (began.some(({ cause }) => cause === "subscription changed")) {
+    advice.push(
+      "Members want to read different topics: after a deploy all of them should have the same list.",
+    );
+  }
+  return advice;
+}
+
+// ---------------------------------------------------------------- lag over the last hour
+
+/** A group that is at most this many seconds behind is keeping up. */
+const FEW_SECONDS = 5;
+
+export function lagSentences(curves: Curves | undefined): readonly string[] {
+  const { lag = [], read = [] } = curves?.values ?? {};
+  const known = lag.flatMap((value, at) => (value === null ? [] : [{ value, at }]));
+  const [first, last] = [known[0], known.at(-1)];
+  if (curves === undefined || first === undefined || last === undefined || first === last)
+    return [];
+  const { stepMs } = spans[curves.span];
+  const since = spanText((lag.length - first.at) * stepMs);
+  const reads = read.flatMap((value) => value ?? []);
+  const perSecond =
+    reads.reduce((sum, value) => sum + value, 0) / (reads.length || 1) / (stepMs / 1_000);
+  const few = perSecond * FEW_SECONDS;
+  const most = known.reduce((max, each) => (each.value > max.value ? each : max));
+  if (most.value <= few) return [`For ${since} it has kept up with what is written.`];
+  const ago = spanText((lag.length - most.at) * stepMs);
+  if (last.value <= few) {
+    return [`It keeps up now. ${ago} ago it was ${counted(most.value, "record")} behind.`];
+  }
+  if (last.value > first.value * 1.1 && last.value >= most.value * 0.9) {
+    return [
+      `It falls behind: ${counted(last.value, "record")} now, ${first.value} ${since} ago, while it reads ` +
+        `${Math.round(perSecond)} a second. More consumers help, up to one for each partition, or faster ones.`,
+    ];
+  }
+  const way = last.value < most.value * 0.9 ? "and catches up" : "and stays there";
+  return [`It is ${counted(last.value, "record")} behind ${way}; ${ago} ago it was ${most.value}.`];
+}
+
+// ---------------------------------------------------------------- text output
+
+const WIDTH_MAX = 110;
+
+type GroupReport = {
+  readonly group: string;
+  readonly state: string;
+  readonly now: string;
+  readonly slowest: string | null;
+  readonly lately:
+    | readonly {
+        readonly from: string;
+        readonly to: string;
+        readonly rebalances: number;
+        readonly what: readonly string[];
+        readonly advice: readonly string[];
+      }[]
+    | null;
+};
+
+export function reportText(report: GroupReport, columns: number): string {
+  const { group, state, now, slowest, lately } = report;
+  const width = Math.min(columns, WIDTH_MAX);
+  const behind = slowest === null ? "" : ` Most of what is left to read is in ${slowest}.`;
+  const parts = [wrapped(`${group} is ${state}. ${now}${behind}`, "", width)];
+  for (const { from, to, rebalances, what, advice } of lately ?? []) {
+    const time = from === to ? from : `${from} to ${to}`;
+    parts.push(
+      `${time}, ${counted(rebalances, "rebalance")}\n${wrapped(what.join(" "), "  ", width)}` +
+        advice.map((each) => wrapped(`- ${each}`, "  ", width, "    ")).join(""),
+    );
+  }
+  return parts.join("\n");
+}
+
+/** Wraps text. The first line is indented by `first` and the others by `next`. */
+function wrapped(text: string, first: string, width: number, next = first): string {
+  const lines: string[] = [];
+  let line = first;
+  for (const word of visible(text).split(" ")) {
+    const isNew = line === first || line === next;
+    if (!isNew && line.length + 1 + word.length > width) {
+      lines.push(line);
+      line = next + word;
+    } else line += isNew ? word : ` ${word}`;
+  }
+  return [...lines, line, ""].join("\n");
+}

@@ -1,0 +1,298 @@
+// The health checks behind `cluster health`, `cluster wait` and `cluster status`.
+
+import type { DescribedBroker } from "../../../../clients/node/src/admin/cluster-state.ts";
+import {
+  describeCluster,
+  describeFeatures,
+  describeQuorum,
+} from "../../../../clients/node/src/admin/cluster-state.ts";
+import { describeConfigs } from "../../../../clients/node/src/admin/configs.ts";
+import type { LogDirectory } from "../../../../clients/node/src/admin/log-dirs.ts";
+import { describeLogDirs } from "../../../../clients/node/src/admin/log-dirs.ts";
+import { AdminRequests } from "../../../../clients/node/src/admin/requests.ts";
+import type { DescribedTopic } from "../../../../clients/node/src/admin/topics.ts";
+import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
+import { ClientError } from "../../../../clients/node/src/client-error.ts";
+import { clearTimeout, setTimeout } from "../../../../protocol/src/base/timers.ts";
+import {
+  ApiVersionsRequest,
+  ApiVersionsResponse,
+} from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
+import { GOFKA_VERSION } from "../../../metadata/features.ts";
+import { wantedReplicas } from "../../../metadata/wanted-replicas.ts";
+import { reserveBytesOf } from "../../../storage/data-directory/disk-reserve.ts";
+import { counted, namesInLine } from "../../frame/text.ts";
+import { isLeaderless, NO_LEADER, voterProblems } from "./voters.ts";
+
+export type ClusterHealth = {
+  readonly brokers: number;
+  readonly fenced: number;
+  readonly topics: readonly string[];
+  readonly partitions: number;
+  readonly offline: readonly string[];
+  readonly lacking: readonly string[];
+  readonly notPreferred: number;
+  /** One sentence per problem. Empty if the cluster is healthy. */
+  readonly problems: readonly string[];
+  /** Risks that an administrator may have accepted, or that the cluster can't remove. */
+  readonly warnings: readonly string[];
+};
+
+type Partition = DescribedTopic["partitions"][number] & { readonly name: string };
+
+const RESPONSE_TIMEOUT_MS = 5_000;
+
+export async function checkClusterHealth(requests: AdminRequests): Promise<ClusterHealth> {
+  const timeoutMs = Math.min(requests.timeoutMs, RESPONSE_TIMEOUT_MS);
+  const brief = new AdminRequests(requests.cluster, { timeoutMs });
+  const [{ brokers }, topics, quorum] = await Promise.all([
+    describeCluster(requests),
+    describeTopics(requests, null),
+    quorumProblems(brief),
+  ]);
+  const partitions = topics.flatMap(({ name, partitions: some }) =>
+    some.map((each) => ({ ...each, name: `${name}-${each.partition}` })),
+  );
+  const fenced = brokers.filter(({ isFenced }) => isFenced);
+  const unfenced = brokers.filter(({ isFenced }) => !isFenced);
+  const silent = await silentBrokers(requests, unfenced);
+  const serving = unfenced
+    .map(({ nodeId }) => nodeId)
+    .filter((id) => !silent.some(({ nodeId }) => nodeId === id));
+  const [disks, short] = await Promise.all([
+    diskProblems(brief, serving).catch(unanswered("disks")),
+    shortTopics(brief, topics, serving[0]).then(
+      (found) => aboutShortTopics(found, brokers.length),
+      (error: unknown) => ({ problems: unanswered("settings")(error), warnings: [] }),
+    ),
+  ]);
+  const known = new Set(brokers.map(({ nodeId }) => nodeId));
+  const gone = new Set(
+    partitions.flatMap(({ replicas }) => replicas).filter((nodeId) => !known.has(nodeId)),
+  );
+  const { problems: ofPartitions, ...names } = aboutPartitions(partitions, serving);
+  const problems = [
+    ...quorum,
+    ...silent.map(({ nodeId, why }) => `broker ${nodeId} does not answer: ${why}`),
+    ...fenced.map(({ nodeId }) => `broker ${nodeId} is fenced: it is down, or not ready yet`),
+    ...[...gone].sort((a, b) => a - b).map((nodeId) => `broker ${nodeId} is down and has replicas`),
+    ...disks,
+    ...ofPartitions,
+    ...short.problems,
+  ];
+  return {
+    brokers: serving.length,
+    fenced: fenced.length,
+    topics: topics.map(({ name }) => name),
+    partitions: partitions.length,
+    ...{ ...names, problems, warnings: short.warnings },
+    notPreferred: partitions.filter(({ leader, replicas }) => leader !== replicas[0]).length,
+  };
+}
+
+/**
+ * A sole replica stays leader while its directory is offline, so checking leaders isn't enough (ADR
+ * 0013).
+ */
+function aboutPartitions(partitions: readonly Partition[], serving: readonly number[]) {
+  const namesOf = (holds: (partition: Partition) => boolean): readonly string[] =>
+    partitions.filter(holds).map(({ name }) => name);
+  const sentence = (names: readonly string[], what: string, advice = ""): readonly string[] =>
+    names.length === 0
+      ? []
+      : [`${counted(names.length, "partition")} ${what}: ${namesInLine(names, 5)}${advice}`];
+  const leaderless = namesOf(({ leader }) => leader < 0);
+  const unreadable = namesOf(({ leader, offlineReplicas }) => offlineReplicas.includes(leader));
+  const lacking = namesOf(
+    ({ leader, isr, replicas }) => leader >= 0 && isr.length < replicas.length,
+  );
+  const problems = [
+    ...serving.flatMap((nodeId) =>
+      sentence(
+        namesOf(({ offlineReplicas }) => offlineReplicas.includes(nodeId)),
+        `with an offline replica on broker ${nodeId}`,
+        "; a disk there has failed, isn't mounted or isn't in log.dirs",
+      ),
+    ),
+    ...sentence(leaderless, "without a leader"),
+    ...sentence(
+      unreadable,
+      "that can't be read or written",
+      "; mount the disk, or if it is lost, delete the topic",
+    ),
+    ...sentence(lacking, "with replicas behind"),
+  ];
+  return { offline: [...leaderless, ...unreadable], lacking, problems };
+}
+
+async function quorumProblems(requests: AdminRequests): Promise<readonly string[]> {
+  try {
+    const quorum = await describeQuorum(requests);
+    return quorum.leaderId < 0 ? [NO_LEADER] : voterProblems(quorum);
+  } catch (error) {
+    if (isLeaderless(error)) return [NO_LEADER];
+    if (isRefusal(error)) return [];
+    throw error;
+  }
+}
+
+/** A check is skipped if the client isn't authorized or the cluster doesn't support the request. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof ClientError && error.kind === "refused" && error.code !== "stopped";
+}
+
+const unanswered =
+  (what: string) =>
+  (error: unknown): readonly string[] => {
+    if (!(error instanceof ClientError)) throw error;
+    return isRefusal(error) ? [] : [`the brokers don't report their ${what}: ${error.message}`];
+  };
+
+// ---------------------------------------------------------------- unresponsive brokers
+//
+// Brokers are probed directly: the cluster is slow to notice, and never does without a controller.
+
+const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse };
+const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
+const STUCK = "it is paused or cut off, or waits for a disk that hangs";
+
+type SilentBroker = { readonly nodeId: number; readonly why: string };
+
+export async function silentBrokers(
+  { cluster, timeoutMs }: AdminRequests,
+  brokers: readonly DescribedBroker[],
+): Promise<readonly SilentBroker[]> {
+  const options = { timeoutMs: Math.min(timeoutMs, RESPONSE_TIMEOUT_MS) };
+  const asked = brokers.map(async ({ nodeId }) => {
+    return await new Promise<SilentBroker | null>((resolve) => {
+      // The timeout of a request doesn't cover the handshake of a new connection.
+      const timer = setTimeout(() => finish(STUCK), options.timeoutMs);
+      const finish = (why: string | null): void => {
+        clearTimeout(timer);
+        resolve(why === null ? null : { nodeId, why });
+      };
+      cluster.callBroker(
+        nodeId,
+        versionsApi,
+        body,
+        (outcome) =>
+          finish(outcome.ok ? null : outcome.fault === "timeout" ? STUCK : outcome.detail),
+        options,
+      );
+    });
+  });
+  return (await Promise.all(asked)).filter((each) => each !== null);
+}
+
+// ---------------------------------------------------------------- disks
+
+/** Default maximum size of a batch. */
+const BATCH_BYTES = 1024 * 1024;
+
+export async function diskProblems(
+  requests: AdminRequests,
+  brokers: readonly number[],
+): Promise<readonly string[]> {
+  const directories = await describeLogDirs(requests, { brokers, topics: [] });
+  // Gofka cordons a blocked directory automatically. In Apache Kafka, cordoning is deliberate.
+  const isGofka =
+    directories.some(({ isCordoned }) => isCordoned) &&
+    (await describeFeatures(requests)).some(({ feature }) => feature === GOFKA_VERSION);
+  return directories.flatMap((directory) => problemOf(directory, isGofka) ?? []);
+}
+
+function problemOf(directory: LogDirectory, isGofka: boolean): string | undefined {
+  const { nodeId, path, error, usableBytes, totalBytes, isCordoned } = directory;
+  if (error !== null && path === "") {
+    // Other errors, such as a missing permission, don't indicate a disk problem.
+    const isStuck = error.code === "timeout" || error.code === "KAFKA_STORAGE_ERROR";
+    return isStuck ? `broker ${nodeId} does not report its disks: one may hang` : undefined;
+  }
+  const name = `the data directory ${path} of broker ${nodeId}`;
+  if (error !== null) return `${name} is offline; repair or replace its disk and restart the node`;
+  if (usableBytes !== null && usableBytes < reserveBytesOf(totalBytes ?? 0) + BATCH_BYTES) {
+    return `${name} is full; gofka log-dirs --broker ${nodeId} shows what takes the room`;
+  }
+  return isCordoned && isGofka
+    ? `${name} takes no records: its disk hangs, or was full and has too little room yet`
+    : undefined;
+}
+
+// ---------------------------------------------------------------- topics with too few replicas
+
+type ShortTopic = {
+  readonly name: string;
+  readonly has: number;
+  readonly wanted: number;
+  /** The topic is replicated, but rejects `acks=all` writes when any one replica is down. */
+  readonly isFragile: boolean;
+};
+
+/**
+ * Finds topics with fewer replicas than `default.replication.factor` or `min.insync.replicas` call
+ * for. Unreadable settings default to 1. Internal topics are skipped: they have their own settings.
+ */
+export async function shortTopics(
+  requests: AdminRequests,
+  all: readonly DescribedTopic[],
+  brokerId: number | undefined,
+): Promise<readonly ShortTopic[]> {
+  const topics = all.filter(({ isInternal }) => !isInternal);
+  if (topics.length === 0 || brokerId === undefined) return [];
+  const described = await describeConfigs(requests, [
+    { type: "broker", name: String(brokerId), keys: ["default.replication.factor"] },
+    ...topics.map(({ name }) => ({ type: "topic", name, keys: ["min.insync.replicas"] }) as const),
+  ]);
+  const values = new Map(
+    described.map(({ type, name, configs }) => [`${type} ${name}`, configs[0]]),
+  );
+  const defaultFactor = Number(values.get(`broker ${brokerId}`)?.value ?? 1);
+  return topics.flatMap(({ name, partitions }) => {
+    const setting = values.get(`topic ${name}`);
+    const minInSync = Number(setting?.value ?? 1);
+    const wanted = wantedReplicas({
+      defaultFactor,
+      minInSync,
+      isMinInSyncOwn: setting?.source === "topic",
+    });
+    const has = partitions.reduce(
+      (least, { replicas }) => Math.min(least, replicas.length),
+      wanted,
+    );
+    return has < wanted ? [{ name, has, wanted, isFragile: has > 1 && has <= minInSync }] : [];
+  });
+}
+
+/**
+ * A fragile topic is a problem if there are brokers for more replicas. The rest are warnings:
+ * people choose a single replica on purpose, and `cluster wait --healthy` must still succeed for
+ * them.
+ */
+function aboutShortTopics(topics: readonly ShortTopic[], brokers: number) {
+  const sentence = (some: readonly ShortTopic[], advice: (first: ShortTopic) => string) => {
+    if (some[0] === undefined) return [];
+    const names = some.map(({ name, has, wanted }) => `${name} (${has} of ${wanted})`);
+    return [
+      `${counted(some.length, "topic")} with fewer replicas than default.replication.factor or min.insync.replicas: ${namesInLine(names, 5)}; ${advice(some[0])}`,
+    ];
+  };
+  const growable = topics.filter(({ has }) => has < brokers);
+  const grow = ({ name, wanted }: ShortTopic): string =>
+    `run gofka partitions reassign ${name} --replicas ${Math.min(wanted, brokers)}, or accept it with gofka topics alter ${name} --set min.insync.replicas=1`;
+  return {
+    problems: sentence(
+      growable.filter(({ isFragile }) => isFragile),
+      grow,
+    ),
+    warnings: [
+      ...sentence(
+        growable.filter(({ isFragile }) => !isFragile),
+        grow,
+      ),
+      ...sentence(
+        topics.filter(({ has }) => has >= brokers),
+        () => `the cluster has only ${counted(brokers, "broker")}`,
+      ),
+    ],
+  };
+}
