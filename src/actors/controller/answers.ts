@@ -1,6 +1,7 @@
-// How a request comes to its answer. Where this controller leads, it is planned against everything that
-// is proposed, its records are proposed, and it is answered when they are committed and every worker has
-// applied them. Where another leads, it goes there, and is answered here when this node has followed.
+// Takes a request to the controller from arrival to reply. The active controller plans it against
+// all proposed changes, proposes its records, and replies once they're committed and every worker
+// has applied them. Any other controller forwards the request, and replies once this node has
+// caught up with the result.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
@@ -20,11 +21,13 @@ import { whyOf } from "./reasons.ts";
 import { Waiters } from "./waiters.ts";
 
 const EXPIRE_EVERY_MS = 1000;
-/** Answers waiting for an offset; more are told to try again. */
+/** Maximum number of pending replies. Further requests are rejected with a retriable error. */
 const WAITERS_MAX = 10_000;
 
 const notController = refusal(ErrorCode.NOT_CONTROLLER, null);
-/** With words: whoever may ask again is to know that it may have been done (`askController`). */
+/**
+ * The message warns a caller that retries (`askController`) that the request may have succeeded.
+ */
 const lost = refusal(ErrorCode.NOT_CONTROLLER, lostOverRequest);
 const mayBeDone = refusal(
   ErrorCode.NOT_CONTROLLER,
@@ -33,12 +36,12 @@ const mayBeDone = refusal(
 const tooLate = refusal(ErrorCode.REQUEST_TIMED_OUT, null);
 const tooBusy = refusal(
   ErrorCode.REQUEST_TIMED_OUT,
-  "Too many requests wait for the controller; try again later.",
+  "Too many requests are waiting for the controller. Try again later.",
 );
 
 const failures = { nobodyLeads: notController, lost, timeout: tooLate } as const;
 
-/** One request for a planned operation, and whom it is to be answered to. */
+/** A request for a planned operation, and where to send the reply. */
 type Request = {
   readonly name: OperationName;
   readonly operation: Planned<unknown, unknown>;
@@ -46,7 +49,7 @@ type Request = {
   readonly to: ReplyTo<unknown>;
 };
 
-/** How an answer is told, whichever it is. */
+/** A reply that has been planned but not sent yet. */
 type Ending = {
   readonly answer: () => void;
   readonly refuse: (why: Refusal) => void;
@@ -63,10 +66,10 @@ type AnswerContext = {
   readonly monotonicMs: () => number;
   readonly contextOf: (image: MetadataImage) => PlanContext;
   readonly brokers: Registrar;
-  /** The last offset that is committed, and that which every worker has applied. */
+  /** The last committed offset, and the last offset that every worker has applied. */
   readonly committed: () => number;
   readonly applied: () => number;
-  /** The last offset at which topics or their partitions came, went or became more. */
+  /** The last offset at which topics or partitions were created or deleted. */
   readonly topicsChangedAt: () => number;
 };
 
@@ -74,13 +77,13 @@ export class Answers {
   readonly #out: AnswersOutbox;
   readonly #context: AnswerContext;
   readonly #mutationQuotas: MutationQuotas;
-  /** Wait for the commit alone, or for every worker too. */
+  /** Replies that wait for the commit only, and replies that also wait for every worker. */
   readonly #forCommit = new Waiters();
   readonly #forWorkers = new Waiters();
-  /** Answers that change nothing and wait to hear that this node still leads. */
+  /** Replies that change nothing and wait for confirmation that this node still leads. */
   readonly #toConfirm = new Map<number, Ending>();
   #nextConfirm = 1;
-  /** Wait for a proposal to be answered; in order. */
+  /** Replies that wait for the outcome of a proposal, in order. */
   #uncommitted: (Ending & { readonly proposal: number; readonly deadlineMs: number })[] = [];
   #isExpiring = false;
 
@@ -103,7 +106,10 @@ export class Answers {
     else this.#plan(request, image);
   }
 
-  /** The client's timeout, if that is longer than the node's. Another node may have sent anything. */
+  /**
+   * The longer of the client's timeout and the node's. `args` may come from another node, so it's
+   * validated.
+   */
   #timeoutOf(args: unknown): number {
     const { clientTimeoutMs } = args as { readonly clientTimeoutMs?: unknown };
     const asked = Number.isSafeInteger(clientTimeoutMs) ? (clientTimeoutMs as number) : 0;
@@ -119,8 +125,8 @@ export class Answers {
   }
 
   /**
-   * An answer with nothing to commit waits as well: it may rest on a change that was proposed before and
-   * is not committed yet.
+   * Even a reply with nothing to commit has to wait, because it may depend on an earlier change
+   * that isn't committed yet.
    */
   #plan(request: Request, image: MetadataImage): void {
     const { operation, args, to } = request;
@@ -140,7 +146,7 @@ export class Answers {
       waiters: this.#waitersFor(operation),
       timeoutMs: this.#timeoutOf(args),
     };
-    // What changes nothing could be told by a leader that is none any more (Raft 6.4).
+    // Confirm leadership before answering a read: a deposed leader could answer it too (Raft 6.4).
     const { validateOnly = false } = args as { readonly validateOnly?: boolean };
     if (validateOnly || records.length === 0) return this.#confirm(ending);
     const why = whyOf(request.name, args);
@@ -150,7 +156,7 @@ export class Answers {
     this.#answerAfterProposals(ending);
   }
 
-  /** When all that has been proposed so far is committed, wherever it comes to stand. */
+  /** Replies once everything proposed so far is committed. */
   #answerAfterProposals(ending: Ending): void {
     const { proposer, committed, monotonicMs } = this.#context;
     const { proposed, answered } = proposer;
@@ -163,7 +169,9 @@ export class Answers {
     this.#expireLater();
   }
 
-  /** The next proposal has been answered: it is committed up to there, or given up. */
+  /**
+   * Handles the outcome of the oldest proposal: committed up to `lastOffset`, or abandoned (null).
+   */
   proposed(lastOffset: number | null): void {
     const { answered } = this.#context.proposer;
     const due = this.#uncommitted.filter(({ proposal }) => proposal <= answered);
@@ -174,7 +182,7 @@ export class Answers {
     }
   }
 
-  /** Answered by the Raft node where this controller leads. */
+  /** Passes the request to the leader's Raft node. */
   #relay(
     name: OperationName,
     operation: Relayed<unknown, unknown>,
@@ -245,7 +253,7 @@ export class Answers {
     this.answerDue();
   }
 
-  /** This node leads no more: nobody knows what becomes of what is not committed. */
+  /** Fails the replies that wait for uncommitted changes, whose outcome is now unknown. */
   lostLeadership(committed: number): void {
     for (const { refuse } of this.#uncommitted.splice(0)) refuse(lost);
     this.#forCommit.failBeyond(committed, ErrorCode.NOT_CONTROLLER);

@@ -1,5 +1,5 @@
-// Whether a client's request is sent again after an answer of the controller: while nobody leads, and after
-// the leader was lost where the operation's declaration says so.
+// Whether to retry a client's request after this reply. Requests are retried while there's no
+// leader, and after losing the leader if the operation declares that safe.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Answer, AnswerPart, Coded } from "./operation.ts";
@@ -13,13 +13,13 @@ export function isToBeAskedAgain(name: OperationName, reply: unknown): boolean {
   const { ifLost } = operation;
   return hasPart(reply as Answer, ({ errorCode, errorMessage }) => {
     if (errorCode !== ErrorCode.NOT_CONTROLLER) return false;
-    // Without words nobody has begun with it.
+    // No message means that no controller has started on the request.
     if (ifLost === "askAgain" || errorMessage === null) return true;
     return ifLost === "askAgainUnlessTopicsChanged" && errorMessage === lostOverRequest;
   });
 }
 
-/** Whether it may have been carried out, and must not be a second time. */
+/** Whether the request may have succeeded and must not be applied twice. */
 export function mayBeDoneAlready(name: OperationName, reply: unknown): boolean {
   const operation = operationOf(name);
   if (operation.by !== "plan" || operation.ifLost !== "askAgainUnlessTopicsChanged") return false;

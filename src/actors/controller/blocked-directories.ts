@@ -1,8 +1,9 @@
-// Data directories that take no records for now: their disk is full or hangs. Each broker reports its own with its
-// heartbeat, and every controller remembers them, in case it leads next. They are not in the metadata log: a broker that
-// restarts or gets room again says so within a heartbeat.
+// Each broker reports its blocked directories in its heartbeat, and every controller remembers them
+// in case it leads next. They aren't in the metadata log, because a broker that restarts or
+// recovers reports that within one heartbeat.
 //
-// While a directory is blocked, in-sync replicas elsewhere lead its partitions (partition-change.ts).
+// While a directory is blocked, in-sync replicas elsewhere lead its partitions
+// (partition-change.ts).
 
 import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
@@ -11,10 +12,10 @@ import { isBlocked, PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
 
 export class BlockedDirectories {
-  /** Ids of directories, by broker. */
+  /** Directory ids by broker id. */
   readonly #ids = new Map<number, ReadonlySet<string>>();
 
-  /** What the broker's latest heartbeat says. True if something has changed. */
+  /** Records the broker's latest heartbeat. Returns true if anything changed. */
   heard(brokerId: number, directoryIds: readonly string[]): boolean {
     const before = this.#ids.get(brokerId);
     const isSame =
@@ -35,7 +36,10 @@ export class BlockedDirectories {
   }
 }
 
-/** Moves leaders away from blocked directories, and takes replicas there out of the in-sync sets, where others can do without them. */
+/**
+ * Moves leadership away from blocked directories and removes their replicas from the ISR, if the
+ * remaining replicas are enough.
+ */
 export function withoutBlocked(context: PlanContext): readonly MetadataRecord[] {
   const { image } = context;
   const planner = new PartitionPlanner(context);

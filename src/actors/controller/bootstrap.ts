@@ -1,5 +1,10 @@
-// What a controller does first when it has come to lead: the features of a new cluster, this node's
-// registration, and topics found on disk that the metadata log does not know.
+// The first proposals of a newly elected controller: this node's registration and, in a new
+// cluster, the initial features and whatever was found on disk (topics, and Kafka's configs, ACLs,
+// users, quotas and tokens).
+//
+// Only a new cluster imports from disk. Later, a directory that belongs to no topic is left over
+// from a deletion and must not bring the topic back. The features are committed last, so an
+// interrupted import is resumed.
 
 import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
 import { ScramCode } from "../../metadata/scram-book.ts";
@@ -31,7 +36,7 @@ import type { Start } from "./whole-replicas.ts";
 
 const protocolCodes = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
 
-/** Until its features are committed a cluster is new. */
+/** A cluster is new until its features are committed. */
 export function isNewCluster(image: MetadataImage): boolean {
   return !image.features().has("metadata.version");
 }
@@ -39,7 +44,7 @@ export function isNewCluster(image: MetadataImage): boolean {
 const groupVersion = { name: "group.version", featureLevel: 1 };
 
 /**
- * Features of a new cluster. metadata.version is that of the cluster before it, where that is known here.
+ * The features of a new cluster. An imported cluster keeps its metadata.version if we support it.
  */
 export function featureRecords(
   found: FoundCluster | null,
@@ -66,8 +71,8 @@ export function featureRecords(
 }
 
 /**
- * This node as a broker. One among others is fenced until it has followed the metadata; a lone node is
- * told of to nobody before.
+ * This node's broker registration. In a cluster, the broker starts fenced until it has caught up
+ * with the metadata. A single node needs no fencing, because no client sees it before then.
  */
 export function brokerOf(
   { nodeId, directories, config }: ControllerSettings,
@@ -103,7 +108,7 @@ export function brokerOf(
   };
 }
 
-/** How this node has found its data directories; one that can't be read isn't told of. */
+/** The state of this node's data directories at startup. Unreadable directories are left out. */
 export function startOf({ cleanStart, hasAllWritten, directories }: ControllerSettings): Start {
   return {
     cleanStart,
@@ -119,8 +124,8 @@ export function startOf({ cleanStart, hasAllWritten, directories }: ControllerSe
 }
 
 /**
- * Producers of the logs that were found are remembered there by ids, and a new producer that was given
- * one of these would be taken for the old one, its first records for repetitions, and dropped.
+ * Skips the producer ids that imported logs may contain. A new producer with one of those ids would
+ * be mistaken for the old one, and its first records would be dropped as duplicates.
  */
 export function producerIds(
   context: PlanContext,
@@ -138,12 +143,15 @@ export function producerIds(
   return [{ kind: "ProducerIdsRecord", value }];
 }
 
-/** Far above what a cluster has ever given out, far below 2^53, and another place each time. */
+/** A random id that is far above any that a cluster has assigned, and far below 2^53. */
 function beyondAll({ chance }: PlanContext): number {
   return 2 ** 40 + chance() * 1_024;
 }
 
-/** Only a cluster that begins at the level for it may have them. */
+/**
+ * ACLs, SCRAM users, quotas and tokens are imported only if the cluster starts at a level that
+ * supports them.
+ */
 export function aclRecords(
   { config }: PlanContext,
   cluster: FoundCluster | null,
@@ -152,7 +160,6 @@ export function aclRecords(
   return (cluster?.acls ?? []).map((value) => ({ kind: "AccessControlEntryRecord", value }));
 }
 
-/** Likewise. */
 export function scramRecords(
   { config }: PlanContext,
   cluster: FoundCluster | null,
@@ -161,7 +168,6 @@ export function scramRecords(
   return (cluster?.scramUsers ?? []).map((value) => ({ kind: "UserScramCredentialRecord", value }));
 }
 
-/** Likewise. */
 export function quotaRecords(
   { config }: PlanContext,
   cluster: FoundCluster | null,
@@ -170,7 +176,7 @@ export function quotaRecords(
   return (cluster?.quotas ?? []).map((value) => ({ kind: "ClientQuotaRecord", value }));
 }
 
-/** Likewise. They are good where this node has Kafka's `delegation.token.secret.key`. */
+/** Imported tokens are valid only if this node has Kafka's `delegation.token.secret.key`. */
 export function tokenRecords(
   { config }: PlanContext,
   cluster: FoundCluster | null,
@@ -179,7 +185,10 @@ export function tokenRecords(
   return (cluster?.tokens ?? []).map((value) => ({ kind: "DelegationTokenRecord", value }));
 }
 
-/** Of the settings, where there are no others: somebody has to be able to log in. */
+/**
+ * Creates the users of `gofka.initial.users` if there are no others, so that a first login is
+ * possible.
+ */
 export function initialUsers({ config, image }: PlanContext): readonly MetadataRecord[] {
   const isTooEarly = isNewCluster(image)
     ? latestGofkaVersionOf(config) < levelFor("scramUsers")
@@ -209,19 +218,23 @@ function configRecords(
   }));
 }
 
-/** How long what was found is to be kept nobody tells, so all of it is, until somebody says so. */
+/**
+ * For imported topics with unknown configs: keep all records until an administrator sets a
+ * retention.
+ */
 const keepAll: ConfigValues = { "retention.ms": "-1", "retention.bytes": "-1" };
 
 export type Import = {
   readonly topic: FoundTopic;
   readonly records: readonly MetadataRecord[];
-  /** What it was configured to and cannot be here. */
+  /** Names of the topic's configs that aren't valid here. */
   readonly refusedConfigs: readonly string[];
 };
 
 /**
- * Topics that lie on disk and that nobody knows. Each keeps its id, and gets a leader epoch after all
- * that its logs hold. A topic whose id is another's is left alone: its files are older than the log.
+ * Plans the import of topics that are on disk but not in the metadata. Each keeps its id and gets a
+ * leader epoch above any in its logs. A topic whose id is already taken is skipped, because its
+ * files predate the metadata log.
  */
 export function imports(context: PlanContext, found: readonly FoundTopic[]): readonly Import[] {
   const { image } = context;
@@ -257,8 +270,8 @@ export type ConfigImport = {
 };
 
 /**
- * Dynamic configs of the broker and of all brokers. Those that each broker has for itself say where
- * and how that Kafka was reached, and are this node's own affair.
+ * Imports Kafka's dynamic broker configs, both this broker's and the cluster defaults. Keys with
+ * per-broker scope are skipped: they describe how to reach that Kafka, not this node.
  */
 export function brokerConfigs(
   { config, nodeId }: PlanContext,
@@ -292,7 +305,7 @@ export function brokerConfigs(
   };
 }
 
-/** Each config is looked at alone. */
+/** Splits configs into accepted and refused, checking each one separately. */
 function partition(
   configs: ConfigValues,
   isWanted: (one: ConfigValues) => boolean,

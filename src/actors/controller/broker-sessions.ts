@@ -1,29 +1,33 @@
-// Which brokers are heard of (`BrokerHeartbeatManager`). Time is the leader's own, and begins anew with
-// each leader: nobody is fenced for what a former leader may have heard.
+// How the active controller detects that a broker is gone: its heartbeats stop (Kafka's
+// `BrokerHeartbeatManager`), or its stream closes and doesn't reopen. Sessions use the leader's own
+// clock and restart with each leader, so a broker isn't fenced because its heartbeats went to the
+// previous one.
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 
-/** What a broker says of itself again and again. */
 export type Heartbeat = {
   readonly brokerId: number;
   readonly incarnationId: string;
-  /** Its workers have followed the metadata up to its own registration: it can serve. */
+  /** True once the broker's workers have applied its own registration, so it can serve clients. */
   readonly isReady: boolean;
-  /** Ids of its data directories whose disks are full or hang (own-directories.ts). */
+  /** Ids of its data directories whose disks are full or hanging (directory-health.ts). */
   readonly blocked: readonly string[];
 };
 
 export class BrokerSessions {
   readonly #timeoutMs: number;
   readonly #heardMs = new Map<number, number>();
-  /** Those that were heard over the stream that there is to their node. */
+  /** Brokers that have sent a heartbeat or registration over their current stream. */
   readonly #present = new Set<number>();
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** A new leader: everyone there is has just been heard of. */
+  /**
+   * Starts a fresh session for every registered broker. Called when this controller becomes the
+   * leader.
+   */
   begin(image: MetadataImage, nowMs: number): void {
     this.#heardMs.clear();
     this.#present.clear();
@@ -35,12 +39,15 @@ export class BrokerSessions {
     this.#present.add(brokerId);
   }
 
-  /** A stream has come or gone: another process may speak for the node from now on. */
+  /**
+   * Called when a stream opens or closes. A different process may be behind the node id from now
+   * on.
+   */
   streamChanged(brokerId: number): void {
     this.#present.delete(brokerId);
   }
 
-  /** Whether the broker is registered by another run of it, which is there (DUPLICATE_BROKER_REGISTRATION). */
+  /** Whether another live incarnation holds this broker id (DUPLICATE_BROKER_REGISTRATION). */
   isTaken(
     image: MetadataImage,
     { brokerId, incarnationId }: BrokerRegistration,
@@ -52,7 +59,10 @@ export class BrokerSessions {
     return nowMs - (this.#heardMs.get(brokerId) ?? -Infinity) <= this.#timeoutMs;
   }
 
-  /** The broker, where it is to be unfenced now that it can serve. Nothing is believed of another run of it. */
+  /**
+   * Renews the session, and returns the broker if it should be unfenced now. Ignores other
+   * incarnations.
+   */
   heard(
     image: MetadataImage,
     { brokerId, incarnationId, isReady }: Omit<Heartbeat, "blocked">,
@@ -65,12 +75,12 @@ export class BrokerSessions {
     return fenced && isReady && !inControlledShutdown ? broker : undefined;
   }
 
-  /** Since each broker was last heard of. */
+  /** Time since each broker's last heartbeat. */
   silentMs(nowMs: number): ReadonlyMap<number, number> {
     return new Map([...this.#heardMs].map(([brokerId, heardMs]) => [brokerId, nowMs - heardMs]));
   }
 
-  /** Those who were silent for too long; `self` is heard whenever this runs. */
+  /** Unfenced brokers whose sessions have expired. Renews the session of `self`. */
   overdue(image: MetadataImage, self: number, nowMs: number): readonly BrokerRegistration[] {
     return [...image.brokers().values()].filter(({ brokerId, fenced }) => {
       const heardMs = this.#heardMs.get(brokerId);

@@ -1,9 +1,9 @@
-// What becomes of brokers, as records: registered, fenced, unfenced, gone (KIP-631, 841, 966,
-// `ReplicationControlManager.handleBrokerFenced` and its kin). Partitions that a broker led have another
-// leader in the same batch, where there is one.
+// Builds the records that register, fence and unfence brokers (KIP-631, 841, 966;
+// `ReplicationControlManager.handleBrokerFenced` and related methods). The broker's partitions get
+// new leaders in the same batch, if any are available.
 //
-// The record about the broker itself comes last. Of what needs more than one batch the end may be lost with the
-// controller: then the broker is still as it was, and whoever leads next begins again.
+// The record about the broker itself comes last. If a change spans several batches and the
+// controller fails in between, the broker's state is unchanged and the next leader starts over.
 
 import type {
   BrokerRegistration,
@@ -21,10 +21,13 @@ import type { Start } from "./whole-replicas.ts";
 import { olderReplicas, wholeReplicas } from "./whole-replicas.ts";
 
 /**
- * A broker's epoch is the offset of this very record, so that a later registration has a later one. Replicas that may
- * lack the end of their log leave the in-sync and the eligible sets until they have caught up; those of a broker that
- * was killed, on a system that still runs, stay eligible (ADR 0021). Where it is the only broker there ever was, other
- * records may get the offsets that are gone: a new leader epoch tells clients so (KIP-320).
+ * Registers a broker. Its epoch is the offset of the registration record, so later registrations
+ * have higher epochs.
+ *
+ * Replicas that may have lost the end of their log leave the ISR and the ELR until they catch up.
+ * If only the process was killed and the OS kept running, they stay eligible (ADR 0021). On a
+ * single node, lost offsets may be reused for other records, so a new leader epoch lets clients
+ * detect that (KIP-320).
  */
 export function registrationRecords(
   context: PlanContext,
@@ -53,8 +56,8 @@ export function registrationRecords(
 }
 
 /**
- * The directory in which an only replica starts empty, if its node has lost all disks. With one disk of several missing it
- * stays offline: that disk may just not be mounted.
+ * Picks the directory in which a sole replica restarts empty after its node lost all disks. If only
+ * some disks are missing, the replica stays offline, because its disk may just be unmounted.
  */
 function onNewMachine(
   { replicas, directories, partitionId }: PartitionRegistration,
@@ -69,7 +72,7 @@ function onNewMachine(
     : undefined;
 }
 
-/** Nobody is to come to it any more. */
+/** Fences a broker and moves leadership away from it. */
 export function fencing(
   context: PlanContext,
   broker: BrokerRegistration,
@@ -90,7 +93,7 @@ export function withoutBroker(
   return partitionChanges(context, turn, (partition) => leaving(partition, broker.brokerId, true));
 }
 
-/** Partitions without a leader may have been waiting for it. */
+/** Unfences a broker and holds elections for its leaderless partitions. */
 export function unfencing(
   context: PlanContext,
   broker: BrokerRegistration,
@@ -103,8 +106,8 @@ export function unfencing(
 }
 
 /**
- * What is left of its data directories (KIP-858). The last one to fail ends the node. The only replica of a
- * partition keeps its place: nobody could take it.
+ * Removes a failed data directory from the registration (KIP-858). If the last directory fails, the
+ * node stops instead. A sole replica is left as it is, because no other can take over.
  */
 export function directoryFailure(
   context: PlanContext,
@@ -154,7 +157,10 @@ function leaving(
   return { isr: isr.filter((id) => id !== brokerId), ...(!isClean && { unclean: brokerId }) };
 }
 
-/** One pass over all partitions: a broker comes or goes rarely, and an index would cost every worker memory. */
+/**
+ * Scans all partitions. Brokers rarely join or leave, and an index would cost memory on every
+ * worker.
+ */
 function partitionChanges(
   context: PlanContext,
   turn: Turn,
@@ -172,7 +178,10 @@ function partitionChanges(
   return records;
 }
 
-/** What speaks for this broker is not the broker that is registered (`checkBrokerEpoch`). */
+/**
+ * Returns STALE_BROKER_EPOCH unless the epoch matches the current registration
+ * (`checkBrokerEpoch`).
+ */
 export function brokerEpochError(
   image: MetadataImage,
   brokerId: number,

@@ -1,4 +1,4 @@
-// The image of what is committed, and when it is worth a snapshot.
+// The image of the committed metadata. Also decides when to take a snapshot of it.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf } from "../../metadata/features.ts";
@@ -25,15 +25,18 @@ export class CommittedImage {
   readonly #out: ImageOutbox;
   readonly #snapshotBytes: number;
   readonly #snapshotIntervalMs: number;
-  /** The latest level that this node knows. */
+  /** The highest `gofka.version` that this node supports. */
   readonly #gofkaVersion: number;
   /** Bytes of records committed since the last snapshot. */
   #bytes = 0;
   #image = new MetadataImage();
-  /** Of a whole image it is not known, and so as late as can be. */
+  /**
+   * Last offset at which topics changed. A snapshot doesn't record it, so it's then the snapshot's
+   * offset.
+   */
   topicsChangedAt = -1;
   readonly elections = new Elections();
-  /** Whole images that took the place of this one. */
+  /** Number of snapshots that have replaced the image. */
   snapshots = 0;
 
   constructor(config: BrokerSettings, out: ImageOutbox) {
@@ -80,14 +83,15 @@ export class CommittedImage {
 
   #takeSnapshot(): void {
     this.#bytes = 0;
-    // A later release may have written what is not in this image. The node is about to stop (`OtherNodes.moved`).
+    // A newer release may have written records that this image lacks. The node is about to stop
+    // (`BrokerLifecycle.metadataChanged`).
     if (levelOf(this.#image, GOFKA_VERSION) > this.#gofkaVersion) return;
     const { records, lastOffset } = this.#image.snapshot();
     const encoded = records.map((record) => encodeMetadataRecord(record));
     this.#out.tell(raftNodeRef(), "snapshotTaken", { offset: lastOffset, records: encoded });
   }
 
-  /** `offsets` is given those of the records. */
+  /** Appends the offset of each returned record to `offsets`. */
   #decode(entries: readonly CommittedEntry[], offsets: number[] = []): readonly MetadataRecord[] {
     const records: MetadataRecord[] = [];
     for (const { offset, record } of entries) {

@@ -1,5 +1,5 @@
-// Tells once of each dynamic config in the metadata log that this node cannot use, with what holds in its
-// place, and of each that has no effect here.
+// Logs a one-time warning for each dynamic config that has no effect on this node, or that is
+// invalid here. The latter also names the value that applies instead.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { parseConfigValue } from "../../config/config-value.ts";
@@ -16,7 +16,7 @@ import type { ControllerSelf } from "./events.ts";
 
 type Logger = Pick<Outbox<ControllerSelf>, "log">;
 
-/** Each value is told of once; beyond so many nobody reads them any more. */
+/** Maximum number of distinct warnings. */
 const TOLD_MAX = 1000;
 
 type Unusable = {
@@ -40,7 +40,7 @@ export class ConfigWarnings {
     this.#nodeName = String(nodeId);
   }
 
-  /** `records`: what has come to the image; undefined: all that it holds. */
+  /** Checks the configs that `records` change, or the whole image if `records` is undefined. */
   look(image: MetadataImage, records: readonly MetadataRecord[] | undefined): void {
     const changed = this.#hasLooked ? records : undefined;
     this.#hasLooked = true;

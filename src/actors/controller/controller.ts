@@ -1,8 +1,8 @@
-// The controller: the state machine on the metadata log. It turns requests into records, has the Raft
-// node commit them, and answers when every worker of the node has applied what was committed.
+// The controller is the state machine on the metadata log. It turns requests into records, has the
+// Raft node commit them, and replies once every worker of the node has applied them.
 //
-//   request -> plan (against the image with all that is proposed) -> propose -> committed
-//           -> delta to every worker's broker -> workerApplied from all -> answer
+//   request -> plan (against the image with all proposals) -> propose -> committed
+//           -> delta to every worker's broker -> workerApplied from all -> reply
 
 import { randomUuid } from "../../../protocol/src/base/uuid.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -57,10 +57,10 @@ type Answer<K extends keyof ControllerProtocol> = ReplyTo<ReplyOf<ControllerProt
 
 const DIRECTORIES_EVERY_MS = 250;
 
-/** Of a cluster that is not new. */
+/** An existing cluster imports nothing. */
 const nothing: Stock = { topics: [], cluster: null };
 
-/** Operations are carried out alike, whatever they are called. */
+/** Operations have no handlers of their own: they all go through `execute`. */
 type OwnHandlers = Handlers<Omit<ControllerSelf, OperationName>>;
 
 export class Controller implements OwnHandlers {
@@ -81,11 +81,11 @@ export class Controller implements OwnHandlers {
   readonly #failures: FailedDirectories;
   readonly #blocked = new BlockedDirectories();
   readonly #ownDirectories: OwnDirectories;
-  /** Tells this run of the node from those before. */
+  /** Distinguishes this run of the node from earlier ones. */
   readonly #incarnationId: string;
   #operations = 0;
   #isResigning = false;
-  /** The term in which this node leads once it has been told what there is to take over. */
+  /** The term that this node will lead once the data directories have been scanned. */
   #awaitsStock: number | undefined;
 
   constructor(settings: ControllerSettings, out: Outbox<ControllerSelf>, environment: Environment) {
@@ -181,7 +181,7 @@ export class Controller implements OwnHandlers {
     this.#out.reply(replyTo, yield* routine);
   }
 
-  /** One of those that operations/index.ts lists. */
+  /** Runs one of the operations listed in operations/index.ts. */
   carryOut(name: OperationName, args: unknown, to: ReplyTo<unknown>): void {
     this.#operations += 1;
     this.#answers.carryOut(name, args, to);
@@ -207,11 +207,11 @@ export class Controller implements OwnHandlers {
     return randomUuid((length) => this.#environment.bytes(length));
   }
 
-  // ------------------------------------------------------------ what the Raft node tells
+  // ------------------------------------------------------------ from the Raft node
 
   onBecameLeader({ term }: Args<"becameLeader">): void {
     if (!isNewCluster(this.#committed.image)) return this.#lead(term, nothing);
-    // Nothing is proposed before it is known what there is to take over.
+    // Don't propose anything before we know what there is to import.
     this.#awaitsStock = term;
     const { nodeId, config } = this.#settings;
     const isAlone = config.quorum.voters.length === 1;
@@ -256,7 +256,8 @@ export class Controller implements OwnHandlers {
     let delta: MetadataDelta | undefined;
     if (snapshot) this.#committed.replace(entries, lastOffset);
     else delta = this.#committed.advance(entries, lastOffset);
-    // Workers would take the other's registration for their own.
+    // Stop before publishing, or the workers would mistake the other process's registration for
+    // their own.
     if (this.#others.isReplaced) return this.#others.stopAsReplaced();
     if (delta === undefined) this.#publisher.replaced(this.#committed.image);
     else this.#publisher.moved(delta);
@@ -264,7 +265,7 @@ export class Controller implements OwnHandlers {
     this.#others.moved();
     this.#levels.moved();
     if (delta !== undefined && !this.#isAlone) this.#upkeep.moved(delta);
-    // One that follows has an image worth having when its own registration is in it.
+    // A follower publishes its image once that contains its own registration.
     const follows = !this.#isAlone && this.#proposer.image === undefined;
     if (follows && this.#others.isRegistered) this.#publisher.openAt(lastOffset);
     if (this.#publisher.isOpen) this.#warnings.look(this.#committed.image, delta?.records);
@@ -282,7 +283,7 @@ export class Controller implements OwnHandlers {
     this.#committed.onTimer();
   }
 
-  // ------------------------------------------------------------ what the workers tell
+  // ------------------------------------------------------------ from the workers
 
   onWorkerJoined({ workerIndex }: Args<"workerJoined">): void {
     this.#publisher.joined(workerIndex);
@@ -295,7 +296,9 @@ export class Controller implements OwnHandlers {
     this.#answers.answerDue();
   }
 
-  /** Others are to lead what was there, and no new partition is to be placed there. */
+  /**
+   * Reports the failure, so that leadership moves and no new partition is placed in the directory.
+   */
   onDirectoryFailed({ directoryId }: Args<"directoryFailed">): void {
     this.#failures.failed(directoryId);
   }
@@ -311,7 +314,7 @@ export class Controller implements OwnHandlers {
   }
 
   onDirectoriesDue(): void {
-    // If no worker reports any more, nothing else would notice.
+    // Without this timer, we wouldn't notice if all workers stopped reporting.
     this.#out.startTimer("directories", DIRECTORIES_EVERY_MS, "directoriesDue", {});
     const own = this.#ownDirectories;
     const wasBehind = own.isBehind;
@@ -324,7 +327,7 @@ export class Controller implements OwnHandlers {
     if (isBehind === wasBehind) return;
     if (isBehind) {
       const event =
-        "this node cannot store the latest metadata, check its disks: clients are sent to other nodes meanwhile";
+        "this node cannot store the latest metadata; check its disks. Until then, clients are sent to other nodes";
       this.#out.log("warn", event, {});
     }
     for (let index = 0; index < this.#out.workerCount; index++) {
@@ -332,7 +335,10 @@ export class Controller implements OwnHandlers {
     }
   }
 
-  /** Changes of topics are answered once this node's workers have applied them, so the whole cluster would wait for its disk. */
+  /**
+   * Gives up leadership. Topic changes are acknowledged only after this node's workers apply them,
+   * so the whole cluster would wait for its disk.
+   */
   *#resign(): Routine<void> {
     yield* ask(raftNodeRef(), "resign", {}, Infinity);
     this.#isResigning = false;
@@ -371,7 +377,7 @@ export class Controller implements OwnHandlers {
     this.#answers.expire();
   }
 
-  // ------------------------------------------------------------ the other nodes
+  // ------------------------------------------------------------ other nodes
 
   get #isAlone(): boolean {
     return this.#settings.config.quorum.listen === null;
@@ -413,7 +419,7 @@ export class Controller implements OwnHandlers {
     this.#others.streamMissed(nodeId);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ shutdown
 
   onLeave({ withinMs }: Args<"leave">, replyTo: Answer<"leave">): void {
     this.#others.leave(withinMs, replyTo);

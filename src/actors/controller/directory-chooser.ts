@@ -1,13 +1,13 @@
-// In which of its broker's data directories a new partition is to lie: the one with the fewest partitions, unless its
-// disk is full or hangs. (In Kafka the broker chooses, and reports it: KIP-858.)
+// A new replica goes to its broker's data directory with the fewest partitions, unless that disk is
+// full or hanging. (In Kafka, the broker chooses and reports the directory: KIP-858.)
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 
-/** Of one plan: what it has placed counts, though the image does not have it yet. */
+/** Lives for one plan, and also counts the replicas that the plan has placed so far. */
 export class DirectoryChooser {
   readonly #isBlocked: (brokerId: number, directoryId: string) => boolean;
-  /** How many partitions lie in a directory, by its id. */
+  /** Partition count by directory id. */
   #counts: Map<string, number> | undefined;
 
   constructor(isBlocked: (brokerId: number, directoryId: string) => boolean = () => false) {

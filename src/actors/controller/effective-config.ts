@@ -1,5 +1,4 @@
-// The broker's settings under the dynamic configs of an image. Worked out anew only when these have
-// changed.
+// The broker's settings with an image's dynamic configs applied. Recomputed only when those change.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { withDynamicConfigs } from "../../config/broker-config.ts";
@@ -22,7 +21,7 @@ export class EffectiveConfig {
   under(image: MetadataImage): BrokerSettings {
     const own = image.configsOf(ResourceType.BROKER, this.#nodeName);
     const all = image.configsOf(ResourceType.BROKER, "");
-    // The image puts a new object in place of one that changes.
+    // The image replaces the object on every change, so comparing references is enough.
     if (own !== this.#own || all !== this.#all) {
       this.#own = own;
       this.#all = all;

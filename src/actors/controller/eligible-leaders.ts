@@ -1,6 +1,6 @@
-// Who is eligible to lead beside those in sync has everything that was acknowledged by min.insync.replicas.
-// When that changes it may have less, and is forgotten in the same batch (Kafka's ClearElrRecord). A partition
-// that nobody leads acknowledges nothing: those that are eligible stay so.
+// An eligible replica has every record acknowledged under the current min.insync.replicas. That may
+// stop being true when the setting changes, so the ELR is cleared in the same batch (Kafka's
+// ClearElrRecord). A leaderless partition acknowledges nothing, so it keeps its ELR.
 
 import type { TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
@@ -8,7 +8,7 @@ import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadat
 import { PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
 
-/** `changes`: of configs. */
+/** Returns the ELR changes that the config records in `changes` require. */
 export function eligibleForgotten(
   context: PlanContext,
   changes: readonly MetadataRecord[],

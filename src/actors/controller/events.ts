@@ -1,4 +1,4 @@
-// What the controller hears besides its public messages: answers to its own questions and timers.
+// Internal messages: replies to the controller's own calls, and its timers.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -16,9 +16,9 @@ export type ControllerEvents = {
   stockTaken: Cast<{ outcome: Outcome<Outcome<Stock>>; context: { term: number } }>;
   registered: Cast<{ outcome: Outcome<{ errorCode: ErrorCode }>; context: Record<string, never> }>;
   votersTold: Cast<{ outcome: Outcome<QuorumDescription>; context: Record<string, never> }>;
-  /** What another node asked for has been done, or not. */
+  /** The outcome of a request that another node forwarded. */
   askedFor: Cast<{ outcome: Outcome<unknown>; context: { nodeId: number; id: number } }>;
-  /** This node leads no more, or never did. */
+  /** This node is no longer the leader, or never was. */
   resigned: Cast<{ outcome: Outcome<unknown>; context: Record<string, never> }>;
   leaveAnswered: Cast<{
     outcome: Outcome<{ errorCode: ErrorCode }>;
@@ -34,7 +34,7 @@ export type ControllerEvents = {
   }>;
   failuresDue: Cast<Record<string, never>>;
   directoriesDue: Cast<Record<string, never>>;
-  /** There was a stream to that node, and no other has come in its place. */
+  /** The stream to the node closed and hasn't reopened in time. */
   streamMissed: Cast<{ nodeId: number }>;
   balanceDue: Cast<Record<string, never>>;
   electionsDue: Cast<Record<string, never>>;

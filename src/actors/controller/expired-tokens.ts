@@ -1,4 +1,4 @@
-// Removes delegation tokens that have expired, now and then, while this controller leads.
+// Periodically removes expired delegation tokens while this controller is active.
 
 import type { MetadataImage } from "../../metadata/image.ts";
 import { endOf } from "../../metadata/token-book.ts";
@@ -24,7 +24,6 @@ export class ExpiredTokens {
 
   removeExpired(): void {
     const { image } = this.#proposer;
-    // Another leads.
     if (image === undefined) return;
     const { config, wallMs } = this.#contextOf(image);
     const { secretKey, expiryCheckIntervalMs } = config.tokens;

@@ -1,4 +1,4 @@
-// Data directories of this node that have failed: whoever leads is told of each until it knows.
+// Failed data directories are reported to the active controller until it acknowledges them.
 
 import type { BrokerRegistration } from "../../metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -10,7 +10,7 @@ const ASK_AGAIN_MS = 500;
 
 export class FailedDirectories {
   readonly #out: Pick<Outbox<ControllerSelf>, "ask" | "startTimer">;
-  /** This node's broker, as the metadata has it. */
+  /** This node's current registration. */
   readonly #broker: () => BrokerRegistration | undefined;
   readonly #untold = new Set<string>();
 

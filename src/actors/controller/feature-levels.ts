@@ -1,5 +1,6 @@
-// What may be done only where every node understands what is written for it (`gofka.version`, ADR 0018).
-// Whoever plans such a thing asks `requireLevel` first.
+// Feature gating by `gofka.version` (ADR 0018). Some records may be written only when every node
+// understands them, so their plans call `requireLevel` first. The active controller raises the
+// level once all nodes support it.
 
 import {
   GOFKA_VERSION,
@@ -12,7 +13,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
 
-/** The level that each needs, and its name in a refusal. */
+/** The level that each feature needs, and its name in error messages. */
 const guarded = {
   replicas: [2, "Partitions with several replicas"],
   acls: [2, "ACLs"],
@@ -26,7 +27,7 @@ export function levelFor(what: keyof typeof guarded): number {
   return guarded[what][0];
 }
 
-/** Undefined where it may be done. */
+/** Returns an error if the cluster's level is too low for the feature. */
 export function requireLevel(
   image: MetadataImage,
   what: keyof typeof guarded,
@@ -45,7 +46,7 @@ export function requireLevel(
   );
 }
 
-/** Brokers that do not support that level of gofka.version. */
+/** Ids of the brokers that don't support this level of gofka.version. */
 export function olderThan(image: MetadataImage, level: number): readonly number[] {
   return [...image.brokers().values()]
     .filter((broker) => rangeOf(broker, GOFKA_VERSION).max < level)

@@ -1,6 +1,8 @@
-// Requests that reached a node whose controller does not lead: they go to the one that does, over the
-// stream between the nodes, and their answers come back. An answer brings how far the metadata was when
-// it was given, so that whoever asked here finds here what was changed there.
+// Forwards requests to the active controller over the stream between the nodes, and carries
+// heartbeats. Each reply includes the leader's metadata offset, so this node can catch up first and
+// the client can read its own change here.
+//
+// Nodes of different releases exchange these messages. Don't change their format.
 
 import { firstQuestion } from "../../base/question-numbers.ts";
 import type { Environment, Outbox } from "../../runtime/actor.ts";
@@ -21,7 +23,7 @@ export type Forwarded = {
   readonly failed: (why: ForwardingFailure) => void;
 };
 
-/** `lost`: it was sent, and may have been carried out; `nobodyLeads`: surely not. */
+/** `lost`: the request was sent and may have succeeded. `noLeader`: it certainly had no effect. */
 export type ForwardingFailure = "nobodyLeads" | "lost" | "timeout";
 
 type Said =
@@ -36,10 +38,10 @@ type Said =
 export class Forwarding {
   readonly #out: Pick<Outbox<ControllerSelf>, "peer">;
   readonly #pending = new Map<number, Forwarded & { readonly to: number }>();
-  /** Nodes whose streams have ended: what is sent there goes nowhere. */
+  /** Nodes whose streams have closed. Messages to them would be dropped. */
   readonly #outOfReach = new Set<number>();
   #next: number;
-  /** Of another node; null while nobody leads, or this one. */
+  /** The active controller's node id. Null if there's no leader, or if this node leads. */
   leaderId: number | null = null;
 
   constructor(out: Pick<Outbox<ControllerSelf>, "peer">, environment: Pick<Environment, "uint32">) {
@@ -72,7 +74,7 @@ export class Forwarding {
     { incarnationId, isReady, blocked }: Omit<Heartbeat, "brokerId">,
     to: Iterable<number> = this.leaderId === null ? [] : [this.leaderId],
   ): void {
-    // Earlier releases know no more than the first three.
+    // Older releases know only the first three elements.
     const alive = ["alive", incarnationId, isReady, ...(blocked.length > 0 ? [blocked] : [])];
     for (const nodeId of to) this.#say(nodeId, alive);
   }
@@ -81,7 +83,7 @@ export class Forwarding {
     this.#out.peer({ do: "send", lane: "control", nodeId, channel: CHANNEL, message });
   }
 
-  /** Answers are dealt with here; what else makes sense is given back. */
+  /** Handles replies itself. Returns valid requests and heartbeats to the caller. */
   hear(from: number, message: unknown): Said | undefined {
     if (!Array.isArray(message)) return undefined;
     const [say, first, second, third] = message as unknown[];
@@ -94,7 +96,7 @@ export class Forwarding {
       if (isOperation(second) && mayBeAskedBy(from, second, third)) {
         return { say, id: first, name: second, args: third };
       }
-      // It need not wait until its time is over.
+      // Reject it now, so that the sender doesn't wait for its timeout.
       this.refuse(from, first);
       return undefined;
     }
@@ -112,13 +114,16 @@ export class Forwarding {
     this.#outOfReach.delete(nodeId);
   }
 
-  /** What was asked of the node and not answered never will be. */
+  /** Fails the requests that are pending at the node, which will never reply. */
   lost(nodeId: number): void {
     this.#outOfReach.add(nodeId);
     for (const [id, { to }] of this.#pending) if (to === nodeId) this.#fail(id, "lost");
   }
 
-  /** One that has been replaced may be frozen, and its stream open for long. */
+  /**
+   * Fails the requests pending at earlier leaders. A deposed leader may be frozen with its stream
+   * still open.
+   */
   ledBy(nodeId: number): void {
     for (const [id, { to }] of this.#pending) if (to !== nodeId) this.#fail(id, "lost");
   }

@@ -1,5 +1,5 @@
-// Raises `gofka.version` where this controller leads: as soon as every registered broker and every voter
-// supports the latest level (ADR 0018). Nothing lowers it again.
+// The active controller raises `gofka.version` as soon as every registered broker and every voter
+// supports the latest level. The level is never lowered.
 
 import { GOFKA_VERSION, levelOf } from "../../metadata/features.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
@@ -25,7 +25,10 @@ export class LevelRaiser {
     this.#latest = latest;
   }
 
-  /** The metadata has moved. Who votes is known to the Raft node alone. */
+  /**
+   * Checks whether the level can be raised. Only the Raft node knows the voters, so it's asked
+   * first.
+   */
   moved(): void {
     if (this.#isAsking || this.#raisable === undefined) return;
     this.#isAsking = true;
@@ -37,7 +40,7 @@ export class LevelRaiser {
     this.#isAsking = false;
     const image = this.#raisable;
     if (image === undefined || !outcome.ok) return;
-    // One that is registered supports the level, as all do that are.
+    // All registered brokers support the level, so each voter only has to be registered.
     const { voters } = outcome.value;
     if (!voters.every(({ nodeId }) => image.brokers().has(nodeId))) return;
     const value = { name: GOFKA_VERSION, featureLevel: this.#latest };
@@ -48,7 +51,7 @@ export class LevelRaiser {
     this.#proposer.propose([{ kind: "FeatureLevelRecord", value }]);
   }
 
-  /** The image, where this controller leads and no broker stands in the way. */
+  /** The proposed image, if this controller is active and all brokers support a higher level. */
   get #raisable(): MetadataImage | undefined {
     const { image } = this.#proposer;
     if (image === undefined || levelOf(image, GOFKA_VERSION) >= this.#latest) return undefined;

@@ -1,17 +1,17 @@
-// A stream to another node breaks when its process has ended or the connection was reset, and at no lost packet
-// and no pause of its threads. Two living nodes have another one at once. So where none comes, the process is
-// gone, and nobody waits for its session to end.
+// A stream to another node closes when the process exits or the connection is reset, but not on
+// packet loss or a paused thread. Two live nodes reconnect immediately. If they don't, the process
+// is gone, and there's no need to wait for its session to expire.
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./events.ts";
 
-/** Many times what two nodes on busy machines need for another stream. */
+/** Many times longer than two nodes on busy machines need to reconnect. */
 export const STREAM_BACK_WITHIN_MS = 400;
 
 export class LostStreams {
   readonly #out: Pick<Outbox<ControllerSelf>, "startTimer" | "stopTimer">;
   readonly #monotonicMs: () => number;
-  /** Since when there is none, for nodes to which there was one. */
+  /** When the stream closed, by node id. */
   readonly #since = new Map<number, number>();
 
   constructor(
@@ -31,7 +31,7 @@ export class LostStreams {
     if (this.#since.delete(nodeId)) this.#out.stopTimer(`stream ${nodeId}`);
   }
 
-  /** This controller has come to lead: those that went before are its concern as well. */
+  /** Called when this controller becomes the leader, to catch streams that closed earlier. */
   begin(): void {
     for (const nodeId of this.#since.keys()) this.#look(nodeId);
   }

@@ -1,5 +1,5 @@
-// What the controller hears: the public face of actors/controller. It is the state machine on the
-// metadata log: topics by id, partitions, configs, features, producer-id blocks. One per node.
+// The controller's messages. Each node has one controller: the state machine on the metadata log,
+// which holds topics, partitions, configs, features and producer id blocks.
 
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
@@ -23,15 +23,15 @@ export type ControllerSettings = {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly directories: readonly LogDirectoryFacts[];
-  /** The node stopped in good order before this start: no acknowledged record can be missing. */
+  /** True if the previous run shut down cleanly, so no acknowledged record can be missing. */
   readonly cleanStart: boolean;
-  /** Nor can one after a kill: the system that had it in memory still runs. */
+  /** True if no write was lost. This also holds after a kill, as long as the OS kept running. */
   readonly hasAllWritten: boolean;
   readonly config: BrokerSettings;
 };
 
 export type ControllerReading = {
-  /** It is the one that decides. What it has heard and counted of others is told by it alone. */
+  /** True for the active controller. Only it reports on other brokers' heartbeats. */
   readonly isActive: boolean;
   readonly brokers: readonly {
     readonly brokerId: number;
@@ -39,67 +39,74 @@ export type ControllerReading = {
     readonly port: number;
     readonly isFenced: boolean;
     readonly isLeaving: boolean;
-    /** Since its last heartbeat; null: not known here. */
+    /** Time since the broker's last heartbeat, or null if unknown here. */
     readonly silentMs: number | null;
-    /** Its directories whose disks are full or hang, by its last heartbeat. */
+    /** Number of its directories whose disks are full or hanging, as of its last heartbeat. */
     readonly blockedDirectories: number;
   }[];
   readonly topics: number;
   readonly partitions: number;
-  /** Without a leader, or led by an only replica whose directory is offline. */
+  /** Partitions without a leader, or whose sole replica is in an offline directory. */
   readonly offlinePartitions: number;
-  /** Topics with fewer replicas than the settings ask for, although there are brokers for more. */
+  /** Topics with fewer replicas than the settings require, although there are enough brokers. */
   readonly topicsShortOfReplicas: number;
-  /** Directories that have replicas of this node, and that it can't use. */
+  /** Directories that hold replicas of this node but that it can't use. */
   readonly missingDirectories: number;
-  /** Paths of this node's directories whose disks are full or hang. */
+  /** Paths of this node's directories whose disks are full or hanging. */
   readonly blockedDirectories: readonly string[];
-  /** Led by another than the first of their replicas. */
+  /** Partitions that aren't led by their preferred replica. */
   readonly notPreferredPartitions: number;
   readonly lastAppliedOffset: number;
-  /** Seen since the node began, as are the next two. */
+  /** This counter and the next two start at zero when the node starts. */
   readonly uncleanElections: number;
   readonly electionsFromEligible: number;
   readonly heartbeatsMissed: number;
-  /** Snapshots of the metadata that it has begun anew from. */
+  /** Number of metadata snapshots loaded. */
   readonly snapshots: number;
-  /** What it was asked to do, by clients and by other nodes. */
+  /** Number of requests from clients and other nodes. */
   readonly operations: number;
   readonly features: readonly (readonly [name: string, level: number])[];
 };
 
-/** Operations are asked for by front doors, and by the controllers of other nodes. */
+/** Operations are requested by front doors and by other nodes' controllers. */
 export type ControllerProtocol = OperationProtocol & {
   /**
-   * Which data directories a worker of this node finds full or hanging, by id. Repeated every half second, so that a
-   * worker which hangs itself is noticed. `isBehind`: a disk keeps the worker from following the metadata.
+   * The ids of the data directories that a worker finds full or hanging. Sent every 500 ms, so that
+   * a worker that hangs is noticed too. `isBehind`: a disk keeps the worker from following the
+   * metadata.
    */
   directoriesSeen: Cast<{ workerIndex: number; blocked: readonly string[]; isBehind: boolean }>;
-  /** Paths of this node's data directories whose disks are full or hang. */
+  /** Returns the paths of this node's data directories whose disks are full or hanging. */
   blockedDirectories: Call<Record<string, never>, readonly string[]>;
   /** One of this node's data directories has failed. */
   directoryFailed: Cast<{ directoryId: string }>;
 
-  /** Of this node, as it stops: answered when it is fenced, when nobody is there to do it, or in time. */
+  /**
+   * Starts this node's controlled shutdown. Replies once the broker is fenced, no other node is
+   * connected, or `withinMs` has passed.
+   */
   leave: Call<{ withinMs: number }, Record<string, never>>;
 
-  // Facts from the Raft node.
-  /** Null: nobody, as far as is known. Told where there are several nodes. */
+  // From the Raft node.
+  /** The current leader, or null if none is known. Sent only in a multi-node cluster. */
   leaderIs: Cast<{ leaderId: number | null }>;
   becameLeader: Cast<{ term: number }>;
   lostLeadership: Cast<{ term: number }>;
-  /** Entries are committed that this node's disk doesn't take: it hangs, or is full. */
+  /** Whether committed entries are waiting for this node's disk, which is full or hanging. */
   metadataStuck: Cast<{ isStuck: boolean }>;
-  /** In log order. `snapshot`: the entries are a whole image; forget everything before. */
+  /**
+   * Entries in log order. If `snapshot` is true, they form a complete image that replaces the
+   * current one.
+   */
   committed: Cast<{ snapshot: boolean; entries: readonly CommittedEntry[]; lastOffset: number }>;
 
-  // Facts from the brokers of this node's workers.
-  /** A worker (again) has no image: it is sent the whole one. */
+  // From the broker actors on this node's workers.
+  /** A worker has started or restarted, and needs the whole image. */
   workerJoined: Cast<{ workerIndex: number }>;
   /** The worker has applied everything up to `offset`. */
   workerApplied: Cast<{ workerIndex: number; offset: number }>;
-  /** For metrics. */
+  /** Returns the controller's metrics. */
   read: Call<Record<string, never>, ControllerReading>;
-  /** Asked by the node's start: answered when all workers have applied the first image. */
+  /** Called during startup. Replies once all workers have applied the first image. */
   ready: Call<Record<string, never>, { ok: boolean; reason: string }>;
 };

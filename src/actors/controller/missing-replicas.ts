@@ -1,6 +1,7 @@
-// A topic that is created with the default replication factor gets as many replicas as there are nodes, and the missing ones
-// when more nodes come. Internal topics go by their settings. For other topics the factor is noted in the metadata until they
-// have reached it, because a factor that a client has chosen must stay as it is.
+// Grows topics to their replication factor as nodes join. A topic created with the default factor
+// gets at most one replica per node, and the rest later. Internal topics take their factor from
+// their settings. For other topics, the target is stored in the metadata until it's reached,
+// because a factor that a client chose explicitly must not change.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerText } from "../../config/sources.ts";
@@ -30,7 +31,7 @@ export function defaultFactor(config: BrokerSettings, name: string): number {
   return key === undefined ? config.defaultReplicationFactor : Number(brokerText(config, key));
 }
 
-/** Notes the factor that a new topic with these replicas is to grow to, if it has fewer. */
+/** Stores the target factor of a new topic that starts with fewer replicas. */
 export function wantMoreReplicas(
   { config }: PlanContext,
   { name, topicId }: Pick<TopicState, "name" | "topicId">,
@@ -40,7 +41,7 @@ export function wantMoreReplicas(
   return replicas < factor && !factorKeys.has(name) ? [wish(topicId, String(factor))] : [];
 }
 
-/** The topic keeps the replicas that it has from now on. */
+/** Removes the topic's target factor, so it keeps its current replicas. */
 export function wantNoMoreReplicas(
   image: MetadataImage,
   topicId: string,
@@ -48,7 +49,7 @@ export function wantNoMoreReplicas(
   return wantedFactor(image, topicId) === undefined ? [] : [wish(topicId, null)];
 }
 
-/** Adds missing replicas as far as there are nodes for them. */
+/** Adds as many missing replicas as the current nodes allow. */
 export function missingReplicas(context: PlanContext): readonly MetadataRecord[] {
   const { image, config } = context;
   if (requireLevel(image, "replicas") !== undefined) return [];
@@ -89,7 +90,7 @@ function grown(context: PlanContext, topic: TopicState, factor: number): readonl
   const targets = withMoreReplicas(replicas, places, factor);
   return topic.partitions.flatMap((partition, at): MetadataRecord[] => {
     const target = targets[at]!;
-    // A partition that an administrator is moving is left alone until it has arrived.
+    // Skip a partition that an administrator is moving.
     const isMoved = isReassigned(partition) && partition.removingReplicas.length > 0;
     if (target.length === partition.replicas.length || isMoved) return [];
     const record = planner.change(topic, partition, { assignment: towards(partition, target) });

@@ -1,6 +1,6 @@
-// Quotas for changes of topics (KIP-599): each partition that is made or removed counts. Only the controller that leads
-// counts, so the limit is one of the cluster. Clients of today are refused when they have used up theirs; older ones
-// would not know the error, and have to pause.
+// Controller mutation quotas (KIP-599), which count each partition created or deleted. Only the
+// active controller counts, so the limit is cluster-wide. Current clients are rejected once they
+// exceed their quota. Older clients don't know that error, so they're throttled instead.
 
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { Limit } from "../../metadata/quota-book.ts";
@@ -12,13 +12,13 @@ import type { ValueOf } from "./shape.ts";
 import { fits } from "./shape.ts";
 
 const payerShape = { user: "string", clientId: "string", isStrict: "boolean" } as const;
-/** Who changes topics. */
+/** The client that a mutation is charged to. */
 export type Payer = ValueOf<typeof payerShape>;
 
-/** What a request may use; it is asked before each topic. */
+/** The quota of one request. Call `take` before each topic. */
 export type Mutations = {
   readonly take: (partitions: number) => Refusal | undefined;
-  /** For how long its client is to pause. */
+  /** Throttle time for the client. */
   readonly pauseMs: () => number;
 };
 
@@ -35,7 +35,9 @@ export class MutationQuotas {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** Undefined: there is no limit. What another node says of the payer is not to be trusted. */
+  /**
+   * Returns undefined if no quota applies. `payer` may come from another node, so it's validated.
+   */
   open({ quotas }: MetadataImage, payer: unknown): Mutations | undefined {
     if (!quotas.has("controller_mutation_rate") || !fits(payer, payerShape)) return undefined;
     const { user, clientId, isStrict } = payer as Payer;
@@ -71,7 +73,7 @@ export class MutationQuotas {
     return allowance;
   }
 
-  /** Those who have saved up all they can, or else whoever came first. */
+  /** Evicts the allowances that are fully replenished or, if there are none, the oldest. */
   #forget(): void {
     const fullMs = this.#monotonicMs() - this.#burstMs;
     for (const [name, { paidUntilMs }] of this.#allowances) {

@@ -1,5 +1,5 @@
-// What follows from the list of operations: the controller's messages and their handlers, and what a
-// controller may be asked by another.
+// Everything derived from the list of operations: the controller's message types and handlers, the
+// validation of forwarded requests, and the retry rules.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, Call, Handlers, ReplyOf, ReplyTo } from "../../runtime/actor.ts";
@@ -14,18 +14,19 @@ type Operations = typeof operations;
 export type OperationName = keyof Operations;
 
 /**
- * Of a request that is sent again after its controller was lost: how far the metadata was when it was sent
- * first. Where topics have changed since, it may have been that request, and is not carried out again.
+ * Set when a request is retried after its controller was lost: the metadata offset at the first
+ * attempt. If topics have changed since, the first attempt may have succeeded, so the retry is
+ * rejected.
  */
 type SentAgain = { readonly unlessChangedSince?: number };
 
-/** Who pays for it, where there are quotas for changes of topics; and for how long that client is to pause. */
+/** The client to charge, if a mutation quota applies. */
 type Paid = { readonly payer?: Payer | undefined };
-/** Who asked for it, in words for the history. */
+/** A description of the requester, for the history. */
 type Asked = { readonly askedBy?: string };
 type Throttled = { readonly pauseMs?: number };
 
-/** The controller's messages that follow. */
+/** One controller message per operation. */
 export type OperationProtocol = {
   [Name in OperationName]: Operations[Name] extends Planned<infer Args, infer Reply>
     ? Call<Args & SentAgain & Paid & Asked, Reply & Throttled>
@@ -38,7 +39,7 @@ export type PlannedName = {
   [Name in OperationName]: Operations[Name] extends { readonly by: "plan" } ? Name : never;
 }[OperationName];
 
-/** The answer to a request of which nothing has come. */
+/** Builds the reply that fails a whole request with `errorCode`. */
 export function refusalOf<Name extends PlannedName>(
   name: Name,
   args: ArgsOf<ControllerProtocol, Name>,
@@ -48,7 +49,7 @@ export function refusalOf<Name extends PlannedName>(
   return refuse(args as never, refusal(errorCode, null)) as ReplyOf<ControllerProtocol, Name>;
 }
 
-/** With its types forgotten: they are those of `OperationProtocol`. */
+/** Looks up an operation with its types erased. `OperationProtocol` enforces them. */
 export function operationOf(
   name: OperationName,
 ): Planned<unknown, unknown> | Relayed<unknown, unknown> {
@@ -59,13 +60,13 @@ export function isOperation(name: unknown): name is OperationName {
   return typeof name === "string" && Object.hasOwn(operations, name);
 }
 
-/** Whether the request looks as it has to, and the node that sends it speaks for itself. */
+/** Whether a forwarded request is well formed, and the sending node is allowed to make it. */
 export function mayBeAskedBy(nodeId: number, name: OperationName, args: unknown): boolean {
   const { message, askedBy } = operationOf(name);
   return fits(args, message) && (askedBy === "anyNode" || askedBy(args) === nodeId);
 }
 
-/** What an actor needs to hear them all. */
+/** Builds the actor's handler methods, one per operation. */
 export function operationHandlers(
   carryOut: (name: OperationName, args: unknown, to: ReplyTo<unknown>) => void,
 ): Handlers<OperationProtocol> {

@@ -1,7 +1,6 @@
-// How an operation of the controller is declared: what it is asked by, who may ask, what it comes to, and
-// what is told when nothing comes of it. The rest follows from that: the controller's message, its way to
-// the controller that leads, the check of what another node sends, and whether a client's request is sent
-// again. The operations are in operations/, each in a file of its own; operations/index.ts lists them.
+// How to declare a controller operation: its message, which nodes may send it, its plan, and its
+// error reply. Forwarding, validation and retries are derived from the declaration. The operations
+// are in operations/, and operations/index.ts lists them.
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -10,11 +9,14 @@ import type { RaftNodeProtocol } from "../raft-node/messages.ts";
 import type { Plan, PlanContext, Refusal } from "./plan.ts";
 import type { Fields, ValueOf } from "./shape.ts";
 
-/** Beside NOT_CONTROLLER: the request may have been carried out. Nodes know it by these very words. */
+/**
+ * Sent with NOT_CONTROLLER if the request may have succeeded. Nodes match on this exact text, so
+ * don't change it.
+ */
 export const lostOverRequest =
   "The controller changed before it answered: the request may have been carried out.";
 
-/** Who speaks for a broker that is registered. */
+/** The active controller's checks and session bookkeeping for broker registrations. */
 export type Registrar = {
   isTaken(image: MetadataImage, broker: BrokerRegistration): boolean;
   isTooOld(image: MetadataImage, broker: BrokerRegistration): boolean;
@@ -22,32 +24,35 @@ export type Registrar = {
 };
 
 export type Coded = { readonly errorCode: ErrorCode; readonly errorMessage?: string | null };
-/** Parts of an answer may have parts of their own. */
+/** A reply has one error code, or one per result, or one per partition of each result. */
 export type Answer = Coded | { readonly results: readonly AnswerPart[] };
 export type AnswerPart = Coded | { readonly partitions: readonly Coded[] };
 
 /**
- * What becomes of a client's request whose controller was lost and may have carried it out.
+ * How to handle a client's request whose controller was lost and may have applied it.
  *
- * askAgain                    Done twice it comes to the same.
- * askAgainUnlessTopicsChanged It is sent again with how far the metadata was at first, and not carried out
- *                             where topics have changed since: that may have been this very request.
- * tell                        The client hears that nobody knows.
+ * - `retry`: the operation is idempotent.
+ * - `retryUnlessTopicsChanged`: resend it with the metadata offset of the first attempt. If topics
+ *   have changed since, it's rejected, because the first attempt may have caused that change.
+ * - `report`: return an error saying that the outcome is unknown.
  */
 type IfLost = "askAgain" | "askAgainUnlessTopicsChanged" | "tell";
 
-/** `anyNode`, or the one node that may ask this: nobody speaks for the broker of another. */
+/**
+ * `anyNode`, or a function that returns the only node id allowed. A node can't act for another
+ * node's broker.
+ */
 type AskedBy<Args> = "anyNode" | ((args: Args) => number);
 
-/** One that the controller plans: it becomes records, which are committed. */
+/** An operation that the controller turns into records and commits. */
 export type Planned<Args, Reply> = {
   readonly by: "plan";
   readonly message: Fields;
   readonly askedBy: AskedBy<Args>;
   readonly plan: (context: PlanContext, args: Args, brokers: Registrar) => Plan<Reply>;
-  /** The answer when nothing is done, or nobody knows: the same for each part of the request. */
+  /** Builds the reply for a failed request, with the same error for each of its parts. */
   readonly refuse: (args: Args, why: Refusal) => Reply;
-  /** When it is answered: once committed, or once every worker has applied it too. */
+  /** Whether to reply after the commit, or only after every worker has applied it too. */
   readonly answeredWhen: "committed" | "applied";
   readonly ifLost: IfLost;
 };
@@ -61,18 +66,18 @@ export function planned<const Message extends Fields, Reply extends Answer>(
   return { by: "plan", ...declaration };
 }
 
-/** One that the Raft node carries out where this controller leads. */
+/** An operation that the leader's Raft node carries out. */
 export type Relayed<Args, Reply> = {
   readonly by: "raftNode";
   readonly message: Fields;
   readonly askedBy: AskedBy<Args>;
   readonly call: Calls<RaftNodeProtocol>;
-  /** What nobody need be asked for. */
+  /** Returns a reply if the request can be answered without the leader. */
   readonly answerAtOnce: (args: Args) => Reply | undefined;
   readonly nobodyLeads: Reply;
-  /** The leader is gone, or says nothing, and may have done it. */
+  /** The reply if the leader was lost or timed out. The request may have succeeded. */
   readonly lost: Reply;
-  /** Whether a client's request is sent again after this answer. */
+  /** Whether to retry a client's request after this reply. */
   readonly isToBeAskedAgain: (reply: Reply) => boolean;
 };
 

@@ -1,6 +1,7 @@
-// What a controller has to do with those of other nodes. Where another leads, it has its own broker
-// registered there, says again and again that it is there, and at its end has it fenced
-// (`BrokerLifecycleManager`). Where it leads itself, it does as it is asked and fences who is not heard of.
+// The lifecycle of brokers in a cluster, from both sides. Every node registers its broker, sends
+// heartbeats, and asks to be fenced when it shuts down (Kafka's `BrokerLifecycleManager`). The
+// active controller also serves forwarded requests, unfences brokers that are ready, and fences
+// those that go silent.
 
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf, rangeOf } from "../../metadata/features.ts";
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
@@ -33,7 +34,7 @@ type NodesOutbox = Pick<
 
 type NodesContext = {
   readonly settings: ControllerSettings;
-  /** Tells this run of the node from those before. */
+  /** Distinguishes this run of the node from earlier ones. */
   readonly incarnationId: string;
   readonly forwarding: Forwarding;
   readonly proposer: Proposer;
@@ -42,9 +43,9 @@ type NodesContext = {
   /** Whether every worker has applied that offset. */
   readonly isApplied: (offset: number) => boolean;
   readonly contextOf: (image: MetadataImage) => PlanContext;
-  /** Of all nodes. */
+  /** Blocked directories of all nodes. */
   readonly blocked: BlockedDirectories;
-  /** Of this node. */
+  /** Blocked directories of this node. */
   readonly ownBlocked: () => readonly string[];
 };
 
@@ -52,18 +53,20 @@ export class OtherNodes {
   readonly #out: NodesOutbox;
   readonly #context: NodesContext;
   readonly #sessions: BrokerSessions;
-  /** A registration is under way. */
   #isRegistering = false;
-  /** From where on the metadata knows this run of the node; once gone it does not come again by itself. */
+  /**
+   * The offset at which this incarnation appeared in the metadata. Once set, the broker never
+   * registers again.
+   */
   #registeredAt: number | undefined;
   readonly #connected = new Set<number>();
   readonly #lost: LostStreams;
-  /** Who waits for this broker to have left. */
+  /** The pending reply to `leave`. */
   #leaving: ReplyTo<Record<string, never>> | undefined;
   #hasLeft = false;
-  /** The latest run of each broker that was refused, and told of. */
+  /** The last rejected incarnation of each broker, so that each is logged only once. */
   readonly #tooOld = new Map<number, string>();
-  /** Brokers that were fenced for having been silent. */
+  /** Number of brokers fenced because their sessions expired. */
   heartbeatsMissed = 0;
 
   constructor(out: NodesOutbox, context: NodesContext) {
@@ -78,9 +81,9 @@ export class OtherNodes {
     this.#out.startTimer("brokers", 0, "brokersDue", {});
   }
 
-  // ------------------------------------------------------------ as one that follows
+  // ------------------------------------------------------------ this node's broker
 
-  /** This run of the node, as the metadata has it. */
+  /** This incarnation's committed registration. */
   get #self(): BrokerRegistration | undefined {
     const { committed, settings, incarnationId } = this.#context;
     const broker = committed.image.brokers().get(settings.nodeId);
@@ -91,17 +94,20 @@ export class OtherNodes {
     return this.#self !== undefined;
   }
 
-  /** What clients may be served by: the others know that this broker is there. */
+  /** Whether the cluster sends clients to this broker. */
   get isUnfenced(): boolean {
     return this.#self?.fenced === false;
   }
 
-  /** Known to one that leads. */
+  /** Time since each broker's last heartbeat. Meaningful only on the active controller. */
   get silentMs(): ReadonlyMap<number, number> {
     return this.#sessions.silentMs(this.#context.monotonicMs());
   }
 
-  /** This process stood still for so long that another one has taken its place. */
+  /**
+   * Whether another process has registered with this node id, for example while this one was
+   * frozen.
+   */
   get isReplaced(): boolean {
     const { committed, settings } = this.#context;
     const isThere = committed.image.brokers().has(settings.nodeId);
@@ -110,8 +116,8 @@ export class OtherNodes {
 
   stopAsReplaced(): void {
     this.#out.stopNode(
-      `another process with node.id ${this.#context.settings.nodeId} has registered meanwhile, and ` +
-        "is this broker now; give each node an id and a data directory of its own",
+      `another process with node.id ${this.#context.settings.nodeId} has registered and ` +
+        "replaced this broker; give each node its own id and data directory",
     );
   }
 
@@ -122,7 +128,9 @@ export class OtherNodes {
     this.register();
   }
 
-  /** A leader registers itself as it begins; others ask it to. */
+  /**
+   * Asks the active controller to register this broker. A leader registers itself in `bootstrap`.
+   */
   register(): void {
     const { forwarding, settings, incarnationId } = this.#context;
     if (this.#isRegistering || this.#registeredAt !== undefined) return;
@@ -155,7 +163,7 @@ export class OtherNodes {
     );
   }
 
-  /** The metadata, or what workers have of it, has moved. */
+  /** Called when the committed image advances, and when a worker applies it. */
   moved(): void {
     const { committed, settings } = this.#context;
     const level = levelOf(committed.image, GOFKA_VERSION);
@@ -176,11 +184,14 @@ export class OtherNodes {
       this.#registeredAt = committed.image.lastOffset;
       this.tellDirectories();
     }
-    // Whoever waits for this broker need not wait for its next heartbeat.
+    // Send a heartbeat right away, so that the broker is unfenced sooner.
     if (self.fenced && !this.#hasLeft && this.#isReady) this.#sayAlive();
   }
 
-  /** Under which epoch they are written. Told again after the death of the worker that marks them. */
+  /**
+   * Sends the broker epoch to the log directory actor, which writes it to disk. Repeated if that
+   * actor's worker restarts.
+   */
   tellDirectories(): void {
     const self = this.#self;
     if (self === undefined) return;
@@ -193,7 +204,7 @@ export class OtherNodes {
     return this.#registeredAt !== undefined && this.#context.isApplied(this.#registeredAt);
   }
 
-  /** Says that this broker is there; whoever leads looks who is not. */
+  /** Sends a heartbeat. The active controller also fences brokers whose sessions have expired. */
   beat(): void {
     const { settings, proposer, monotonicMs } = this.#context;
     this.#out.startTimer("brokers", settings.config.brokerHeartbeatIntervalMs, "brokersDue", {});
@@ -202,7 +213,7 @@ export class OtherNodes {
     if (image === undefined) return;
     for (const broker of this.#sessions.overdue(image, settings.nodeId, monotonicMs())) {
       this.heartbeatsMissed += 1;
-      const because = `nothing was heard of node ${broker.brokerId} for longer than broker.session.timeout.ms`;
+      const because = `node ${broker.brokerId} sent no heartbeat within broker.session.timeout.ms`;
       this.#fence(
         broker,
         because,
@@ -214,11 +225,11 @@ export class OtherNodes {
   streamMissed(nodeId: number): void {
     const broker = this.#context.proposer.image?.brokers().get(nodeId);
     if (broker === undefined || broker.fenced) return;
-    const because = `the connection to node ${nodeId} broke and did not come back: it died, or the network did`;
+    const because = `the connection to node ${nodeId} broke and wasn't restored: the node or the network is down`;
     this.#fence(
       broker,
       because,
-      "fencing a broker: its connection broke, and it did not come back",
+      "fencing a broker: its connection broke and wasn't restored",
     );
   }
 
@@ -238,16 +249,19 @@ export class OtherNodes {
     if (proposer.image !== undefined) this.#heard({ brokerId: settings.nodeId, ...heartbeat });
   }
 
-  /** All controllers are told: this one may lead, and lose that by the very disk that hangs. */
+  /**
+   * Notifies all controllers, because this one may be the leader and about to lose leadership to
+   * the same disk.
+   */
   directoriesChanged(): void {
     this.#sayAlive(this.#connected);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ shutdown
 
   /**
-   * Controlled shutdown: another is to lead the metadata, and has this broker fenced at once. Where no
-   * other node is there, nobody is to be told.
+   * Controlled shutdown: resigns as the metadata leader, then asks the new leader to fence this
+   * broker. Skipped if no other node is connected.
    */
   leave(withinMs: number, replyTo: ReplyTo<Record<string, never>>): void {
     if (!this.isRegistered || this.#connected.size === 0) return this.#out.reply(replyTo, {});
@@ -292,7 +306,7 @@ export class OtherNodes {
     if (replyTo !== undefined) this.#out.reply(replyTo, {});
   }
 
-  // ------------------------------------------------------------ as the one that leads
+  // ------------------------------------------------------------ as the active controller
 
   begin(image: MetadataImage): void {
     this.#sessions.begin(image, this.#context.monotonicMs());
@@ -304,7 +318,10 @@ export class OtherNodes {
     return this.#sessions.isTaken(image, broker, this.#context.monotonicMs());
   }
 
-  /** It would misread what may have been written since all others were upgraded. */
+  /**
+   * Whether the broker's release is below the cluster's `gofka.version`, and so would misread its
+   * data.
+   */
   isTooOld(image: MetadataImage, broker: BrokerRegistration): boolean {
     const level = levelOf(image, GOFKA_VERSION);
     const { max: supported } = rangeOf(broker, GOFKA_VERSION);
@@ -313,7 +330,7 @@ export class OtherNodes {
     if (this.#tooOld.get(brokerId) !== incarnationId) {
       this.#tooOld.set(brokerId, incarnationId);
       const event =
-        "refused to register a broker: its release of Gofka is too old for the cluster; install the one that this node runs";
+        "refused to register a broker: its release of Gofka is too old for the cluster; install the release that this node runs";
       this.#out.log("error", event, { brokerId, supported, needed: level });
     }
     return true;
@@ -340,7 +357,7 @@ export class OtherNodes {
 
   #moveFromBlocked(image: MetadataImage): void {
     const { proposer, contextOf } = this.#context;
-    const because = "a disk is full or hangs, or takes records again";
+    const because = "a disk filled up, hung or recovered";
     proposer.proposeInParts(withoutBlocked(contextOf(image)), { because });
   }
 

@@ -1,22 +1,27 @@
-// Which data directories of this node are blocked: their disk is full or hangs. Workers report every half second.
+// Tracks data directories that can't take records: blocked ones, whose disk is full or hanging, and
+// failed ones.
 //
-// A worker that reports nothing for a while is inside a system call that waits for a disk. Which disk is unknown, and
-// all of its partitions wait, so all directories count as blocked. The same goes for a node that a disk keeps from following the
-// metadata: it would never learn that it is to lead.
+// Workers report this node's blocked directories every 500 ms. A worker that stops reporting is
+// stuck in a system call on some disk. We don't know which, and all of its partitions are waiting,
+// so all directories are treated as blocked. The same applies if a disk keeps the node from
+// following the metadata, because it would never learn that it should lead.
 //
-// A directory returns once it has been fine for a few seconds. If it is blocked again soon after, it has to be fine for
-// twice as long, or replicas would leave and join the in-sync sets all the time.
+// A directory is unblocked after a few healthy seconds. If it's blocked again soon after, that
+// delay doubles, so that replicas don't keep leaving and joining the ISR.
 
 const SILENT_MS = 3_000;
-/** Applies unless a worker has already found the disk of the metadata log full or hanging. */
+/**
+ * Grace period for a stuck metadata log. Skipped if a worker has already reported its disk as
+ * blocked.
+ */
 const METADATA_STUCK_MS = 2_000;
 const RETURNS_AFTER_MS = { atLeast: 5_000, atMost: 300_000 };
-/** Blocked again within this time after its return. */
+/** A directory that is blocked again within this time gets a longer delay. */
 const RELAPSE_WITHIN_MS = 600_000;
 
 type Directory = {
   isBlocked: boolean;
-  /** Since when no worker has reported it as blocked; undefined: one does. */
+  /** When workers stopped reporting it as blocked. Undefined while they still do. */
   fineSinceMs: number | undefined;
   returnedMs: number;
   returnsAfterMs: number;
@@ -34,7 +39,7 @@ export class OwnDirectories {
   readonly #metadataId: string | undefined;
   #stuckSinceMs: number | undefined;
 
-  /** `ids`: the directories in use. `metadataId`: the one of them that holds the metadata log. */
+  /** `ids` are the directories in use, and `metadataId` is the one that holds the metadata log. */
   constructor(ids: readonly string[], metadataId?: string) {
     this.#ids = ids;
     this.#metadataId = metadataId;
@@ -44,12 +49,12 @@ export class OwnDirectories {
     this.#workers.set(workerIndex, { ...report, heardMs: nowMs });
   }
 
-  /** Whether committed entries wait for the disk of the metadata log. */
+  /** Records whether committed entries are waiting for the metadata log's disk. */
   metadataStuck(isStuck: boolean, nowMs: number): void {
     this.#stuckSinceMs = isStuck ? nowMs : undefined;
   }
 
-  /** True if other directories are blocked than before. */
+  /** Re-evaluates all directories. Returns true if the set of blocked ones changed. */
   look(nowMs: number): boolean {
     this.isBehind = this.#isBehind(nowMs);
     const reported = this.#reported(nowMs);

@@ -1,13 +1,12 @@
-// What becomes of one partition when something about its replicas changes: who is in sync, who may lead
-// beside them, who does lead, and in which epoch (`PartitionChangeBuilder`; KIP-497, 704, 841, 966). Every
-// change of a partition is made here, so that no other place has to know these rules.
+// Computes a partition's next ISR, ELR, leader and epoch (`PartitionChangeBuilder`; KIP-497, 704,
+// 841, 966). Every partition change goes through here, so no other code needs these rules.
 //
-// In sync (ISR): has every record that was acknowledged, and gets every new one.
-// Eligible (ELR): has left the ISR when that was already below min.insync.replicas. Nothing has been
-//   acknowledged to `acks=all` since then, so it lacks nothing that was.
-// Last known (ELR): has left these sets because it stopped uncleanly, and may lack the end of its log. When both
-//   are empty, the last one that led leads again; another one does only if that has come with another disk or an older
-//   copy.
+// - In sync (ISR): has every acknowledged record, and receives every new one.
+// - Eligible (ELR): left the ISR when that fell below min.insync.replicas. No `acks=all` write has
+//   been acknowledged since, so it lacks none of them.
+// - Last known ELR: left those sets after an unclean shutdown, and may lack the end of its log. If
+//   both sets are empty, the last leader is elected again. Another replica is elected only if that
+//   one came back with a different disk or an older copy.
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import { minInSyncOf } from "../../metadata/min-in-sync.ts";
@@ -21,40 +20,43 @@ const LEADER_UNCHANGED = -2;
 const RECOVERED = 0;
 const RECOVERING = 1;
 
-/** What holds for the partition, whatever is to change. */
+/** Facts about the partition's brokers and topic that any change has to respect. */
 export type PartitionRules = {
-  /** Is there, takes clients, and has the disk with this partition. */
+  /** Whether the broker is unfenced, isn't shutting down, and has this partition's disk. */
   readonly mayLead: (brokerId: number) => boolean;
-  /** Its disk is full or hangs, so it can't take records for now. */
+  /** Whether the broker's disk is full or hanging, so it can't take records for now. */
   readonly isBlocked: (brokerId: number) => boolean;
-  /** min.insync.replicas of its topic. */
+  /** The topic's min.insync.replicas. */
   readonly minInSync: number;
-  /** unclean.leader.election.enable of its topic. */
+  /** The topic's unclean.leader.election.enable. */
   readonly isUncleanAllowed: boolean;
-  /** Without it the ISR keeps its last member, whatever has become of that. */
+  /** Whether the ELR is in use. If not, the ISR always keeps its last member. */
   readonly hasElr: boolean;
-  /** It has not come with another disk since it had this partition; it may be away. */
+  /** Whether the broker, online or not, still has the disk that held this partition. */
   readonly hasDisk: (brokerId: number) => boolean;
-  /** For a replica that is added, and for one that has caught up with another disk. */
+  /** Picks a directory for a new replica, or for one that has caught up on a different disk. */
   readonly newDirectory: (brokerId: number) => string;
 };
 
 export type Wish = {
   readonly isr?: Replicas;
-  /** Has stopped uncleanly, and may lack the end of its log. */
+  /** A broker that shut down uncleanly and may lack the end of its log. */
   readonly unclean?: number;
-  /** Was restored from an older copy: any other replica that was last known has more. */
+  /** A broker restored from an older copy. Any other last known replica has more records. */
   readonly older?: number;
   readonly assignment?: Assignment;
-  /** The replica is in this data directory from now on. */
+  /** The replica's new data directory. */
   readonly moved?: { readonly brokerId: number; readonly directoryId: string };
-  /** The first replica is to lead if it can, whoever does. */
+  /** Elects the preferred replica if possible, even if there's a leader. */
   readonly prefersFirst?: true;
-  /** The leader begins anew, even if it stays the same. */
+  /** Starts a new leader epoch, even if the leader stays the same. */
   readonly beginsEpoch?: true;
-  /** Another min.insync.replicas holds from now on: who was eligible may lack what fewer acknowledge. */
+  /**
+   * Clears the ELR because min.insync.replicas changed: its members may lack records that fewer
+   * replicas acknowledge.
+   */
   readonly forgetsEligible?: true;
-  /** The leader says that it has recovered from an unclean election. */
+  /** The leader reports that it has recovered from an unclean election. */
   readonly isRecovered?: true;
 };
 
@@ -67,7 +69,7 @@ type Standing = {
 
 export type PartitionChange = Extract<MetadataRecord, { kind: "PartitionChangeRecord" }>;
 
-/** The record that fulfils the wish; undefined when nothing changes. */
+/** Returns the record that applies the update, or undefined if nothing changes. */
 export function changePartition(
   topicId: string,
   old: PartitionRegistration,
@@ -83,7 +85,7 @@ export function changePartition(
     minInSync,
     rules,
   );
-  // A replica that begins again on a new disk must not be elected for the records that the old one had.
+  // A replica that restarts on a new disk must not be elected for records that were on the old one.
   const keepsLog = (id: number): boolean =>
     replicas.includes(id) && (id !== wish.moved?.brokerId || rules.hasDisk(id));
   const elr = unique([...(old.eligibleLeaderReplicas ?? []), ...old.isr]).filter(
@@ -100,10 +102,10 @@ export function changePartition(
   const standing = elect(old, { ...before, lastKnown }, replicas, wish, rules);
   const { leader, isUnclean } = standing;
   const isKept = !rules.hasElr && standing.isr.length === 0;
-  // Once there are enough in sync, whoever is not falls behind.
+  // Once the ISR is large enough, writes resume and eligible replicas fall behind.
   const isShort = standing.isr.length < minInSync;
   const eligibleLeaderReplicas = isShort ? standing.elr : [];
-  // Beside a leader only those are noted down here who are in no other set.
+  // While there's a leader, the last known ELR lists only replicas that are in no other set.
   const isElsewhere = (id: number): boolean => id === leader || eligibleLeaderReplicas.includes(id);
   const others = leader === NO_LEADER ? lastKnown : lastKnown.filter((id) => !isElsewhere(id));
   const isNewBeginning = isUnclean && !lastKnown.includes(leader);
@@ -120,14 +122,14 @@ export function changePartition(
         : old.leaderRecoveryState,
     directories: directoriesOf(old, replicas, isr, wish, rules),
   };
-  // Who is no replica any more has to hear of it, and does by the epoch.
+  // A removed replica learns of its removal through the new leader epoch.
   const isDropped = old.replicas.some((id) => !replicas.includes(id));
   return difference(topicId, old, next, isDropped || wish.beginsEpoch === true);
 }
 
 /**
- * `acks=all` would wait for a replica whose disk is full or hangs. It leaves the in-sync set if the others are enough
- * for min.insync.replicas, and one of them can lead.
+ * Removes replicas on full or hanging disks from the ISR, because `acks=all` would wait for them.
+ * Does so only if the rest satisfy min.insync.replicas and one of them can lead.
  */
 function withoutBlocked(
   isr: Replicas,
@@ -138,7 +140,7 @@ function withoutBlocked(
   return able.length >= minInSync && able.some(mayLead) ? able : isr;
 }
 
-/** Replicas whose disks take records; all of them if none does. */
+/** The replicas that aren't blocked, or all of them if every one is. */
 export function ableAmong(ids: Replicas, isBlocked: (brokerId: number) => boolean): Replicas {
   const able = ids.filter((id) => !isBlocked(id));
   return able.length > 0 ? able : ids;
@@ -146,7 +148,10 @@ export function ableAmong(ids: Replicas, isBlocked: (brokerId: number) => boolea
 
 type Members = Pick<Standing, "isr" | "elr"> & { readonly lastKnown: Replicas };
 
-/** In sync and there; eligible and there; the last one that led; and only where that is allowed, anyone. */
+/**
+ * Prefers an available in-sync replica, then an available eligible one, then the last leader.
+ * Elects any other only if unclean elections are allowed.
+ */
 function elect(
   old: PartitionRegistration,
   { isr, elr, lastKnown }: Members,
@@ -168,7 +173,7 @@ function elect(
     return { leader: eligible, isr: [eligible], elr: others, isUnclean: false };
   }
   const isLost = isr.length + elr.length === 0;
-  // It is waited for as long as it may come with what it had.
+  // Wait for the last leader as long as it may come back with its data.
   const awaited = isLost ? lastKnown.find((id) => hasDisk(id)) : undefined;
   const unclean =
     awaited !== undefined && mayLead(awaited)
@@ -181,8 +186,8 @@ function elect(
 }
 
 /**
- * Whoever led last comes first. A partition that lost its leader before this was noted down has its last member
- * in the ISR.
+ * The last known ELR, with the last leader first. If the partition lost its leader before this
+ * field was written, its last member is still in the ISR.
  */
 function lastKnownMembers(
   { leader, isr, eligibleLeaderReplicas, lastKnownElr }: PartitionRegistration,

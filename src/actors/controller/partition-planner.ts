@@ -1,5 +1,5 @@
-// What holds for each partition while one plan is made: which brokers may lead it, and what its topic's
-// configs say.
+// Plans partition changes. Looks up which brokers may lead a partition and what its topic's configs
+// say, and passes that to the rules in partition-change.ts.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
@@ -16,12 +16,14 @@ import { changePartition } from "./partition-change.ts";
 import type { PlanContext } from "./plan.ts";
 import { requireLevel } from "./feature-levels.ts";
 
-/** A broker that new partitions may be led by. */
+/** Whether the broker may lead new partitions. */
 export function isUsable({ fenced, inControlledShutdown }: BrokerRegistration): boolean {
   return !fenced && !inControlledShutdown;
 }
 
-/** A broker whose coming or going is planned, as it will be: the image does not have that yet. */
+/**
+ * The future state of a broker that this plan adds or removes. The image doesn't reflect it yet.
+ */
 export type Turn = { readonly broker: BrokerRegistration; readonly mayLead: boolean };
 
 const concerned = ["min.insync.replicas", "unclean.leader.election.enable"];
@@ -30,7 +32,7 @@ export class PartitionPlanner {
   readonly #context: PlanContext;
   readonly #turn: Turn | undefined;
   readonly #isReplicated: boolean;
-  /** By what topics say of the few keys that matter here: most say nothing. */
+  /** Cached by the topic's overrides of the few relevant keys. Most topics have none. */
   readonly #settings = new Map<string, TopicSettings>();
 
   constructor(context: PlanContext, turn?: Turn) {
@@ -63,7 +65,7 @@ export class PartitionPlanner {
         return broker !== undefined && isBlocked(this.#context, partition, broker);
       },
       minInSync: this.#settingsOf(topic).minInSyncReplicas,
-      // A cluster that has no copies yet may go back to a release that knows no eligible leaders.
+      // A cluster without replication may still be downgraded to a release that has no ELR.
       hasElr: this.#isReplicated || partition.replicas.length > 1,
       hasDisk: (brokerId) => {
         const broker = this.#brokerOf(brokerId);
@@ -102,14 +104,15 @@ export class PartitionPlanner {
 }
 
 /**
- * A broker that comes with another disk must not lead with an empty log what others have copies of. The only
- * replica is all there is: its broker knows where it lies.
+ * Whether the broker still has this replica's disk. A broker with a new disk must not lead with an
+ * empty log while others have the records. A sole replica always qualifies, because its broker
+ * knows where it is.
  */
 export function hasDisk(partition: PartitionRegistration, broker: BrokerRegistration): boolean {
   return partition.replicas.length === 1 || !isInOfflineDirectory(partition, broker);
 }
 
-/** Whether the broker's disk with this replica is full or hangs. */
+/** Whether the disk that holds this replica is full or hanging. */
 export function isBlocked(
   { isDirectoryBlocked }: PlanContext,
   { replicas, directories }: PartitionRegistration,

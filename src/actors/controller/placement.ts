@@ -1,5 +1,5 @@
-// Which brokers hold which partitions: placement of new ones and checks of those a client places
-// itself (`StripedReplicaPlacer`, `ReplicationControlManager.validateManualPartitionAssignment`).
+// Places new replicas on brokers and data directories, and validates assignments that clients
+// specify (`StripedReplicaPlacer`, `ReplicationControlManager.validateManualPartitionAssignment`).
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -13,14 +13,17 @@ import { requireLevel } from "./feature-levels.ts";
 
 export type Replicas = readonly number[];
 
-/** Who may get replicas: one that is away will come back, one that is just stopping gets nothing new. */
+/**
+ * Brokers that may get replicas. Includes fenced brokers, which are expected back, but not those
+ * that are shutting down.
+ */
 export function placeableBrokers(image: MetadataImage): readonly BrokerRegistration[] {
   return [...image.brokers().values()]
     .filter(({ fenced, inControlledShutdown }) => fenced || !inControlledShutdown)
     .sort((a, b) => a.brokerId - b.brokerId);
 }
 
-/** Replicas of `count` partitions, spread over racks and brokers. */
+/** Assigns replicas to `count` partitions, spread over racks and brokers. */
 export function placePartitions(
   context: PlanContext,
   count: number,
@@ -51,7 +54,7 @@ export function placePartitions(
   return Array.from({ length: count }, () => placer.place(replicationFactor));
 }
 
-/** Why a client's own placement of a new partition will not do. */
+/** Validates a client's own assignment for a new partition. */
 export function placementProblem(
   context: PlanContext,
   replicas: Replicas,
@@ -69,7 +72,7 @@ export function placementProblem(
   );
 }
 
-/** Why a partition cannot have these replicas (`validateManualPartitionAssignment`). */
+/** Validates a list of replicas (`validateManualPartitionAssignment`). */
 export function assignmentProblem(
   context: PlanContext,
   replicas: Replicas,
@@ -95,7 +98,10 @@ export function assignmentProblem(
   return replicas.length > 1 ? requireLevel(image, "replicas") : undefined;
 }
 
-/** A new partition: its first usable replica leads, and all usable ones are in sync. One on a full disk isn't usable. */
+/**
+ * Builds a new partition. All usable replicas are in sync, and the first one leads. A replica on a
+ * blocked disk isn't usable.
+ */
 export function newPartition(
   { image, directories, isDirectoryBlocked }: PlanContext,
   topicId: string,

@@ -1,6 +1,6 @@
-// What a request to the controller comes to: the records that carry it out and the answer for when
-// they are committed. A plan is made against the image with everything in it that was proposed
-// before, so plans never contradict one another.
+// A plan is the result of a request to the controller: the records that carry it out, and the reply
+// to send once they're committed. Plans are made against an image that includes all earlier
+// proposals, so they never conflict.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
@@ -12,29 +12,29 @@ import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadat
 export type Plan<R> = {
   readonly records: readonly MetadataRecord[];
   readonly results: R;
-  /** Each record stands for itself: there may be more of them than one batch holds. */
+  /** True if the records are independent, and so may be split across batches. */
   readonly inParts?: true;
 };
 
 export type PlanContext = {
   readonly nodeId: number;
-  /** With everything proposed so far. */
+  /** Includes everything proposed so far. */
   readonly image: MetadataImage;
-  /** With the dynamic configs of that image. */
+  /** Includes that image's dynamic configs. */
   readonly config: BrokerSettings;
   readonly directories: DirectoryChooser;
-  /** Its disk is full or hangs (blocked-directories.ts). */
+  /** Whether the directory's disk is full or hanging (directory-health.ts). */
   readonly isDirectoryBlocked: (brokerId: number, directoryId: string) => boolean;
-  /** A fresh topic id. */
+  /** Returns a new random UUID. */
   readonly newId: () => string;
   readonly wallMs: () => number;
-  /** Any number in [0, 2^32): where placement starts. */
+  /** Returns a random integer in [0, 2^32). */
   readonly chance: () => number;
-  /** Of whoever asks, where there is a quota for changes of topics. */
+  /** The requester's mutation quota, if one applies. */
   readonly mutations?: Mutations | undefined;
 };
 
-/** Why something is refused: the code and what to tell of it. */
+/** An error code and its message. */
 export type Refusal = { readonly errorCode: ErrorCode; readonly errorMessage: string | null };
 
 export function refusal(errorCode: ErrorCode, errorMessage: string | null): Refusal {
@@ -47,7 +47,10 @@ export function isRefusal(value: object): value is Refusal {
   return "errorCode" in value;
 }
 
-/** Records of one request, which is one atomic batch (`QuorumController.MAX_RECORDS_PER_USER_OP`). */
+/**
+ * Maximum records per request, which is one atomic batch
+ * (`QuorumController.MAX_RECORDS_PER_USER_OP`).
+ */
 export const recordsPerRequestMax = 10_000;
 
 export const tooManyPartitions = refusal(
@@ -55,12 +58,12 @@ export const tooManyPartitions = refusal(
   "Excessively large number of partitions per request.",
 );
 
-/** With its results in the form in which an answer has them. */
+/** Wraps a plan's results in the `{ results }` form that replies use. */
 export function listed<R>(plan: Plan<R>): Plan<{ readonly results: R }> {
   return { ...plan, results: { results: plan.results } };
 }
 
-/** Names that occur more than once. */
+/** Returns the values that occur more than once. */
 export function duplicates<T>(values: readonly T[]): ReadonlySet<T> {
   const seen = new Set<T>();
   return new Set(values.filter((value) => seen.size === seen.add(value).size));

@@ -1,6 +1,6 @@
-// One term in which this controller leads: it proposes records and keeps the image as it will be when
-// all of them are committed. Plans are made against that image, so requests need not wait for one
-// another; if the term ends early the image is thrown away with it.
+// Proposes records while this controller leads, and maintains the image as it will be once they're
+// all committed. Plans use that image, so requests don't have to wait for each other. The image is
+// discarded when the term ends.
 
 import { makeHistory } from "../../metadata/happenings.ts";
 import { MetadataImage } from "../../metadata/image.ts";
@@ -14,15 +14,15 @@ import type { Refusal } from "./plan.ts";
 import { recordsPerRequestMax, refusal } from "./plan.ts";
 import { changeTopics } from "./topic-changes.ts";
 
-/** Kafka's largest batch of the metadata log. */
+/** Kafka's maximum batch size for the metadata log. */
 export const proposalBytesMax = 8 * 1024 * 1024;
-/** Below what the Raft node's mailbox holds, so that a proposal is never lost on the way. */
+/** Less than the Raft node's mailbox holds, so that a proposal is never dropped. */
 const PROPOSALS_IN_FLIGHT_MAX = 1000;
 
-/** Why records are written, for the history: in words, and who asked for it. */
+/** The reason for a change and its requester, for the history. */
 export type Why = { readonly because?: string; readonly askedBy?: string };
 
-/** What a client says of itself may be long. */
+/** Maximum length of either text. A client's self-description can be long. */
 const WORDS_MAX = 300;
 
 export class Proposer {
@@ -30,11 +30,13 @@ export class Proposer {
   readonly #wallMs: () => number;
   #term = -1;
   #image: MetadataImage | undefined;
-  /** Of this node's life, in order: how many have been proposed, and how many answered. */
+  /** Number of proposals made and answered since the node started. */
   #proposed = 0;
   #answered = 0;
 
-  /** By what is proposed, about where it will stand: above all that is committed. */
+  /**
+   * Approximate offset of the last proposed topic change. Higher than anything committed before it.
+   */
   topicsChangedAt = -1;
 
   constructor(out: Pick<Outbox<ControllerSelf>, "ask">, wallMs: () => number) {
@@ -46,7 +48,7 @@ export class Proposer {
     return this.#term;
   }
 
-  /** With everything proposed in this term; undefined while another leads, or nobody. */
+  /** Includes everything proposed in this term. Undefined unless this controller is active. */
   get image(): MetadataImage | undefined {
     return this.#image;
   }
@@ -55,7 +57,7 @@ export class Proposer {
     return this.#proposed - this.#answered >= PROPOSALS_IN_FLIGHT_MAX;
   }
 
-  /** The number of the latest proposal; those up to `answered` are committed or given up. */
+  /** The number of the latest proposal. Those up to `answered` are committed or abandoned. */
   get proposed(): number {
     return this.#proposed;
   }
@@ -64,14 +66,14 @@ export class Proposer {
     return this.#answered;
   }
 
-  /** Everything of the terms before is committed, so nothing of theirs is under way. */
+  /** Starts a term. All entries of earlier terms are committed by now. */
   lead(term: number, committed: MetadataImage): void {
     this.#term = term;
     this.topicsChangedAt = -1;
     this.#image = MetadataImage.from(committed.snapshot());
   }
 
-  /** False when that term is over already. */
+  /** Ends a term. Returns false if it had already ended. */
   stop(term: number): boolean {
     if (term !== this.#term || this.#image === undefined) return false;
     this.#image = undefined;
@@ -79,8 +81,8 @@ export class Proposer {
   }
 
   /**
-   * Proposes the records as one atomic batch. Only the Raft node itself appends beside it, who votes:
-   * so where a proposal comes to stand is known when it is answered, and not before.
+   * Proposes the records as one atomic batch. The Raft node appends voter changes of its own, so
+   * the batch's offset isn't known until it replies.
    */
   propose(changes: readonly MetadataRecord[], why: Why = {}): Refusal | undefined {
     const image = this.#image;
@@ -106,7 +108,7 @@ export class Proposer {
     return undefined;
   }
 
-  /** The same for records of which each stands for itself: in as many batches as it takes. */
+  /** Proposes independent records in as many batches as needed. */
   proposeInParts(records: readonly MetadataRecord[], why: Why = {}): Refusal | undefined {
     for (let from = 0; from < records.length; from += recordsPerRequestMax) {
       const refused = this.propose(records.slice(from, from + recordsPerRequestMax), why);
@@ -115,7 +117,10 @@ export class Proposer {
     return undefined;
   }
 
-  /** Behind them, since a broker's epoch is the offset of its record. */
+  /**
+   * Adds the reason for the history. It goes last, because a broker's epoch is the offset of its
+   * record.
+   */
   #explained(
     changes: readonly MetadataRecord[],
     { because = "", askedBy = "" }: Why,
@@ -130,12 +135,12 @@ export class Proposer {
     return [...changes, { kind: "NoOpRecord", value }];
   }
 
-  /** A proposal has been answered, one way or the other. */
+  /** Counts a proposal as answered, whether it succeeded or not. */
   noteAnswer(): void {
     this.#answered += 1;
   }
 
-  /** With nothing under way, what is committed is where the next record will stand. */
+  /** Catches up with the committed offset once no proposal is in flight. */
   follow(lastOffset: number): void {
     const image = this.#image;
     if (image === undefined || this.#answered < this.#proposed) return;

@@ -1,8 +1,7 @@
-// Hands the committed image to the workers of this node: whole to a worker that has none, then every change
-// in order, and keeps account of how far each has followed.
+// Publishes the committed image to this node's workers, first whole and then as deltas in order,
+// and tracks how far each worker has applied it.
 //
-// Nobody is told anything before the first image is worth following: that of a node that leads and has
-// registered itself.
+// Nothing is published until the image contains this node's own registration.
 
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
 import type { Outbox, ReplyTo } from "../../runtime/actor.ts";
@@ -17,12 +16,12 @@ export class Publisher {
   readonly #out: PublisherOutbox;
   readonly #workers = new WorkerTable();
   #image: MetadataImage;
-  /** The offset from which the image is worth following. */
+  /** The offset at which publishing starts. */
   #opensAt = Infinity;
   #isOpen = false;
   #askedReady: ReplyTo<Ready>[] = [];
 
-  /** Besides having the image, the node may have to be known to others before it is ready. */
+  /** An extra condition for readiness: in a cluster, the broker must also be unfenced. */
   readonly #mayServe: () => boolean;
 
   constructor(out: PublisherOutbox, image: MetadataImage, mayServe: () => boolean) {
@@ -31,29 +30,29 @@ export class Publisher {
     this.#mayServe = mayServe;
   }
 
-  /** Whether the image is that of a cluster that this node belongs to, as far as it has got. */
+  /** Whether publishing has started. */
   get isOpen(): boolean {
     return this.#isOpen;
   }
 
-  /** Whether all workers are there and have applied that offset. */
+  /** Whether all workers have joined and applied `offset`. */
   isApplied(offset: number): boolean {
     return this.#isOpen && this.#workers.haveAll(this.#out.workerCount, offset);
   }
 
-  /** What every worker there has applied. */
+  /** The offset that every joined worker has applied. */
   appliedByAll(): number {
     return this.#workers.appliedByAll();
   }
 
-  /** The image is worth following once it has reached `offset`. */
+  /** Starts publishing once the image reaches `offset`. */
   openAt(offset: number): void {
     if (this.#isOpen) return;
     this.#opensAt = offset;
     this.#openIfDue();
   }
 
-  /** The image has moved forward by `delta`. */
+  /** Publishes a delta that the image has just applied. */
   moved(delta: MetadataDelta): void {
     if (!this.#isOpen) return this.#openIfDue();
     for (const workerIndex of this.#workers.workers()) {
@@ -61,21 +60,21 @@ export class Publisher {
     }
   }
 
-  /** Another image has taken its place. */
+  /** Publishes an image that replaces the current one. */
   replaced(image: MetadataImage): void {
     this.#image = image;
     if (!this.#isOpen) return this.#openIfDue();
     for (const workerIndex of this.#workers.workers()) this.joined(workerIndex);
   }
 
-  /** A worker (again) has no image. */
+  /** Sends the whole image to a worker that has started or restarted. */
   joined(workerIndex: number): void {
     this.#workers.joined(workerIndex);
     if (this.#isOpen) this.#sendWhole(workerIndex);
   }
 
   applied(workerIndex: number, offset: number): void {
-    // A worker that was sent the image unasked has not been told of changes since.
+    // A worker that got the image before it joined has missed the deltas since.
     const hasMissed = !this.#workers.has(workerIndex) && offset < this.#image.lastOffset;
     if (hasMissed) return this.joined(workerIndex);
     this.#workers.applied(workerIndex, offset);
@@ -87,7 +86,10 @@ export class Publisher {
     this.#answerReady();
   }
 
-  /** To every worker there could be: some have followed a controller that lived before this one. */
+  /**
+   * Sends the image to all workers, joined or not, because some may have joined before this
+   * controller restarted.
+   */
   #openIfDue(): void {
     if (this.#isOpen || this.#image.lastOffset < this.#opensAt) return;
     this.#isOpen = true;

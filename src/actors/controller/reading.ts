@@ -1,4 +1,4 @@
-// What a controller tells of the cluster for metrics: by the committed metadata, and of what it has heard itself.
+// Collects the controller's metrics from the committed metadata and its own counters.
 
 import { brokerText } from "../../config/sources.ts";
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
@@ -12,14 +12,14 @@ import { giveWay } from "../../runtime/routine.ts";
 import type { ControllerReading } from "./messages.ts";
 import type { PlanContext } from "./plan.ts";
 
-/** Partitions that got a leader from outside the in-sync set (`ControllerMetricsChanges`). */
+/** Counts elections of leaders from outside the ISR (`ControllerMetricsChanges`). */
 export class Elections {
-  /** It may lack what was acknowledged. */
+  /** Leaders that may lack acknowledged records. */
   unclean = 0;
-  /** It has all of that. */
+  /** Leaders from the ELR, which have all acknowledged records. */
   fromEligible = 0;
 
-  /** Of a record that is about to be applied. */
+  /** Call this before the record is applied. */
   note(image: MetadataImage, { kind, value }: MetadataRecord): void {
     if (kind !== "PartitionChangeRecord" || value.leader < 0) return;
     const before = image.topicById(value.topicId)?.partitions[value.partitionId];
@@ -36,7 +36,7 @@ type Own = Pick<
   readonly silentMs: ReadonlyMap<number, number>;
 };
 
-/** In turns between which others have theirs: there may be very many partitions. */
+/** Yields to other actors regularly, because there may be very many partitions. */
 export function* readingOf(
   context: PlanContext,
   elections: Elections,
@@ -88,7 +88,7 @@ export function* readingOf(
   };
 }
 
-/** The cluster's own topics have settings of their own, and get their replicas by themselves. */
+/** Internal topics are skipped: they have their own settings and gain replicas automatically. */
 function isShortOfReplicas({ image, config }: PlanContext, topic: TopicState): boolean {
   if (topic.isInternal) return false;
   const own = image.configsOf(ResourceType.TOPIC, topic.name)["min.insync.replicas"];

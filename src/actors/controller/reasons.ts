@@ -1,5 +1,5 @@
-// Why an operation writes what it writes, in words for the history. Changes of in-sync sets speak for themselves: who left
-// lacked records, who came has them.
+// Each operation's reason, as shown in the history. ISR changes need none: a replica leaves when it
+// lags and joins when it has caught up.
 
 import type { OperationName } from "./operation-protocol.ts";
 import type { Why } from "./proposer.ts";
@@ -7,7 +7,7 @@ import type { Why } from "./proposer.ts";
 type Args = {
   readonly brokerId?: unknown;
   readonly broker?: { readonly brokerId?: unknown };
-  /** Told by the front door that the client came to; another node may say anything. */
+  /** Set by the front door that received the request. Another node may send any value. */
   readonly askedBy?: unknown;
 };
 
@@ -16,13 +16,13 @@ const reasons: { readonly [Name in OperationName]?: (node: string) => string } =
   createPartitions: () => "partitions were added",
   createTopics: () => "the topic was created",
   deleteTopics: () => "the topic was deleted",
-  electLeaders: () => "an election was asked for",
+  electLeaders: () => "an election was requested",
   failDirectory: (node) => `a data directory of ${node} failed`,
-  failReplica: (node) => `${node} can write nothing more to its replica`,
+  failReplica: (node) => `${node} can no longer write to its replica`,
   reassignPartitions: () => "replicas were reassigned",
   registerBroker: (node) => `${node} started`,
   replaceConfigs: () => "settings were changed",
-  stopBroker: (node) => `${node} was stopped in good order`,
+  stopBroker: (node) => `${node} shut down cleanly`,
   unregisterBroker: (node) => `${node} was unregistered`,
 };
 

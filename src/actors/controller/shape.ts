@@ -1,10 +1,16 @@
-// What a message between nodes has to look like, written down once: its type follows from that, and so does
-// the check of what another node sends. One of another release, or whoever speaks on its port, must not be
-// able to end this node by a field that is missing.
+// Declares the shape of a message between nodes once, and derives both its type and its runtime
+// check. A missing field must not crash this node, whether another release sent it or anything else
+// that reaches the port.
 
 /**
- * `?`: or null. `boolean?`, `left out?`: missing in what earlier releases send. `a|b`: one of two words. `number`: a whole
- * one; `decimal`: any but infinite ones. A list has one shape for all its items; what is not named may be anything.
+ * The notation:
+ *
+ * - `string?`, `[item, "?"]`: may be null.
+ * - `boolean?`, `[item, "left out?"]`: may be missing, because older releases don't send it.
+ * - `a|b`: one of two strings.
+ * - `number`: a safe integer. `decimal`: any finite number.
+ *
+ * All items of a list have the same shape. Extra fields are allowed.
  */
 export type Shape =
   | "string"
@@ -19,7 +25,7 @@ export type Shape =
   | Fields;
 export type Fields = { readonly [field: string]: Shape };
 
-/** What has such a shape. */
+/** The type of the values that fit a shape. */
 export type ValueOf<S> = S extends keyof Plain
   ? Plain[S]
   : S extends `${infer One}|${infer Other}`

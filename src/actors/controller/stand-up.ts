@@ -1,9 +1,3 @@
-// The first proposals of a term: whatever of bootstrap.ts is not committed yet.
-//
-// What is found on disk is taken over by a new cluster alone. Later a directory that no topic owns is
-// what a deletion has left behind, and must not bring the topic back. A cluster is new until its
-// features are committed, which is with the last of what was found.
-
 import { topicText } from "../../config/sources.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
@@ -43,7 +37,7 @@ export function standUp(
   const { image, nodeId } = context;
   const isNew = isNewCluster(image);
   if (image.brokers().get(nodeId)?.incarnationId !== incarnationId) {
-    // Before the topics of this run exist: they begin with an epoch of their own.
+    // Register before importing topics, so that the registration doesn't bump their leader epochs.
     const broker = brokerOf(settings, incarnationId);
     const because = `node ${nodeId} started`;
     proposer.proposeInParts(registrationRecords(context, broker, startOf(settings)), { because });
@@ -51,7 +45,7 @@ export function standUp(
   const first = stock.cluster?.scramUsers.length ? [] : initialUsers(context);
   if (first.length > 0) {
     proposer.propose(first);
-    const event = "the cluster has no users yet: made those of gofka.initial.users";
+    const event = "the cluster has no users yet: created the users in gofka.initial.users";
     out.log("info", event, { users: first.length });
   }
   if (isNew) takeOver(stock, context, proposer, out);
@@ -99,7 +93,7 @@ function takeOver(
     ...found.map(({ records }) => records),
     featureRecords(cluster, context.config),
   ];
-  const because = "the cluster began";
+  const because = "the cluster was created";
   for (const group of groups(units)) proposer.propose(group, { because });
 }
 
@@ -121,12 +115,15 @@ function tellOf({ topic, refusedConfigs }: Import, out: Logger): void {
 function tellOfAcls(acls: number, { config }: PlanContext, out: Logger): void {
   const event =
     config.authorizer === null
-      ? "imported the ACLs from Kafka's metadata; nobody is held to them until authorizer.class.name is set"
+      ? "imported the ACLs from Kafka's metadata; they aren't enforced until authorizer.class.name is set"
       : "imported the ACLs from Kafka's metadata";
   out.log(config.authorizer === null ? "warn" : "info", event, { acls });
 }
 
-/** What Kafka's server.properties said is not in its metadata. Nobody should lose records by that. */
+/**
+ * Warns about retention. Kafka's server.properties isn't part of its metadata, so imported topics
+ * could lose records to this node's defaults.
+ */
 function tellOfRetention(
   found: readonly Import[],
   { own, allBrokers }: ConfigImport,
@@ -143,7 +140,7 @@ function tellOfRetention(
   out.log("warn", event, { topics, retentionMs });
 }
 
-/** Few proposals of many records each; what belongs together stays together. */
+/** Packs units into as few proposals as possible, without splitting a unit. */
 function groups(units: readonly (readonly MetadataRecord[])[]): readonly MetadataRecord[][] {
   const result: MetadataRecord[][] = [];
   for (const unit of units) {

@@ -1,6 +1,6 @@
-// Where replicas go (`StripedReplicaPlacer`): leaders go round the racks, and round the brokers of each;
-// followers go to other racks as far as there are any. When every broker that is there has had a leader,
-// all are shuffled, so that the same ones do not follow one another again and again.
+// Striped placement: leaders rotate through the racks, and through the brokers within each rack.
+// Followers go to other racks if possible. Once every unfenced broker has received a leader, the
+// order is shuffled, so that the same brokers aren't always paired.
 
 export type PlaceableBroker = {
   readonly brokerId: number;
@@ -17,7 +17,7 @@ export class StripedPlacer {
   #epoch = 0;
   #offset = 0;
 
-  /** `brokers`: at least one of them unfenced. */
+  /** At least one of `brokers` must be unfenced. */
   constructor(brokers: readonly PlaceableBroker[], chance: Chance) {
     this.#chance = chance;
     this.#unfenced = brokers.filter(({ fenced }) => !fenced).length;
@@ -31,7 +31,7 @@ export class StripedPlacer {
     this.#shuffle();
   }
 
-  /** The replicas of the next partition, its leader first: no broker twice. */
+  /** Returns distinct brokers for the next partition, leader first. */
   place(replicationFactor: number): readonly number[] {
     if (this.#epoch === this.#unfenced && this.#unfenced > 1) {
       this.#shuffle();
@@ -49,7 +49,7 @@ export class StripedPlacer {
       led = rack;
       break;
     }
-    // The rack of the leader is passed over once.
+    // Skip the leader's rack in the first round.
     for (let at = 0; replicas.length < replicationFactor; at++) {
       const rack = inOrder[at % count]!;
       if (rack === led && at < count) continue;
@@ -80,7 +80,7 @@ class Rack {
     return this.#unfenced.next(epoch);
   }
 
-  /** Those that are away come last. */
+  /** Fenced brokers come last. */
   next(epoch: number): number | undefined {
     return this.#unfenced.next(epoch) ?? this.#fenced.next(epoch);
   }
@@ -91,7 +91,7 @@ class Rack {
   }
 }
 
-/** Each broker once in an epoch; every epoch begins with another. */
+/** Yields each broker once per epoch. Every epoch starts with a different broker. */
 class Round {
   readonly #brokerIds: number[];
   #epoch = -1;

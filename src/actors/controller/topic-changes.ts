@@ -1,4 +1,4 @@
-// Whether records make topics or partitions, or end them. Who leads a partition is another matter.
+// Records that create or delete topics or partitions. Leader changes don't count.
 
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 

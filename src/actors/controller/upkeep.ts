@@ -1,6 +1,6 @@
-// Background work of the active controller. It returns leadership to preferred replicas, elects leaders for leaderless
-// partitions once their topic allows it, and adds missing replicas
-// (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
+// Background tasks of the active controller. It returns leadership to preferred replicas, elects
+// leaders for leaderless partitions once their topic allows it, adds missing replicas, and removes
+// expired delegation tokens (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
 
 import type { MetadataDelta } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
@@ -13,14 +13,14 @@ import { PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
 import type { Proposer } from "./proposer.ts";
 
-/** Elections of one round; the next one comes soon where there are more. */
+/** Maximum elections per round. If there are more, the next round follows shortly. */
 const ELECTIONS_MAX = 1000;
 const NEXT_ROUND_MS = 100;
 
 export class Upkeep {
   readonly #out: Pick<Outbox<ControllerSelf>, "startTimer">;
   readonly #proposer: Proposer;
-  /** Undefined while another leads. */
+  /** Returns undefined unless this controller is active. */
   readonly #context: () => PlanContext | undefined;
 
   constructor(
@@ -33,7 +33,7 @@ export class Upkeep {
     this.#context = context;
   }
 
-  /** This controller has come to lead. */
+  /** Called when this controller becomes the leader. */
   begin(): void {
     const context = this.#context();
     if (context === undefined) return;
@@ -47,22 +47,25 @@ export class Upkeep {
     this.#out.startTimer("balance", ms, "balanceDue", {});
   }
 
-  /** Where the first replica is in sync and does not lead. */
+  /** Elects each preferred replica that is in sync but isn't the leader. */
   balance(): void {
     const context = this.#context();
     if (context === undefined) return;
     const records = preferredElections(context);
-    const because = "the first replica leads again (auto.leader.rebalance.enable)";
+    const because = "leadership returned to the preferred replica (auto.leader.rebalance.enable)";
     this.#proposer.proposeInParts(records, { because });
     const isMore = records.length >= ELECTIONS_MAX;
     this.#balanceIn(isMore ? NEXT_ROUND_MS : context.config.leaderImbalanceCheckIntervalMs);
   }
 
-  /** Where nobody leads: a broker may be there all the same, if only for an unclean election. */
+  /**
+   * Retries leaderless partitions. A replica may be available after all, if only for an unclean
+   * election.
+   */
   electLeaders(): void {
     const context = this.#context();
     if (context === undefined) return;
-    const because = "nobody led, and a replica was there that may";
+    const because = "the partition had no leader, and a replica became electable";
     this.#proposer.proposeInParts(missingElections(context), { because });
     const { uncleanLeaderElectionIntervalMs: intervalMs } = context.config;
     this.#out.startTimer("elections", intervalMs, "electionsDue", {});

@@ -1,7 +1,3 @@
-// Answers that wait for an offset of the metadata log: to be committed, or to have been applied by
-// every live worker. Bounded in number and in time, so that an answer which never becomes due (a disk
-// that hangs, a worker that does not come back) costs little and ends.
-
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 
 export type Waiter = {
@@ -12,7 +8,7 @@ export type Waiter = {
 };
 
 export class Waiters {
-  /** In the order they came, which is that of their offsets. */
+  /** In arrival order, which is also offset order. */
   #queue: Waiter[] = [];
 
   get size(): number {
@@ -23,14 +19,14 @@ export class Waiters {
     this.#queue.push(waiter);
   }
 
-  /** Answers those who wait for `offset` or less. */
+  /** Sends the replies that wait for `offset` or less. */
   reached(offset: number): void {
     const first = this.#queue.findIndex((waiter) => waiter.offset > offset);
     const due = this.#queue.splice(0, first < 0 ? this.#queue.length : first);
     for (const { answer } of due) answer();
   }
 
-  /** Fails those who wait for more than `offset`: what they wait for may never be. */
+  /** Fails the replies that wait for more than `offset`, which may never be committed. */
   failBeyond(offset: number, errorCode: ErrorCode): void {
     this.#fail((waiter) => waiter.offset > offset, errorCode);
   }

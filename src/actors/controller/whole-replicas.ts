@@ -1,6 +1,7 @@
-// Which replicas of a broker that starts still have every record that they had acknowledged. Each data directory tells
-// which run of the broker left it, and whether that run's writes are all there. The cluster knows the latest run: a
-// directory of an earlier one was restored from a copy, and lacks what came later (KIP-966).
+// Which replicas of a starting broker still have every record they acknowledged? Each data
+// directory records the broker epoch that last used it, and whether all writes of that run
+// survived. A directory with an older epoch than the cluster knows was restored from a copy, and
+// lacks later records (KIP-966).
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { writesEpochs } from "../../metadata/features.ts";
@@ -14,26 +15,28 @@ import { hasDisk } from "./partition-planner.ts";
 
 export type FoundDirectory = {
   readonly directoryId: string;
-  /** Epoch of the run that left it. */
+  /** Broker epoch of the run that last used the directory. */
   readonly brokerEpoch: number;
-  /** Nothing that this run had written is lost. */
+  /** True if no write of that run was lost. */
   readonly hasAllWritten: boolean;
 };
 
-/** How a broker has found its data directories. */
+/** The state of a broker's data directories at startup. */
 export type Start = {
   readonly cleanStart: boolean;
   readonly hasAllWritten: boolean;
-  /** Undefined: a broker of an earlier release doesn't tell. */
+  /** Undefined if the broker runs an older release. */
   readonly directories: readonly FoundDirectory[] | undefined;
 };
 
-/** `before`: the broker's latest registration. */
+/**
+ * Returns a test for replicas that lost nothing. `before` is the broker's previous registration.
+ */
 export function wholeReplicas(
   before: BrokerRegistration | undefined,
   { cleanStart, hasAllWritten, directories }: Start,
 ): (partition: PartitionRegistration, brokerId: number) => boolean {
-  // A disk that had failed may have come back without what was written last.
+  // A disk that had failed may have come back without its last writes.
   const wasInUse = (partition: PartitionRegistration): boolean =>
     before !== undefined && hasDisk(partition, before);
   if (directories === undefined) {
@@ -44,13 +47,16 @@ export function wholeReplicas(
   );
   return (partition, brokerId) => {
     const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? ZERO_UUID;
-    // No one knows where it lies.
+    // The replica's directory is unknown, so all of them must be complete.
     if (directory === ZERO_UUID) return whole.size === directories.length;
     return whole.has(directory) && wasInUse(partition);
   };
 }
 
-/** Replicas in a directory that is known to be an older copy. It may lack much more than a power cut takes. */
+/**
+ * Returns a test for replicas in a directory known to be an older copy, which may lack far more
+ * than a power failure loses.
+ */
 export function olderReplicas(
   before: BrokerRegistration | undefined,
   { directories = [] }: Start,
@@ -58,7 +64,7 @@ export function olderReplicas(
   const older = directories
     .filter((found) => {
       if (before === undefined || found.brokerEpoch === DOUBTFUL_EPOCH) return false;
-      // The latest run left no mark in a directory that it couldn't use.
+      // The previous run left no mark in directories that it couldn't use.
       const isMarked =
         found.brokerEpoch === COPIED_EPOCH || before.logDirs.includes(found.directoryId);
       return isMarked && !isOfRun(before, found);

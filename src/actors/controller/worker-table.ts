@@ -1,6 +1,3 @@
-// How far each worker of the node has followed the metadata image. A worker counts from when it has said
-// that it is there; one that died counts no more once its successor says so and starts from nothing.
-
 const nothing = -1;
 
 export class WorkerTable {
@@ -14,7 +11,7 @@ export class WorkerTable {
     return [...this.#applied.keys()];
   }
 
-  /** It has no image yet, or none any more. */
+  /** Resets the worker's offset, because it has no image. */
   joined(workerIndex: number): void {
     this.#applied.set(workerIndex, nothing);
   }
@@ -23,12 +20,12 @@ export class WorkerTable {
     this.#applied.set(workerIndex, Math.max(offset, this.#applied.get(workerIndex) ?? nothing));
   }
 
-  /** What every worker there has applied. Nobody there: everything. */
+  /** The offset that every joined worker has applied, or Infinity if none has joined. */
   appliedByAll(): number {
     return Math.min(Infinity, ...this.#applied.values());
   }
 
-  /** Whether workers 0 to `workerCount` - 1 are all there and have applied `offset`. */
+  /** Whether all `workerCount` workers have joined and applied `offset`. */
   haveAll(workerCount: number, offset: number): boolean {
     return this.#applied.size >= workerCount && this.appliedByAll() >= offset;
   }

@@ -1,10 +1,10 @@
-// A block of producer ids that nobody else will ever get.
+// Allocates a block of producer ids to a broker. No id is ever allocated twice.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError } from "../brokers.ts";
 import { planned } from "../operation.ts";
 
-/** Kafka's (`ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`). */
+/** Same as Kafka's `ProducerIdsBlock.PRODUCER_ID_BLOCK_SIZE`. */
 const PRODUCER_ID_BLOCK = 1000;
 
 export const allocateProducerIds = planned({

@@ -1,5 +1,5 @@
-// AlterClientQuotas, with Kafka's checks and codes (`ClientQuotaControlManager`): each entity stands for itself, and
-// of one that is refused nothing changes.
+// AlterClientQuotas, with Kafka's checks and error codes (`ClientQuotaControlManager`). Each entity
+// succeeds or fails as a whole, independently of the others.
 
 import type { QuotaEntity } from "../../../metadata/quota-book.ts";
 import { addressQuota, isEntityType, userQuotas } from "../../../metadata/quota-book.ts";
@@ -52,12 +52,12 @@ function invalid(why: string): Refusal {
 type Entity = Alteration["entity"];
 type Changes = Alteration["changes"];
 
-/** As records have it: two that name the same are one entity. */
+/** Puts an entity's parts in the order that records use. */
 function sorted(entity: Entity): Entity {
   return entity.toSorted((a, b) => (a.entityType < b.entityType ? 1 : -1));
 }
 
-/** The same for all that mean the same entity. */
+/** A canonical key for the entity. */
 function textOf(entity: Entity): string {
   return JSON.stringify(
     sorted(entity).map(({ entityType, entityName }) => [entityType, entityName]),
@@ -84,12 +84,12 @@ function entityProblem(entity: Entity): string | undefined {
   if (entity.length === 0) return "A quota needs a user, a client id or an address.";
   const types = new Set<string>();
   for (const { entityType, entityName } of entity) {
-    if (types.has(entityType)) return `The entity has two of the type ${entityType}.`;
+    if (types.has(entityType)) return `The entity type ${entityType} appears twice.`;
     types.add(entityType);
-    if (!isEntityType(entityType)) return `Unknown type of entity: ${entityType}`;
-    if (entityName === "") return `The name of an entity of the type ${entityType} is empty.`;
+    if (!isEntityType(entityType)) return `Unknown entity type: ${entityType}`;
+    if (entityName === "") return `The ${entityType} name is empty.`;
     if (entityType === "ip" && entityName !== null && !isAddress(entityName)) {
-      return `${entityName} is not an IP address. Names of hosts are not looked up.`;
+      return `${entityName} is not an IP address. Host names aren't resolved.`;
     }
   }
   const isMixed = types.has("ip") && types.size > 1;
@@ -105,7 +105,7 @@ function changesProblem([first]: Entity, changes: Changes): string | undefined {
     seen.add(key);
     if (remove) continue;
     if (!known.includes(key)) {
-      return `Unknown quota ${key} for ${isOfAddress ? "an address" : "a user or client id"}; known are ${known.join(", ")}`;
+      return `Unknown quota ${key} for ${isOfAddress ? "an address" : "a user or client id"}; valid quotas are ${known.join(", ")}`;
     }
     if (value <= 0) return `Quota ${key} must be greater than 0`;
     const max = wholeNumbers.get(key);

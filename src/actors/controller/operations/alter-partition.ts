@@ -1,6 +1,6 @@
-// AlterPartition (`ReplicationControlManager.alterPartition`; KIP-497, 841, 903): a broker says of partitions
-// that it leads who is in sync with them, of many at once. A change is made only to the very state that the
-// leader knew, and only with brokers that are still those it means.
+// AlterPartition (`ReplicationControlManager.alterPartition`; KIP-497, 841, 903): a broker updates
+// the ISRs of partitions that it leads. A change applies only if the partition's epochs and the
+// members' broker epochs still match what the leader saw.
 
 import { writesEpochs } from "../../../metadata/features.ts";
 import type { PartitionRegistration } from "../../../metadata/image.ts";
@@ -17,7 +17,7 @@ import type { ValueOf } from "../shape.ts";
 const alteration = {
   topicId: "string",
   index: "number",
-  /** As the leader knew the partition. */
+  /** The epochs that the leader last saw. */
   leaderEpoch: "number",
   partitionEpoch: "number",
   newIsr: [{ brokerId: "number", brokerEpoch: "number" }],
@@ -34,7 +34,7 @@ type Altered = {
   readonly topicId: string;
   readonly index: number;
   readonly errorCode: ErrorCode;
-  /** What holds from then on; of a change that is refused nothing is told. */
+  /** The partition's new state. Not set if the change was rejected. */
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly isr: readonly number[];
@@ -74,21 +74,21 @@ export function planAlterPartition(context: PlanContext, alterations: Alteration
     if (record === undefined) return accepted(each, partition);
     records.push(record);
     const next = changedPartition(partition, record.value);
-    // Its place was to be another's as soon as that one had everything.
+    // The new ISR completed a reassignment that moves leadership to another broker.
     if (next.leader !== brokerId) return refused(each, ErrorCode.NEW_LEADER_ELECTED);
     return accepted(each, next);
   });
   return { records, results: { errorCode: ErrorCode.NONE, partitions: altered }, inParts: true };
 }
 
-/** In Kafka's order (`validateAlterPartitionData`). */
+/** Checks in the same order as Kafka's `validateAlterPartitionData`. */
 function problemOf(
   context: PlanContext,
   brokerId: number,
   partition: PartitionRegistration,
   { leaderEpoch, partitionEpoch, newIsr }: Alteration,
 ): ErrorCode | undefined {
-  // Who knows more than this controller has heard of a later one.
+  // A broker with a higher epoch must have learned it from a newer controller.
   if (leaderEpoch > partition.leaderEpoch) return ErrorCode.NOT_CONTROLLER;
   if (partitionEpoch > partition.partitionEpoch) return ErrorCode.NOT_CONTROLLER;
   if (leaderEpoch < partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
@@ -106,8 +106,8 @@ function problemOf(
 }
 
 /**
- * The very run of the broker that the leader has heard from: a later one may have lost what that had. Whoever
- * is in sync already needs no epoch, as it would have left the set with its last run.
+ * The broker must be the incarnation that the leader saw, because a later one may have lost data. A
+ * current ISR member needs no epoch, since a restart would have removed it from the ISR.
  */
 function isEligible(
   context: PlanContext,

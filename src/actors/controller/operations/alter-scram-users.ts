@@ -1,5 +1,5 @@
-// AlterUserScramCredentials, with Kafka's checks and words (`ScramControlManager`). Keys cross as base64; what they were
-// made from stays with the front door that was asked.
+// AlterUserScramCredentials, with Kafka's checks and messages (`ScramControlManager`). Keys travel
+// as base64. The salted password never leaves the front door that received the request.
 
 import { bytesFromBase64 } from "../../../../protocol/src/base/base64.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";

@@ -1,7 +1,8 @@
-// A broker reports the data directories that really hold its replicas (AssignReplicasToDirs, KIP-858): an administrator
-// has moved them, or they are being copied again to a new disk.
+// AssignReplicasToDirs (KIP-858): a broker reports which data directories actually hold its
+// replicas, after an administrator moved them or while they're being copied to a new disk.
 //
-// A partition without a leader is left alone. It may be waiting for the very disk that the metadata names.
+// Leaderless partitions are skipped, because they may be waiting for the disk that the metadata
+// names.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";

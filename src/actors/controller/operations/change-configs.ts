@@ -1,6 +1,6 @@
-// AlterConfigs and IncrementalAlterConfigs: checks in Kafka's order, with Kafka's codes and words
-// (`ConfigAdminManager`, `ConfigurationControlManager`, `ControllerConfigurationValidator`). A resource
-// is changed as a whole or not at all.
+// AlterConfigs and IncrementalAlterConfigs, with Kafka's checks, order, error codes and messages
+// (`ConfigAdminManager`, `ConfigurationControlManager`, `ControllerConfigurationValidator`). Each
+// resource is changed completely or not at all.
 
 import { brokerOverridesProblem } from "../../../config/broker-changes.ts";
 import { groupOverridesProblem } from "../../../config/group-overrides.ts";
@@ -23,7 +23,7 @@ import type { ValueOf } from "../shape.ts";
 const configResource = { type: "number", name: "string" } as const;
 type ConfigResource = ValueOf<typeof configResource>;
 
-/** The whole set of a resource's configs. */
+/** Replaces all of a resource's configs. */
 const replacement = {
   resource: configResource,
   configs: [{ name: "string", value: "string?" }],
@@ -34,7 +34,7 @@ type ConfigReplacement = ValueOf<typeof replacement>;
 const change = { name: "string", operation: "number", value: "string?" } as const;
 export type ConfigChange = ValueOf<typeof change>;
 
-/** Single edits of a resource's configs. */
+/** Changes individual configs of a resource. */
 const edits = { resource: configResource, changes: [change] } as const;
 export type ConfigEdits = ValueOf<typeof edits>;
 
@@ -101,7 +101,10 @@ export function planChangeConfigs(
   });
 }
 
-/** What every resource is to have afterwards, and the records that bring it there. */
+/**
+ * Validates the configs that `wanted` returns for each resource, and builds the records that set
+ * them.
+ */
 function planEach<T extends { readonly resource: ConfigResource }>(
   context: PlanContext,
   resources: readonly T[],
@@ -130,7 +133,7 @@ function planEach<T extends { readonly resource: ConfigResource }>(
   return { records: [...records, ...eligibleForgotten(context, records)], results };
 }
 
-/** No configuration key is spelt so. */
+/** Config values are strings, so a numeric `errorCode` can't be a config. */
 function isRefusalOf(value: Properties | Refusal): value is Refusal {
   return isRefusal(value) && typeof value.errorCode === "number";
 }
@@ -143,7 +146,7 @@ function entriesProblem(names: readonly string[], unset: readonly string[]): Ref
   return refusal(ErrorCode.INVALID_REQUEST, `Null value not supported for : ${unset.join(", ")}`);
 }
 
-/** What is wrong with the resource itself, before anyone looks at its configs. */
+/** Validates the resource itself, regardless of its configs. */
 function resourceProblem(
   { nodeId, image }: PlanContext,
   { type, name }: ConfigResource,
@@ -153,7 +156,7 @@ function resourceProblem(
   if (type !== ResourceType.BROKER) return invalid(`Unknown resource type ${type}`);
   if (name === "" || name === String(nodeId)) return undefined;
   if (!/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
-  // The broker that it is for has passed it on.
+  // The request was forwarded by the broker that it names.
   if (image.brokers().has(Number(name))) return undefined;
   return invalid(`Unexpected broker id, expected ${nodeId}, but received ${name}`);
 }
@@ -206,7 +209,7 @@ function listProblem(
   );
 }
 
-/** What an unset list holds: additions are made to that. */
+/** The default value of an unset list, which APPEND and SUBTRACT start from. */
 function inherited({ config }: PlanContext, { type }: ConfigResource, name: string): string {
   const text = type === ResourceType.TOPIC ? topicText(config, {}, name) : brokerText(config, name);
   return text ?? "";
@@ -224,7 +227,7 @@ function combined(old: string, value: string, append: boolean): string {
   return [...kept, ...[...operand].filter((part) => !kept.includes(part))].join(",");
 }
 
-/** Whether the resource may have these configs, all of them together. */
+/** Validates the resource's resulting configs as a whole. */
 function propertiesProblem(
   context: PlanContext,
   { type, name }: ConfigResource,
@@ -240,7 +243,7 @@ function propertiesProblem(
   };
   if (type === ResourceType.BROKER) {
     const problem = problemOfChange(problemOf, now, properties, asked);
-    // INVALID_REQUEST where INVALID_CONFIG would be meant: clients are used to it (KAFKA-13609).
+    // INVALID_CONFIG would be more accurate, but clients expect INVALID_REQUEST (KAFKA-13609).
     return problem === undefined ? undefined : refusal(ErrorCode.INVALID_REQUEST, problem);
   }
   if (name === "") {
@@ -258,8 +261,8 @@ function propertiesProblem(
 }
 
 /**
- * What the metadata log holds may be refused by the rules of this release. That is no reason to refuse
- * another change: what nobody asks for, and is passed over anyway, is left out of account.
+ * The metadata log may hold values that this release rejects. They must not block other changes, so
+ * invalid values that the request doesn't touch are left out of the check. They're ignored anyway.
  */
 function problemOfChange(
   problemOf: (properties: Properties) => string | undefined,

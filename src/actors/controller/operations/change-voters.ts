@@ -1,4 +1,4 @@
-// AddRaftVoter and RemoveRaftVoter: one voter more or less.
+// AddRaftVoter and RemoveRaftVoter, which change one voter at a time.
 
 import { isWritableVoter } from "../../../metadata/control-records.ts";
 import { relayed } from "../operation.ts";

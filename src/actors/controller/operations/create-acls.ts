@@ -1,5 +1,5 @@
-// CreateAcls, with Kafka's checks and words (`AclControlManager.validateNewAcl`). An ACL that is there already
-// is not made twice.
+// CreateAcls, with Kafka's checks and messages (`AclControlManager.validateNewAcl`). Creating an
+// existing ACL has no effect.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
@@ -75,7 +75,9 @@ function problemOf(acl: Acl): string | undefined {
   );
 }
 
-/** Kafka answers a code that only filters have with UNKNOWN_SERVER_ERROR. */
+/**
+ * Also rejects codes that are valid only in filters. Kafka returns UNKNOWN_SERVER_ERROR for those.
+ */
 function invalid(field: string, code: number, least: number, most: number): string | undefined {
   if (code >= least && code <= most) return undefined;
   const isMatch = field === "patternType" && code === PatternType.MATCH;

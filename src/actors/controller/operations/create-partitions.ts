@@ -20,9 +20,9 @@ import type { ValueOf } from "../shape.ts";
 
 const morePartitions = {
   name: "string",
-  /** How many there are to be in all. */
+  /** The new total number of partitions. */
   count: "number",
-  /** The brokers of each added partition; null: the controller chooses. */
+  /** The brokers of each new partition, or null to let the controller choose. */
   assignments: [["number"], "?"],
 } as const;
 type MorePartitions = ValueOf<typeof morePartitions>;
@@ -84,7 +84,7 @@ function planTopic(
   return placed.map((replicas, at) => newPartition(context, topic.topicId, now + at, replicas));
 }
 
-/** Partitions added later have as many replicas as the first. */
+/** New partitions get as many replicas as the topic's first partition. */
 function place(
   context: PlanContext,
   topic: TopicState,

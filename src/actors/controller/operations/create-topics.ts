@@ -1,5 +1,5 @@
-// CreateTopics: checks in Kafka's order, with Kafka's codes and words (`ControllerApis.createTopics`,
-// `ReplicationControlManager.createTopics`).
+// CreateTopics, with Kafka's checks, order, error codes and messages
+// (`ControllerApis.createTopics`, `ReplicationControlManager.createTopics`).
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import type { Properties } from "../../../config/sources.ts";
@@ -207,8 +207,8 @@ function place(context: PlanContext, topic: NewTopic): readonly Replicas[] | Ref
 }
 
 /**
- * The default factor, but at most one replica for each broker. Kafka rejects the topic instead, so a single node with a
- * cluster's settings could create none.
+ * The default factor, capped at the number of brokers. Kafka rejects the topic instead, so a single
+ * node with a cluster's settings couldn't create any.
  */
 function replicasByDefault(context: PlanContext, name: string): number {
   const { config, image } = context;

@@ -1,5 +1,6 @@
-// Makes, renews and ends delegation tokens, with Kafka's checks (`DelegationTokenControlManager`). What clients show of a
-// token stays with the front door that was asked: here it goes by its id.
+// Creates, renews and expires delegation tokens, with Kafka's checks
+// (`DelegationTokenControlManager`). The controller sees only token ids. The HMAC stays with the
+// front door that received the request.
 
 import type { Token } from "../../../metadata/token-book.ts";
 import { endOf } from "../../../metadata/token-book.ts";
@@ -19,14 +20,14 @@ type ChangedToken = Refusal & { readonly expiresMs: number };
 
 const noToken = { tokenId: "", issuedMs: -1, expiresMs: -1, endsMs: -1 };
 
-/** Why nobody gets any. */
+/** Returns an error if tokens are disabled or the cluster doesn't support them yet. */
 function refusalOfAll({ config, image }: PlanContext): Refusal | undefined {
   const { DELEGATION_TOKEN_AUTH_DISABLED } = ErrorCode;
   if (config.tokens.secretKey === null) return refusal(DELEGATION_TOKEN_AUTH_DISABLED, null);
   return requireLevel(image, "delegationTokens");
 }
 
-/** What a client may ask for is at most what the settings have; nothing, or less than that, means all of it. */
+/** Caps a requested period at the configured maximum. Zero or less selects the maximum. */
 const atMost = (askedMs: number, mostMs: number): number =>
   askedMs > 0 ? Math.min(askedMs, mostMs) : mostMs;
 
@@ -109,7 +110,7 @@ const isAnothers =
   ({ owner, renewers }) =>
     owner === by || renewers.includes(by) ? undefined : ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH;
 
-/** In the order in which Kafka looks at them. */
+/** Runs the checks in the given order, which is Kafka's. */
 function refusalOf(
   token: Token | undefined,
   { wallMs }: PlanContext,

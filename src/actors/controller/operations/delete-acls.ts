@@ -1,5 +1,5 @@
-// DeleteAcls (`AclControlManager.deleteAcls`): what any of the filters means is removed, and each filter's answer
-// has all that it means.
+// DeleteAcls (`AclControlManager.deleteAcls`). Removes every ACL that matches any filter. Each
+// filter's result lists all of its matches.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Acl, AclFilter } from "../../../security/acl.ts";

@@ -8,7 +8,7 @@ import type { Plan, PlanContext, Refusal } from "../plan.ts";
 import { accepted, duplicates, isRefusal, listed, refusal } from "../plan.ts";
 import type { ValueOf } from "../shape.ts";
 
-/** One of the two: a name, or the id of a topic without its name. The zero id is none. */
+/** Either a name or a topic id. The unused one is null or the zero id. */
 const nameOrId = { name: "string?", topicId: "string" } as const;
 type TopicNameOrId = ValueOf<typeof nameOrId>;
 type DeletedTopicResult = TopicNameOrId & Refusal;
@@ -32,7 +32,7 @@ export function planDeleteTopics(
   const asked = [...new Map(topics.map((entry) => [keyOf(entry), entry])).values()];
   const found = asked.map((entry) => lookUp(context, entry, twice.has(keyOf(entry))));
   const ids = found.flatMap((result) => (isRefusal(result) ? [] : [result.topicId]));
-  // A name and an id of the same topic: neither is followed, as neither can be trusted.
+  // If a request names a topic both by name and by id, the topic isn't deleted.
   const ambiguous = duplicates(ids);
   const deleted = new Set<string>();
   const results = asked.flatMap((entry, at): DeletedTopicResult[] => {
@@ -54,7 +54,7 @@ export function planDeleteTopics(
   return { records, results };
 }
 
-/** Entries that are the same twice get one answer. */
+/** Identical entries get a single result. */
 function keyOf({ name, topicId }: TopicNameOrId): string {
   return `${topicId}/${name ?? ""}`;
 }

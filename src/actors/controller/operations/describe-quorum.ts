@@ -1,4 +1,5 @@
-// DescribeQuorum: who leads the metadata log, who votes and who follows, as the Raft node that leads says.
+// DescribeQuorum: the metadata log's leader, voters and observers, as the leader's Raft node sees
+// them.
 
 import { relayed } from "../operation.ts";
 
@@ -18,6 +19,6 @@ export const describeQuorum = relayed({
   answerAtOnce: () => undefined,
   nobodyLeads: nobody,
   lost: nobody,
-  /** That nobody leads is what it asks for. */
+  /** "No leader" is a valid answer to this request. */
   isToBeAskedAgain: () => false,
 });

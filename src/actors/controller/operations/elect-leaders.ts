@@ -1,5 +1,5 @@
-// ElectLeaders (`ReplicationControlManager.electLeaders`): the preferred replica is to lead, or any that is
-// there where none leads.
+// ElectLeaders (`ReplicationControlManager.electLeaders`): elects the preferred replica, or any
+// available replica for a leaderless partition.
 
 import type { MetadataImage } from "../../../metadata/image.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -19,7 +19,7 @@ import {
 } from "../plan.ts";
 import type { ValueOf } from "../shape.ts";
 
-/** `ElectionType`: 0 the preferred replica, 1 any. Null: all topics. */
+/** `ElectionType`: 0 preferred, 1 unclean. If `topics` is null, all topics are included. */
 const election = {
   electionType: "number",
   topics: [{ name: "string", partitionIds: ["number"] }, "?"],
@@ -45,7 +45,7 @@ export const electLeaders = planned({
   ifLost: "askAgain",
 });
 
-/** Nobody asked for any by name: then one without a name stands for them. */
+/** Placeholder that carries the error if a request for all topics fails. */
 const allTopics = [{ name: "", partitionIds: [-1] }];
 
 const PREFERRED = 0;
@@ -71,7 +71,7 @@ export function planElectLeaders(
     }));
     return { records, results };
   }
-  // Of all there are, partitions that are as they should be are not told of.
+  // For all topics, the reply omits partitions that need no election.
   const results = image.topics().map(({ name, partitions }) => ({
     name,
     partitions: partitions

@@ -1,5 +1,5 @@
-// A broker has lost one of its data directories (`handleDirectoriesOffline`, KIP-858): what it had there is led
-// by others from now on.
+// A broker reports a failed data directory (`handleDirectoriesOffline`, KIP-858). Other replicas
+// take over the partitions that it led there.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError, directoryFailure } from "../brokers.ts";

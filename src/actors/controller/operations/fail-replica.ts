@@ -1,5 +1,5 @@
-// A replica cannot be written any more until its node starts anew: its disk has failed, or a part of it. Others
-// lead from then on, and nobody waits for it. The only replica of a partition stays what it is.
+// A broker reports that a disk error has made a replica unwritable until the node restarts. The
+// replica leaves the ISR, and another one leads. A sole replica is left as it is.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError } from "../brokers.ts";
@@ -38,7 +38,7 @@ export function planFailReplica(
   if (!partition.replicas.includes(brokerId)) return nothing;
   const planner = new PartitionPlanner(context, { broker, mayLead: false });
   const isr = partition.isr.filter((id) => id !== brokerId);
-  // What it has written last may not be on its disk.
+  // Its last writes may not have reached the disk.
   const record = planner.change(topic, partition, { isr, unclean: brokerId });
   return { records: record === undefined ? [] : [record], results: { errorCode } };
 }

@@ -1,5 +1,5 @@
-// All operations of the controller. What is listed here is a message of the controller, and can be asked of
-// it from every node.
+// All controller operations. Each entry becomes a controller message that any node can forward. The
+// names are sent between nodes, so don't rename them.
 
 import { allocateProducerIds } from "./allocate-producer-ids.ts";
 import { alterClientQuotas } from "./alter-client-quotas.ts";

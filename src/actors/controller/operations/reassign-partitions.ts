@@ -1,5 +1,5 @@
-// AlterPartitionReassignments (`ReplicationControlManager.alterPartitionReassignments`, KIP-455, KIP-860):
-// partitions get other replicas, or what was begun is called off.
+// AlterPartitionReassignments (`ReplicationControlManager.alterPartitionReassignments`, KIP-455,
+// KIP-860): starts or cancels moving partitions to other replicas.
 
 import type { PartitionRegistration, TopicState } from "../../../metadata/image.ts";
 import { changedPartition } from "../../../metadata/image.ts";
@@ -23,7 +23,7 @@ import {
 import { isReassigned, reverted, towards } from "../../../metadata/reassignment.ts";
 import type { ValueOf } from "../shape.ts";
 
-/** Null: back to the replicas that there were. */
+/** Null `replicas` cancels the reassignment. */
 const target = { index: "number", replicas: ["number", "?"] } as const;
 const message = {
   topics: [{ name: "string", partitions: [target] }],
@@ -128,7 +128,7 @@ function callOff(
   const change = planner.change(topic, partition, { assignment: reverted(partition) });
   const next = change === undefined ? partition : changedPartition(partition, change.value);
   if (next.leader !== NO_LEADER) return change;
-  // Where nobody leads, those who go may be away, with the only copy there is.
+  // Without a leader, the replicas being removed may be offline and hold the only copy.
   if (partition.leader === NO_LEADER && hopeOf(next) >= hopeOf(partition)) return change;
   return refusal(
     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
@@ -137,7 +137,10 @@ function callOff(
   );
 }
 
-/** Who may lead when it is back: 2: one that has all that was acknowledged; 1: the last that led; 0: nobody. */
+/**
+ * Ranks the best replica that could come back: 2 has all acknowledged records, 1 was the last
+ * leader, 0 means there's no candidate.
+ */
 function hopeOf({ isr, eligibleLeaderReplicas, lastKnownElr }: PartitionRegistration): number {
   if (isr.length + (eligibleLeaderReplicas?.length ?? 0) > 0) return 2;
   return lastKnownElr?.length ? 1 : 0;

@@ -66,7 +66,8 @@ function planRegisterBroker(
       : undefined;
   if (refused !== undefined) return { records: [], results: { errorCode: refused } };
   brokers.isThere(broker.brokerId);
-  // A broker asks again if the answer was lost. Its directories still name the run before, and would pass for older copies.
+  // A broker retries if the reply was lost. Its directories still carry the previous epoch, so they
+  // would look like older copies.
   const isRepeated = image.brokers().get(broker.brokerId)?.incarnationId === broker.incarnationId;
   const start = { cleanStart, hasAllWritten, directories };
   const records = isRepeated ? [] : registrationRecords(context, broker, start);

@@ -1,4 +1,4 @@
-// Controlled shutdown: a broker stops in good order, and nobody is to come to it any more.
+// Controlled shutdown: fences a broker that is stopping, and moves leadership away from it.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { brokerEpochError, fencing } from "../brokers.ts";
@@ -17,7 +17,7 @@ export const stopBroker = planned({
   ifLost: "askAgain",
 });
 
-/** Fenced at once, and not unfenced again in this incarnation. */
+/** The broker is fenced immediately, and this incarnation is never unfenced again. */
 export function planStopBroker(
   context: PlanContext,
   { brokerId, brokerEpoch }: ValueOf<typeof stopping>,

@@ -1,4 +1,5 @@
-// UnregisterBroker (`ClusterControlManager.unregisterBroker`): a broker that will not come back is forgotten.
+// UnregisterBroker (`ClusterControlManager.unregisterBroker`): removes a broker that won't come
+// back.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { withoutBroker } from "../brokers.ts";
@@ -15,7 +16,7 @@ export const unregisterBroker = planned({
   ifLost: "tell",
 });
 
-/** Its partitions stay; others lead them, as far as there are any. */
+/** The broker keeps its replica assignments. Other replicas take over leadership where possible. */
 export function planUnregisterBroker(context: PlanContext, brokerId: number): Plan<Refusal> {
   const broker = context.image.brokers().get(brokerId);
   if (broker === undefined) {

@@ -1,5 +1,5 @@
-// UpdateFeatures, with Kafka's checks in Kafka's order and words (`FeatureControlManager.updateFeatures`):
-// all of a request, or nothing.
+// UpdateFeatures, with Kafka's checks, order and messages (`FeatureControlManager.updateFeatures`).
+// A request is applied completely or not at all.
 
 import {
   GOFKA_VERSION,
@@ -73,7 +73,7 @@ function problemOf(
     return invalid("Can't downgrade to a newer version.");
   if (feature === GOFKA_VERSION && level < current) {
     return invalid(
-      `It is at ${current}, and older releases would misread what may be written since.`,
+      `The current level is ${current}, and older releases would misread data written at that level.`,
     );
   }
   if (feature !== METADATA_VERSION || level >= current || !losesMetadata(current, level)) {
@@ -88,7 +88,7 @@ function problemOf(
 
 type Range = { readonly min: number; readonly max: number } | undefined;
 
-/** `QuorumFeatures.reasonNotSupported`: a feature that is not known can only be switched off. */
+/** `QuorumFeatures.reasonNotSupported`: an unknown feature can only be disabled. */
 function reasonNotSupported(what: string, range: Range, level: number): string | undefined {
   const { min, max } = range ?? { min: 0, max: 0 };
   if (level >= min && level <= max) return undefined;
