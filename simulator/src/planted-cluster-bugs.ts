@@ -1,11 +1,11 @@
 // Known bugs of clusters, planted to see whether the world of several nodes finds them.
 
-import { Answers } from "../../src/actors/controller/answers.ts";
+import { Requests } from "../../src/actors/controller/requests.ts";
 import { BrokerSessions } from "../../src/actors/controller/broker-sessions.ts";
 import { Forwarding } from "../../src/actors/controller/forwarding.ts";
 import type { Forwarded } from "../../src/actors/controller/forwarding.ts";
 import { ErrorCode } from "../../protocol/src/kafka/error-codes.ts";
-import { OtherNodes } from "../../src/actors/controller/other-nodes.ts";
+import { BrokerLifecycle } from "../../src/actors/controller/broker-lifecycle.ts";
 import { Proposer } from "../../src/actors/controller/proposer.ts";
 import { RaftLog } from "../../src/actors/raft-node/core/log.ts";
 import type { ClusterOdds } from "./cluster-plan.ts";
@@ -56,10 +56,10 @@ export const clusterBugs: readonly ClusterBug[] = [
     provoke: { ...restless, electionMs: [2_000, 300, 300], means: { cutBoth: 1_500 } },
     plant: () =>
       replaceMethod(
-        Answers.prototype,
+        Requests.prototype,
         "proposed",
-        (proposed: Answers["proposed"]) =>
-          function believeAnything(this: Answers, lastOffset: number | null) {
+        (proposed: Requests["proposed"]) =>
+          function believeAnything(this: Requests, lastOffset: number | null) {
             proposed.call(this, lastOffset ?? 0);
           },
       ),
@@ -86,7 +86,7 @@ export const clusterBugs: readonly ClusterBug[] = [
     plant: () => {
       const mends = [
         replaceMethod(BrokerSessions.prototype, "overdue", () => () => []),
-        replaceMethod(OtherNodes.prototype, "streamMissed", () => () => {}),
+        replaceMethod(BrokerLifecycle.prototype, "streamMissed", () => () => {}),
       ];
       return () => mends.forEach((mend) => mend());
     },

@@ -3,7 +3,7 @@
 
 import { assignDirectories } from "../../src/actors/controller/operations/assign-directories.ts";
 import { registerBroker } from "../../src/actors/controller/operations/register-broker.ts";
-import { OwnDirectories } from "../../src/actors/controller/own-directories.ts";
+import { OwnDirectories } from "../../src/actors/controller/directory-health.ts";
 import { Preparation } from "../../src/actors/log-directory/preparation.ts";
 import { ORIGIN_FILE } from "../../src/actors/raft-node/origin.ts";
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
@@ -125,12 +125,12 @@ export const diskBugs: readonly ClusterBug[] = [
     plant: () =>
       replaceMethod(
         OwnDirectories.prototype,
-        "heard",
-        (heard: OwnDirectories["heard"]) =>
-          function unforgiving(this: OwnDirectories, ...args: Parameters<typeof heard>) {
+        "noteReport",
+        (noteReport: OwnDirectories["noteReport"]) =>
+          function unforgiving(this: OwnDirectories, ...args: Parameters<typeof noteReport>) {
             const [workerIndex, report, nowMs] = args;
             const blocked = [...report.blocked, ...this.blocked];
-            heard.call(this, workerIndex, { ...report, blocked }, nowMs);
+            noteReport.call(this, workerIndex, { ...report, blocked }, nowMs);
           },
       ),
   },

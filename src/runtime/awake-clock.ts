@@ -13,7 +13,7 @@ const TICK_MS = 200;
 const STANDSTILL_MS = 1_000;
 /**
  * Time goes on over less, but this is enough for others to have taken the node's place, if its connections broke
- * meanwhile (controller/lost-streams.ts).
+ * meanwhile (controller/broker-sessions.ts).
  */
 export const REPLACED_WITHIN_MS = 400;
 /** Of each time that it stood still, so that deadlines come even to a worker that does little else. */

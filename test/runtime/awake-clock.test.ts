@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { STREAM_BACK_WITHIN_MS } from "../../src/actors/controller/lost-streams.ts";
+import { STREAM_BACK_WITHIN_MS } from "../../src/actors/controller/broker-sessions.ts";
 import { AwakeClock } from "../../src/runtime/awake-clock.ts";
 import { FakeClock } from "../support/fake-ports.ts";
 

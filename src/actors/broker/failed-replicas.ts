@@ -2,7 +2,7 @@
 // controller lets other replicas lead and takes these out of the in-sync set. A partition without other replicas
 // stays as it is.
 //
-// A directory that has failed as a whole is reported once for all its replicas (controller/failed-directories.ts).
+// A directory that has failed as a whole is reported once for all its replicas (controller/directory-health.ts).
 // Each of them is reported here only if the metadata still counts it afterwards.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";

@@ -7,9 +7,10 @@
 // interrupted import is resumed.
 
 import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
-import { ScramCode } from "../../metadata/scram-book.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerDefinitionOf } from "../../config/known-keys.ts";
+import { topicText } from "../../config/sources.ts";
 import { heedStored } from "../../config/stored-configs.ts";
 import { topicOverridesProblem } from "../../config/topic-config.ts";
 import {
@@ -24,15 +25,144 @@ import {
 } from "../../metadata/features.ts";
 import type { BrokerRegistration, ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
+import { ScramCode } from "../../metadata/scram-book.ts";
 import { topicNameProblem } from "../../metadata/topic-names.ts";
-import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import type { FoundCluster, FoundTopic } from "../log-directory/messages.ts";
+import type { Outbox } from "../../runtime/actor.ts";
+import type { FoundCluster, FoundTopic, Stock } from "../log-directory/messages.ts";
+import type { BrokerStart } from "./brokers.ts";
+import { registerOnce } from "./brokers.ts";
+import type { ControllerSelf, ControllerSettings } from "./messages.ts";
 import { levelFor, requireLevel } from "./feature-levels.ts";
-import type { ControllerSettings } from "./messages.ts";
 import { newPartition } from "./placement.ts";
 import type { PlanContext } from "./plan.ts";
 import { recordsPerRequestMax } from "./plan.ts";
-import type { Start } from "./whole-replicas.ts";
+import type { Proposer } from "./proposer.ts";
+
+type Logger = Pick<Outbox<ControllerSelf>, "log">;
+
+export function bootstrap(
+  settings: ControllerSettings,
+  stock: Stock,
+  incarnationId: string,
+  context: PlanContext,
+  proposer: Proposer,
+  out: Logger,
+): void {
+  const { image, nodeId } = context;
+  const isNew = isNewCluster(image);
+
+  // Register before importing topics, so that the registration doesn't bump their leader epochs.
+  const broker = brokerOf(settings, incarnationId);
+  const because = `node ${nodeId} started`;
+  proposer.proposeInParts(registerOnce(context, broker, startOf(settings)), { because });
+  const first = stock.cluster?.scramUsers.length ? [] : initialUsers(context);
+  if (first.length > 0) {
+    proposer.propose(first);
+    const event = "the cluster has no users yet: created the users in gofka.initial.users";
+    out.log("info", event, { users: first.length });
+  }
+  if (isNew) importFromDisk(stock, context, proposer, out);
+}
+
+function importFromDisk(
+  { topics, cluster }: Stock,
+  context: PlanContext,
+  proposer: Proposer,
+  out: Logger,
+): void {
+  const found = imports(context, topics);
+  const brokers = brokerConfigs(context, cluster);
+  for (const each of found) logImportedTopic(each, out);
+  warnAboutRetention(found, brokers, context, out);
+  const { refusedConfigs: refused } = brokers;
+  if (refused.length > 0) {
+    out.log(
+      "warn",
+      "did not import dynamic broker configs from Kafka's metadata: they are per broker, or not valid here",
+      { refused },
+    );
+  }
+  const acls = aclRecords(context, cluster);
+  if (acls.length > 0) logImportedAcls(acls.length, context, out);
+  const users = scramRecords(context, cluster);
+  if (users.length > 0) {
+    const credentials = users.length;
+    out.log("info", "imported SCRAM credentials from Kafka's metadata", { credentials });
+  }
+  const quotas = quotaRecords(context, cluster);
+  if (quotas.length > 0) {
+    const fields = { quotas: quotas.length };
+    out.log("info", "imported the client quotas from Kafka's metadata", fields);
+  }
+  const tokens = tokenRecords(context, cluster);
+  if (tokens.length > 0) {
+    const fields = { tokens: tokens.length };
+    out.log("info", "imported the delegation tokens from Kafka's metadata", fields);
+  }
+  const units = [
+    [...producerIds(context, cluster, topics), ...brokers.records],
+    ...acls.map((record) => [record]),
+    ...[...users, ...quotas, ...tokens].map((record) => [record]),
+    ...found.map(({ records }) => records),
+    featureRecords(cluster, context.config),
+  ];
+  const because = "the cluster was created";
+  for (const group of batches(units)) proposer.propose(group, { because });
+}
+
+function logImportedTopic({ topic, refusedConfigs }: Import, out: Logger): void {
+  const { name, partitionCount, configs } = topic;
+  if (configs === null) {
+    const event =
+      "imported a topic found on disk; its configs are unknown, and it keeps all records until retention.ms is set";
+    return out.log("info", event, { name, partitionCount });
+  }
+  out.log("info", "imported a topic from Kafka's metadata", { name, partitionCount, configs });
+  if (refusedConfigs.length === 0) return;
+  out.log("warn", "did not import configs of a topic: they are not valid here", {
+    name,
+    refused: refusedConfigs,
+  });
+}
+
+function logImportedAcls(acls: number, { config }: PlanContext, out: Logger): void {
+  const event =
+    config.authorizer === null
+      ? "imported the ACLs from Kafka's metadata; they aren't enforced until authorizer.class.name is set"
+      : "imported the ACLs from Kafka's metadata";
+  out.log(config.authorizer === null ? "warn" : "info", event, { acls });
+}
+
+/**
+ * Warns about retention. Kafka's server.properties isn't part of its metadata, so imported topics
+ * could lose records to this node's defaults.
+ */
+function warnAboutRetention(
+  found: readonly Import[],
+  { own, allBrokers }: ConfigImport,
+  { config }: PlanContext,
+  out: Logger,
+): void {
+  const topics = found.filter(
+    ({ topic: { configs } }) => configs !== null && !("retention.ms" in configs),
+  ).length;
+  const levels = { ...config, dynamicProperties: own, dynamicDefaultProperties: allBrokers };
+  const retentionMs = topicText(levels, {}, "retention.ms");
+  if (topics === 0 || retentionMs === "-1") return;
+  const event = "imported topics without retention.ms follow this node's log.retention settings";
+  out.log("warn", event, { topics, retentionMs });
+}
+
+/** Packs units into as few proposals as possible, without splitting a unit. */
+function batches(units: readonly (readonly MetadataRecord[])[]): readonly MetadataRecord[][] {
+  const result: MetadataRecord[][] = [];
+  for (const unit of units) {
+    const last = result.at(-1);
+    if (last !== undefined && last.length + unit.length <= recordsPerRequestMax) last.push(...unit);
+    else result.push([...unit]);
+  }
+  return result;
+}
 
 const protocolCodes = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
 
@@ -109,7 +239,11 @@ export function brokerOf(
 }
 
 /** The state of this node's data directories at startup. Unreadable directories are left out. */
-export function startOf({ cleanStart, hasAllWritten, directories }: ControllerSettings): Start {
+export function startOf({
+  cleanStart,
+  hasAllWritten,
+  directories,
+}: ControllerSettings): BrokerStart {
   return {
     cleanStart,
     hasAllWritten,
@@ -127,16 +261,17 @@ export function startOf({ cleanStart, hasAllWritten, directories }: ControllerSe
  * Skips the producer ids that imported logs may contain. A new producer with one of those ids would
  * be mistaken for the old one, and its first records would be dropped as duplicates.
  */
-export function producerIds(
+function producerIds(
   context: PlanContext,
   cluster: FoundCluster | null,
   topics: readonly FoundTopic[],
 ): readonly MetadataRecord[] {
   const { image, nodeId } = context;
   if (image.nextProducerId > 0) return [];
-  const isTold = cluster !== null && topics.every(({ configs }) => configs !== null);
+  const isFromMetadata = cluster !== null && topics.every(({ configs }) => configs !== null);
   const used = cluster?.nextProducerId ?? 0;
-  const nextProducerId = isTold || topics.length === 0 ? used : Math.max(used, beyondAll(context));
+  const nextProducerId =
+    isFromMetadata || topics.length === 0 ? used : Math.max(used, unusedProducerId(context));
   if (nextProducerId === 0) return [];
   const brokerEpoch = image.brokers().get(nodeId)?.brokerEpoch ?? -1;
   const value = { brokerId: nodeId, brokerEpoch, nextProducerId };
@@ -144,8 +279,8 @@ export function producerIds(
 }
 
 /** A random id that is far above any that a cluster has assigned, and far below 2^53. */
-function beyondAll({ chance }: PlanContext): number {
-  return 2 ** 40 + chance() * 1_024;
+function unusedProducerId({ random }: PlanContext): number {
+  return 2 ** 40 + random() * 1_024;
 }
 
 /**
@@ -224,7 +359,7 @@ function configRecords(
  */
 const keepAll: ConfigValues = { "retention.ms": "-1", "retention.bytes": "-1" };
 
-export type Import = {
+type Import = {
   readonly topic: FoundTopic;
   readonly records: readonly MetadataRecord[];
   /** Names of the topic's configs that aren't valid here. */
@@ -259,10 +394,13 @@ export function imports(context: PlanContext, found: readonly FoundTopic[]): rea
 }
 
 function acceptableConfigs({ config }: PlanContext, { configs }: FoundTopic) {
-  return partition(configs ?? keepAll, (one) => topicOverridesProblem(config, one) === undefined);
+  return splitConfigs(
+    configs ?? keepAll,
+    (one) => topicOverridesProblem(config, one) === undefined,
+  );
 }
 
-export type ConfigImport = {
+type ConfigImport = {
   readonly own: ConfigValues;
   readonly allBrokers: ConfigValues;
   readonly refusedConfigs: readonly string[];
@@ -306,7 +444,7 @@ export function brokerConfigs(
 }
 
 /** Splits configs into accepted and refused, checking each one separately. */
-function partition(
+function splitConfigs(
   configs: ConfigValues,
   isWanted: (one: ConfigValues) => boolean,
 ): { readonly configs: ConfigValues; readonly refusedConfigs: readonly string[] } {

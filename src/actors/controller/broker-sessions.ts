@@ -4,6 +4,8 @@
 // previous one.
 
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
+import type { Outbox } from "../../runtime/actor.ts";
+import type { ControllerSelf } from "./messages.ts";
 
 export type Heartbeat = {
   readonly brokerId: number;
@@ -16,7 +18,7 @@ export type Heartbeat = {
 
 export class BrokerSessions {
   readonly #timeoutMs: number;
-  readonly #heardMs = new Map<number, number>();
+  readonly #lastHeartbeatMs = new Map<number, number>();
   /** Brokers that have sent a heartbeat or registration over their current stream. */
   readonly #present = new Set<number>();
 
@@ -29,13 +31,13 @@ export class BrokerSessions {
    * leader.
    */
   begin(image: MetadataImage, nowMs: number): void {
-    this.#heardMs.clear();
+    this.#lastHeartbeatMs.clear();
     this.#present.clear();
-    for (const brokerId of image.brokers().keys()) this.#heardMs.set(brokerId, nowMs);
+    for (const brokerId of image.brokers().keys()) this.#lastHeartbeatMs.set(brokerId, nowMs);
   }
 
   registered(brokerId: number, nowMs: number): void {
-    this.#heardMs.set(brokerId, nowMs);
+    this.#lastHeartbeatMs.set(brokerId, nowMs);
     this.#present.add(brokerId);
   }
 
@@ -56,14 +58,14 @@ export class BrokerSessions {
     const held = image.brokers().get(brokerId);
     if (held === undefined || held.incarnationId === incarnationId) return false;
     if (held.inControlledShutdown || !this.#present.has(brokerId)) return false;
-    return nowMs - (this.#heardMs.get(brokerId) ?? -Infinity) <= this.#timeoutMs;
+    return nowMs - (this.#lastHeartbeatMs.get(brokerId) ?? -Infinity) <= this.#timeoutMs;
   }
 
   /**
    * Renews the session, and returns the broker if it should be unfenced now. Ignores other
    * incarnations.
    */
-  heard(
+  heartbeat(
     image: MetadataImage,
     { brokerId, incarnationId, isReady }: Omit<Heartbeat, "blocked">,
     nowMs: number,
@@ -77,18 +79,62 @@ export class BrokerSessions {
 
   /** Time since each broker's last heartbeat. */
   silentMs(nowMs: number): ReadonlyMap<number, number> {
-    return new Map([...this.#heardMs].map(([brokerId, heardMs]) => [brokerId, nowMs - heardMs]));
+    return new Map(
+      [...this.#lastHeartbeatMs].map(([brokerId, lastMs]) => [brokerId, nowMs - lastMs]),
+    );
   }
 
   /** Unfenced brokers whose sessions have expired. Renews the session of `self`. */
   overdue(image: MetadataImage, self: number, nowMs: number): readonly BrokerRegistration[] {
     return [...image.brokers().values()].filter(({ brokerId, fenced }) => {
-      const heardMs = this.#heardMs.get(brokerId);
-      if (heardMs === undefined || brokerId === self) {
-        this.#heardMs.set(brokerId, nowMs);
+      const lastMs = this.#lastHeartbeatMs.get(brokerId);
+      if (lastMs === undefined || brokerId === self) {
+        this.#lastHeartbeatMs.set(brokerId, nowMs);
         return false;
       }
-      return !fenced && nowMs - heardMs > this.#timeoutMs;
+      return !fenced && nowMs - lastMs > this.#timeoutMs;
     });
+  }
+}
+
+// A stream to another node closes when the process exits or the connection is reset, but not on
+// packet loss or a paused thread. Two live nodes reconnect immediately. If they don't, the process
+// is gone, and there's no need to wait for its session to expire.
+
+/** Many times longer than two nodes on busy machines need to reconnect. */
+export const STREAM_BACK_WITHIN_MS = 400;
+
+export class LostStreams {
+  readonly #out: Pick<Outbox<ControllerSelf>, "startTimer" | "stopTimer">;
+  readonly #monotonicMs: () => number;
+  /** When the stream closed, by node id. */
+  readonly #since = new Map<number, number>();
+
+  constructor(
+    out: Pick<Outbox<ControllerSelf>, "startTimer" | "stopTimer">,
+    monotonicMs: () => number,
+  ) {
+    this.#out = out;
+    this.#monotonicMs = monotonicMs;
+  }
+
+  closed(nodeId: number): void {
+    this.#since.set(nodeId, this.#monotonicMs());
+    this.#startTimer(nodeId);
+  }
+
+  opened(nodeId: number): void {
+    if (this.#since.delete(nodeId)) this.#out.stopTimer(`stream ${nodeId}`);
+  }
+
+  /** Called when this controller becomes the leader, to catch streams that closed earlier. */
+  begin(): void {
+    for (const nodeId of this.#since.keys()) this.#startTimer(nodeId);
+  }
+
+  #startTimer(nodeId: number): void {
+    const pastMs = this.#monotonicMs() - this.#since.get(nodeId)!;
+    const restMs = Math.max(0, STREAM_BACK_WITHIN_MS - pastMs);
+    this.#out.startTimer(`stream ${nodeId}`, restMs, "streamMissed", { nodeId });
   }
 }

@@ -5,20 +5,39 @@
 // The record about the broker itself comes last. If a change spans several batches and the
 // controller fails in between, the broker's state is unchanged and the next leader starts over.
 
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { writesEpochs } from "../../metadata/features.ts";
 import type {
   BrokerRegistration,
   MetadataImage,
   PartitionRegistration,
 } from "../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import type { Wish } from "./partition-change.ts";
+import {
+  COPIED_EPOCH,
+  DOUBTFUL_EPOCH,
+  UNTOLD_EPOCH,
+} from "../../storage/data-directory/shutdown-marks.ts";
+import type { PartitionUpdate } from "./partition-change.ts";
 import { NO_LEADER } from "./partition-change.ts";
-import type { Turn } from "./partition-planner.ts";
-import { PartitionPlanner } from "./partition-planner.ts";
+import type { BrokerTransition } from "./partition-planner.ts";
+import { hasDisk, PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
-import type { Start } from "./whole-replicas.ts";
-import { olderReplicas, wholeReplicas } from "./whole-replicas.ts";
+
+/**
+ * Registers an incarnation unless it's registered already, as when it retries or becomes the leader.
+ * Its directories still carry the previous epoch, so they would be mistaken for older copies.
+ */
+export function registerOnce(
+  context: PlanContext,
+  broker: BrokerRegistration,
+  start: BrokerStart,
+): readonly MetadataRecord[] {
+  const current = context.image.brokers().get(broker.brokerId);
+  if (current?.incarnationId === broker.incarnationId) return [];
+  return registrationRecords(context, broker, start);
+}
 
 /**
  * Registers a broker. Its epoch is the offset of the registration record, so later registrations
@@ -32,23 +51,23 @@ import { olderReplicas, wholeReplicas } from "./whole-replicas.ts";
 export function registrationRecords(
   context: PlanContext,
   broker: BrokerRegistration,
-  start: Start,
+  start: BrokerStart,
 ): readonly MetadataRecord[] {
   const { brokerId, fenced } = broker;
   const before = context.image.brokers().get(brokerId);
-  const isWhole = wholeReplicas(before, start);
+  const isComplete = completeReplicas(before, start);
   const isOlder = olderReplicas(before, start);
-  const turn = { broker, mayLead: !fenced };
-  const leaders = partitionChanges(context, turn, (partition) => {
+  const transition = { broker, mayLead: !fenced };
+  const leaders = partitionChanges(context, transition, (partition) => {
     if (fenced) {
-      const left = leaving(partition, brokerId, isWhole(partition, brokerId));
-      const wish = left && isOlder(partition, brokerId) ? { ...left, older: brokerId } : left;
+      const left = leaving(partition, brokerId, isComplete(partition, brokerId));
+      const update = left && isOlder(partition, brokerId) ? { ...left, older: brokerId } : left;
       const moved = before && onNewMachine(partition, before, broker);
-      return moved === undefined ? wish : { ...wish, moved };
+      return moved === undefined ? update : { ...update, moved };
     }
     if (partition.leader === NO_LEADER) return {};
-    const isKept = start.cleanStart && isWhole(partition, brokerId);
-    return partition.leader === brokerId && !isKept ? { beginsEpoch: true } : undefined;
+    const isKept = start.cleanStart && isComplete(partition, brokerId);
+    return partition.leader === brokerId && !isKept ? { bumpsEpoch: true } : undefined;
   });
   const brokerEpoch = context.image.lastOffset + leaders.length + 1;
   const value = { ...broker, brokerEpoch, isMigratingZkBroker: false };
@@ -63,7 +82,7 @@ function onNewMachine(
   { replicas, directories, partitionId }: PartitionRegistration,
   before: BrokerRegistration,
   { brokerId, logDirs }: BrokerRegistration,
-): Wish["moved"] {
+): PartitionUpdate["moved"] {
   const wasHere = replicas.length === 1 && before.logDirs.includes(directories[0]!);
   const isNew =
     logDirs.length >= before.logDirs.length && logDirs.every((id) => !before.logDirs.includes(id));
@@ -89,8 +108,10 @@ export function withoutBroker(
   context: PlanContext,
   broker: BrokerRegistration,
 ): readonly MetadataRecord[] {
-  const turn = { broker, mayLead: false };
-  return partitionChanges(context, turn, (partition) => leaving(partition, broker.brokerId, true));
+  const transition = { broker, mayLead: false };
+  return partitionChanges(context, transition, (partition) =>
+    leaving(partition, broker.brokerId, true),
+  );
 }
 
 /** Unfences a broker and holds elections for its leaderless partitions. */
@@ -98,8 +119,8 @@ export function unfencing(
   context: PlanContext,
   broker: BrokerRegistration,
 ): readonly MetadataRecord[] {
-  const turn = { broker, mayLead: true };
-  const leaders = partitionChanges(context, turn, ({ leader, replicas }) =>
+  const transition = { broker, mayLead: true };
+  const leaders = partitionChanges(context, transition, ({ leader, replicas }) =>
     leader === NO_LEADER && replicas.includes(broker.brokerId) ? {} : undefined,
   );
   return [...leaders, registrationChange(broker, -1, false)];
@@ -117,8 +138,8 @@ export function directoryFailure(
   const logDirs = broker.logDirs.filter((id) => id !== failedId);
   if (logDirs.length === 0 || logDirs.length === broker.logDirs.length) return [];
   const { brokerId, brokerEpoch } = broker;
-  const turn = { broker: { ...broker, logDirs }, mayLead: !broker.fenced };
-  const leaders = partitionChanges(context, turn, (partition) => {
+  const transition = { broker: { ...broker, logDirs }, mayLead: !broker.fenced };
+  const leaders = partitionChanges(context, transition, (partition) => {
     const { replicas, directories } = partition;
     const isThere = directories[replicas.indexOf(brokerId)] === failedId;
     return isThere && replicas.length > 1 ? leaving(partition, brokerId, true) : undefined;
@@ -148,7 +169,7 @@ function leaving(
   { isr, eligibleLeaderReplicas, leader }: PartitionRegistration,
   brokerId: number,
   isClean: boolean,
-): Wish | undefined {
+): PartitionUpdate | undefined {
   const isConcerned =
     leader === brokerId ||
     isr.includes(brokerId) ||
@@ -163,15 +184,15 @@ function leaving(
  */
 function partitionChanges(
   context: PlanContext,
-  turn: Turn,
-  wishFor: (partition: PartitionRegistration) => Wish | undefined,
+  transition: BrokerTransition,
+  updateFor: (partition: PartitionRegistration) => PartitionUpdate | undefined,
 ): readonly MetadataRecord[] {
-  const planner = new PartitionPlanner(context, turn);
+  const planner = new PartitionPlanner(context, transition);
   const records: MetadataRecord[] = [];
   for (const topic of context.image.topics()) {
     for (const partition of topic.partitions) {
-      const wish = wishFor(partition);
-      const record = wish && planner.change(topic, partition, wish);
+      const update = updateFor(partition);
+      const record = update && planner.change(topic, partition, update);
       if (record !== undefined) records.push(record);
     }
   }
@@ -189,4 +210,78 @@ export function brokerEpochError(
 ): ErrorCode {
   const isCurrent = image.brokers().get(brokerId)?.brokerEpoch === brokerEpoch;
   return isCurrent ? ErrorCode.NONE : ErrorCode.STALE_BROKER_EPOCH;
+}
+
+// Which replicas of a starting broker still have every record they acknowledged? Each data
+// directory records the broker epoch that last used it, and whether all writes of that run
+// survived. A directory with an older epoch than the cluster knows was restored from a copy, and
+// lacks later records (KIP-966).
+
+type FoundDirectory = {
+  readonly directoryId: string;
+  /** Broker epoch of the run that last used the directory. */
+  readonly brokerEpoch: number;
+  /** True if no write of that run was lost. */
+  readonly hasAllWritten: boolean;
+};
+
+/** The state of a broker's data directories at startup. */
+export type BrokerStart = {
+  readonly cleanStart: boolean;
+  readonly hasAllWritten: boolean;
+  /** Undefined if the broker runs an older release. */
+  readonly directories: readonly FoundDirectory[] | undefined;
+};
+
+/**
+ * Returns a test for replicas that lost nothing. `before` is the broker's previous registration.
+ */
+function completeReplicas(
+  before: BrokerRegistration | undefined,
+  { cleanStart, hasAllWritten, directories }: BrokerStart,
+): (partition: PartitionRegistration, brokerId: number) => boolean {
+  // A disk that had failed may have come back without its last writes.
+  const wasInUse = (partition: PartitionRegistration): boolean =>
+    before !== undefined && hasDisk(partition, before);
+  if (directories === undefined) {
+    return (partition) => cleanStart || (hasAllWritten && wasInUse(partition));
+  }
+  const whole = new Set(
+    directories.filter((each) => isComplete(before, each)).map(({ directoryId }) => directoryId),
+  );
+  return (partition, brokerId) => {
+    const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? ZERO_UUID;
+    // The replica's directory is unknown, so all of them must be complete.
+    if (directory === ZERO_UUID) return whole.size === directories.length;
+    return whole.has(directory) && wasInUse(partition);
+  };
+}
+
+/**
+ * Returns a test for replicas in a directory known to be an older copy, which may lack far more
+ * than a power failure loses.
+ */
+function olderReplicas(
+  before: BrokerRegistration | undefined,
+  { directories = [] }: BrokerStart,
+): (partition: PartitionRegistration, brokerId: number) => boolean {
+  const older = directories
+    .filter((found) => {
+      if (before === undefined || found.brokerEpoch === DOUBTFUL_EPOCH) return false;
+      // The previous run left no mark in directories that it couldn't use.
+      const isMarked =
+        found.brokerEpoch === COPIED_EPOCH || before.logDirs.includes(found.directoryId);
+      return isMarked && !isOfRun(before, found);
+    })
+    .map(({ directoryId }) => directoryId);
+  return (partition, brokerId) =>
+    older.includes(partition.directories[partition.replicas.indexOf(brokerId)]!);
+}
+
+function isComplete(before: BrokerRegistration | undefined, found: FoundDirectory): boolean {
+  return found.hasAllWritten && before !== undefined && isOfRun(before, found);
+}
+
+function isOfRun(run: BrokerRegistration, { brokerEpoch }: FoundDirectory): boolean {
+  return brokerEpoch === UNTOLD_EPOCH ? !writesEpochs(run) : brokerEpoch === run.brokerEpoch;
 }

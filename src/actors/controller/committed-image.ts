@@ -1,23 +1,22 @@
 // The image of the committed metadata. Also decides when to take a snapshot of it.
 
-import type { BrokerSettings } from "../../config/broker-config.ts";
-import { GOFKA_VERSION, latestGofkaVersionOf, levelOf } from "../../metadata/features.ts";
-import { advanceAndTell } from "../../metadata/happenings.ts";
-import type { MetadataDelta } from "../../metadata/image.ts";
-import { MetadataImage } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,
 } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { WireError } from "../../../protocol/src/kafka/wire.ts";
+import type { BrokerSettings } from "../../config/broker-config.ts";
+import { GOFKA_VERSION, latestGofkaVersionOf, levelOf } from "../../metadata/features.ts";
+import { advanceAndTell } from "../../metadata/happenings.ts";
+import type { MetadataDelta } from "../../metadata/image.ts";
+import { MetadataImage } from "../../metadata/image.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import { historyRef } from "../history/messages.ts";
 import type { CommittedEntry } from "../raft-node/messages.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 import { Elections } from "./reading.ts";
-import { changeTopics } from "./topic-changes.ts";
 
 type ImageOutbox = Pick<Outbox<ControllerSelf>, "tell" | "log" | "startTimer" | "stopNode">;
 
@@ -115,4 +114,16 @@ export class CommittedImage {
     }
     return records;
   }
+}
+
+// Records that create or delete topics or partitions. Leader changes don't count.
+
+const topicRecordKinds: ReadonlySet<MetadataRecord["kind"]> = new Set([
+  "TopicRecord",
+  "PartitionRecord",
+  "RemoveTopicRecord",
+]);
+
+export function changeTopics(records: readonly MetadataRecord[]): boolean {
+  return records.some(({ kind }) => topicRecordKinds.has(kind));
 }

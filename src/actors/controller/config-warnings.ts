@@ -12,12 +12,12 @@ import type { ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 
 type Logger = Pick<Outbox<ControllerSelf>, "log">;
 
 /** Maximum number of distinct warnings. */
-const TOLD_MAX = 1000;
+const WARNINGS_MAX = 1000;
 
 type Unusable = {
   readonly resource: string;
@@ -31,8 +31,8 @@ export class ConfigWarnings {
   readonly #out: Logger;
   readonly #config: BrokerSettings;
   readonly #nodeName: string;
-  readonly #told = new Set<string>();
-  #hasLooked = false;
+  readonly #warned = new Set<string>();
+  #hasChecked = false;
 
   constructor(nodeId: number, config: BrokerSettings, out: Logger) {
     this.#out = out;
@@ -41,24 +41,24 @@ export class ConfigWarnings {
   }
 
   /** Checks the configs that `records` change, or the whole image if `records` is undefined. */
-  look(image: MetadataImage, records: readonly MetadataRecord[] | undefined): void {
-    const changed = this.#hasLooked ? records : undefined;
-    this.#hasLooked = true;
+  check(image: MetadataImage, records: readonly MetadataRecord[] | undefined): void {
+    const changed = this.#hasChecked ? records : undefined;
+    this.#hasChecked = true;
     const { TOPIC, BROKER, GROUP } = ResourceType;
     if (changed === undefined) {
-      this.#lookAtBrokers(image);
-      for (const name of image.configuredResources(TOPIC)) this.#lookAt(TOPIC, name, image);
-      for (const name of image.configuredResources(GROUP)) this.#lookAt(GROUP, name, image);
+      this.#checkBrokers(image);
+      for (const name of image.configuredResources(TOPIC)) this.#checkResource(TOPIC, name, image);
+      for (const name of image.configuredResources(GROUP)) this.#checkResource(GROUP, name, image);
       return;
     }
     for (const { kind, value } of changed) {
       if (kind !== "ConfigRecord") continue;
-      if (value.resourceType === BROKER) this.#lookAtBrokers(image);
-      else this.#lookAt(value.resourceType, value.resourceName, image);
+      if (value.resourceType === BROKER) this.#checkBrokers(image);
+      else this.#checkResource(value.resourceType, value.resourceName, image);
     }
   }
 
-  #lookAtBrokers(image: MetadataImage): void {
+  #checkBrokers(image: MetadataImage): void {
     const { staticProperties } = this.#config;
     const dynamicProperties = image.configsOf(ResourceType.BROKER, this.#nodeName);
     const dynamicDefaultProperties = image.configsOf(ResourceType.BROKER, "");
@@ -67,7 +67,7 @@ export class ConfigWarnings {
     for (const { level, name, value, why } of unusable) {
       const resource = level === "dynamicProperties" ? `broker ${this.#nodeName}` : "all brokers";
       const instead = brokerDefinitionOf(name) === undefined ? null : brokerText(levels, name);
-      this.#tell({ resource, name, value, why, instead });
+      this.#warnInvalid({ resource, name, value, why, instead });
     }
     const heeded = { ...levels.dynamicDefaultProperties, ...levels.dynamicProperties };
     for (const [name, value] of Object.entries(heeded)) {
@@ -81,7 +81,7 @@ export class ConfigWarnings {
     }
   }
 
-  #lookAt(type: number, resourceName: string, image: MetadataImage): void {
+  #checkResource(type: number, resourceName: string, image: MetadataImage): void {
     const isTopic = type === ResourceType.TOPIC;
     if (!isTopic && type !== ResourceType.GROUP) return;
     const configs: ConfigValues = image.configsOf(type, resourceName);
@@ -96,7 +96,7 @@ export class ConfigWarnings {
         : brokerKey === undefined
           ? null
           : brokerText(this.#config, brokerKey);
-      this.#tell({
+      this.#warnInvalid({
         resource: `${isTopic ? "topic" : "group"} ${resourceName}`,
         name,
         value,
@@ -106,7 +106,7 @@ export class ConfigWarnings {
     }
   }
 
-  #tell(unusable: Unusable): void {
+  #warnInvalid(unusable: Unusable): void {
     const { resource, name, value } = unusable;
     const isSecret = brokerDefinitionOf(name)?.type === "password";
     const shown = isSecret ? { ...unusable, value: "[hidden]", instead: "[hidden]" } : unusable;
@@ -119,9 +119,9 @@ export class ConfigWarnings {
     });
   }
 
-  #once(key: string, tell: () => void): void {
-    if (this.#told.has(key) || this.#told.size >= TOLD_MAX) return;
-    this.#told.add(key);
-    tell();
+  #once(key: string, warn: () => void): void {
+    if (this.#warned.has(key) || this.#warned.size >= WARNINGS_MAX) return;
+    this.#warned.add(key);
+    warn();
   }
 }

@@ -26,39 +26,34 @@ import { historyRef } from "../history/messages.ts";
 import type { Stock } from "../log-directory/messages.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
-import { Answers } from "./answers.ts";
-import { BlockedDirectories } from "./blocked-directories.ts";
-import { isNewCluster } from "./bootstrap.ts";
+import { Requests } from "./requests.ts";
+import { BlockedDirectories, FailedDirectories, OwnDirectories } from "./directory-health.ts";
+import { bootstrap, isNewCluster } from "./bootstrap.ts";
 import { CommittedImage } from "./committed-image.ts";
 import { ConfigWarnings } from "./config-warnings.ts";
-import { DirectoryChooser } from "./directory-chooser.ts";
-import { EffectiveConfig } from "./effective-config.ts";
-import type { ControllerSelf } from "./events.ts";
-import { ExpiredTokens } from "./expired-tokens.ts";
-import { FailedDirectories } from "./failed-directories.ts";
-import { Forwarding } from "./forwarding.ts";
-import { LevelRaiser } from "./level-raiser.ts";
-import type { ControllerProtocol, ControllerSettings } from "./messages.ts";
+import { DirectoryChooser } from "./placement.ts";
+import type { PlanContext } from "./plan.ts";
+import { EffectiveConfig } from "./plan.ts";
+import type { ControllerProtocol, ControllerSelf, ControllerSettings } from "./messages.ts";
 import { controllerKind } from "./messages.ts";
+import { BackgroundTasks, ExpiredTokens } from "./background-tasks.ts";
+import { Forwarding } from "./forwarding.ts";
+import { LevelRaiser } from "./feature-levels.ts";
 import type { OperationName } from "./operation-protocol.ts";
 import { operationHandlers } from "./operation-protocol.ts";
-import { OtherNodes } from "./other-nodes.ts";
-import { OwnDirectories } from "./own-directories.ts";
-import type { PlanContext } from "./plan.ts";
+import { BrokerLifecycle } from "./broker-lifecycle.ts";
 import { Proposer } from "./proposer.ts";
 import type { Ready } from "./publisher.ts";
 import { Publisher } from "./publisher.ts";
 import { readingOf } from "./reading.ts";
-import { standUp } from "./stand-up.ts";
-import { Upkeep } from "./upkeep.ts";
 
 type Args<K extends keyof ControllerProtocol> = ArgsOf<ControllerProtocol, K>;
-type Answer<K extends keyof ControllerProtocol> = ReplyTo<ReplyOf<ControllerProtocol, K>>;
+type ReplyFor<K extends keyof ControllerProtocol> = ReplyTo<ReplyOf<ControllerProtocol, K>>;
 
 const DIRECTORIES_EVERY_MS = 250;
 
 /** An existing cluster imports nothing. */
-const nothing: Stock = { topics: [], cluster: null };
+const nothingToImport: Stock = { topics: [], cluster: null };
 
 /** Operations have no handlers of their own: they all go through `execute`. */
 type OwnHandlers = Handlers<Omit<ControllerSelf, OperationName>>;
@@ -72,11 +67,11 @@ export class Controller implements OwnHandlers {
   readonly #publisher: Publisher;
   readonly #proposer: Proposer;
   readonly #forwarding: Forwarding;
-  readonly #answers: Answers;
-  readonly #others: OtherNodes;
+  readonly #requests: Requests;
+  readonly #lifecycle: BrokerLifecycle;
   readonly #warnings: ConfigWarnings;
   readonly #levels: LevelRaiser;
-  readonly #upkeep: Upkeep;
+  readonly #tasks: BackgroundTasks;
   readonly #tokens: ExpiredTokens;
   readonly #failures: FailedDirectories;
   readonly #blocked = new BlockedDirectories();
@@ -95,13 +90,13 @@ export class Controller implements OwnHandlers {
     this.#config = new EffectiveConfig(settings.nodeId, settings.config);
     this.#committed = new CommittedImage(settings.config, out);
     this.#warnings = new ConfigWarnings(settings.nodeId, settings.config, out);
-    const mayServe = (): boolean => this.#isAlone || this.#others.isUnfenced;
+    const mayServe = (): boolean => this.#isAlone || this.#lifecycle.isUnfenced;
     this.#publisher = new Publisher(out, this.#committed.image, mayServe);
     this.#proposer = new Proposer(out, () => environment.wallMs());
     this.#levels = new LevelRaiser(out, this.#proposer, latestGofkaVersionOf(settings.config));
     this.#forwarding = new Forwarding(out, environment);
     const { requestTimeoutMs, quotas } = settings.config;
-    this.#answers = new Answers(out, {
+    this.#requests = new Requests(out, {
       timeoutMs: requestTimeoutMs,
       mutationBurstMs: quotas.mutationBurstMs,
       proposer: this.#proposer,
@@ -109,9 +104,9 @@ export class Controller implements OwnHandlers {
       monotonicMs: () => environment.monotonicMs(),
       contextOf: (image) => this.#contextOf(image),
       brokers: {
-        isTaken: (image, broker) => this.#others.isTaken(image, broker),
-        isTooOld: (image, broker) => this.#others.isTooOld(image, broker),
-        isThere: (brokerId) => this.#others.isThere(brokerId),
+        isTaken: (image, broker) => this.#lifecycle.isTaken(image, broker),
+        isTooOld: (image, broker) => this.#lifecycle.isTooOld(image, broker),
+        startSession: (brokerId) => this.#lifecycle.startSession(brokerId),
       },
       committed: () => this.#committed.image.lastOffset,
       applied: () => this.#publisher.appliedByAll(),
@@ -124,7 +119,7 @@ export class Controller implements OwnHandlers {
       online.map(({ directoryId }) => directoryId),
       online.find(({ path }) => path === settings.config.metadataLogDirectory)?.directoryId,
     );
-    this.#others = new OtherNodes(out, {
+    this.#lifecycle = new BrokerLifecycle(out, {
       settings,
       incarnationId: this.#incarnationId,
       forwarding: this.#forwarding,
@@ -136,16 +131,13 @@ export class Controller implements OwnHandlers {
       blocked: this.#blocked,
       ownBlocked: () => this.#ownDirectories.blocked,
     });
-    this.#upkeep = new Upkeep(out, this.#proposer, () => {
+    this.#tasks = new BackgroundTasks(out, this.#proposer, () => {
       const { image } = this.#proposer;
       return image === undefined ? undefined : this.#contextOf(image);
     });
     this.#tokens = new ExpiredTokens(out, this.#proposer, (at) => this.#contextOf(at));
-    this.#failures = new FailedDirectories(out, () => {
-      const broker = this.#committed.image.brokers().get(settings.nodeId);
-      return broker?.incarnationId === this.#incarnationId ? broker : undefined;
-    });
-    if (!this.#isAlone) this.#others.join();
+    this.#failures = new FailedDirectories(out, () => this.#lifecycle.registration);
+    if (!this.#isAlone) this.#lifecycle.join();
     out.tell(raftNodeRef(), "follow", {});
   }
 
@@ -155,19 +147,25 @@ export class Controller implements OwnHandlers {
     this.#publisher.ready(replyTo);
   }
 
-  onRead(_: Args<"read">, replyTo: Answer<"read">): void {
+  onRead(_: Args<"read">, replyTo: ReplyFor<"read">): void {
     const { image, elections, snapshots } = this.#committed;
     const isActive = this.#proposer.image !== undefined;
-    const { heartbeatsMissed, silentMs } = this.#others;
-    const heard = { heartbeatsMissed, silentMs: isActive ? silentMs : new Map<number, number>() };
-    const own = { isActive, snapshots, operations: this.#operations, ...heard };
-    const told = { ...own, blockedDirectories: this.#blockedPaths };
+    const { heartbeatsMissed, silentMs } = this.#lifecycle;
+    const sessions = {
+      heartbeatsMissed,
+      silentMs: isActive ? silentMs : new Map<number, number>(),
+    };
+    const own = { isActive, snapshots, operations: this.#operations, ...sessions };
+    const result = { ...own, blockedDirectories: this.#blockedPaths };
     const context = this.#contextOf(image);
-    const reading = readingOf(context, elections, told, new Pace(this.#environment));
-    this.#out.run(this.#answer(reading, replyTo));
+    const reading = readingOf(context, elections, result, new Pace(this.#environment));
+    this.#out.run(this.#replyWith(reading, replyTo));
   }
 
-  onBlockedDirectories(_: Args<"blockedDirectories">, replyTo: Answer<"blockedDirectories">): void {
+  onBlockedDirectories(
+    _: Args<"blockedDirectories">,
+    replyTo: ReplyFor<"blockedDirectories">,
+  ): void {
     this.#out.reply(replyTo, this.#blockedPaths);
   }
 
@@ -177,14 +175,14 @@ export class Controller implements OwnHandlers {
       .map(({ path }) => path);
   }
 
-  *#answer<R>(routine: Routine<R>, replyTo: ReplyTo<R>): Routine<void> {
+  *#replyWith<R>(routine: Routine<R>, replyTo: ReplyTo<R>): Routine<void> {
     this.#out.reply(replyTo, yield* routine);
   }
 
   /** Runs one of the operations listed in operations/index.ts. */
-  carryOut(name: OperationName, args: unknown, to: ReplyTo<unknown>): void {
+  execute(name: OperationName, args: unknown, to: ReplyTo<unknown>): void {
     this.#operations += 1;
-    this.#answers.carryOut(name, args, to);
+    this.#requests.execute(name, args, to);
   }
 
   #contextOf(image: MetadataImage): PlanContext {
@@ -199,7 +197,7 @@ export class Controller implements OwnHandlers {
       isDirectoryBlocked,
       newId: () => this.#newId(),
       wallMs: () => this.#environment.wallMs(),
-      chance: () => this.#environment.uint32(),
+      random: () => this.#environment.uint32(),
     };
   }
 
@@ -210,7 +208,7 @@ export class Controller implements OwnHandlers {
   // ------------------------------------------------------------ from the Raft node
 
   onBecameLeader({ term }: Args<"becameLeader">): void {
-    if (!isNewCluster(this.#committed.image)) return this.#lead(term, nothing);
+    if (!isNewCluster(this.#committed.image)) return this.#lead(term, nothingToImport);
     // Don't propose anything before we know what there is to import.
     this.#awaitsStock = term;
     const { nodeId, config } = this.#settings;
@@ -231,14 +229,14 @@ export class Controller implements OwnHandlers {
     this.#proposer.lead(term, this.#committed.image);
     const { image } = this.#proposer;
     if (image === undefined) return;
-    this.#others.begin(image);
+    this.#lifecycle.begin(image);
     const leads = { what: "controller", node: this.#settings.nodeId, atMs: 0 } as const;
     this.#out.tell(historyRef(), "noted", { events: [leads] });
     const context = this.#contextOf(image);
-    standUp(this.#settings, stock, this.#incarnationId, context, this.#proposer, this.#out);
+    bootstrap(this.#settings, stock, this.#incarnationId, context, this.#proposer, this.#out);
     this.#publisher.openAt(image.lastOffset);
     this.#tokens.removeExpired();
-    if (!this.#isAlone) this.#upkeep.begin();
+    if (!this.#isAlone) this.#tasks.begin();
   }
 
   onLostLeadership({ term }: Args<"lostLeadership">): void {
@@ -248,7 +246,7 @@ export class Controller implements OwnHandlers {
   onProposed({ outcome, context }: ArgsOf<ControllerSelf, "proposed">): void {
     this.#proposer.noteAnswer();
     const answered: Outcome<{ lastOffset: number }> = outcome.ok ? outcome.value : outcome;
-    this.#answers.proposed(answered.ok ? answered.value.lastOffset : null);
+    this.#requests.proposed(answered.ok ? answered.value.lastOffset : null);
     if (!answered.ok) this.#stopLeading(context.term);
   }
 
@@ -258,25 +256,25 @@ export class Controller implements OwnHandlers {
     else delta = this.#committed.advance(entries, lastOffset);
     // Stop before publishing, or the workers would mistake the other process's registration for
     // their own.
-    if (this.#others.isReplaced) return this.#others.stopAsReplaced();
+    if (this.#lifecycle.isReplaced) return this.#lifecycle.stopAsReplaced();
     if (delta === undefined) this.#publisher.replaced(this.#committed.image);
     else this.#publisher.moved(delta);
     this.#proposer.follow(lastOffset);
-    this.#others.moved();
-    this.#levels.moved();
-    if (delta !== undefined && !this.#isAlone) this.#upkeep.moved(delta);
+    this.#lifecycle.metadataChanged();
+    this.#levels.metadataChanged();
+    if (delta !== undefined && !this.#isAlone) this.#tasks.metadataChanged(delta);
     // A follower publishes its image once that contains its own registration.
     const follows = !this.#isAlone && this.#proposer.image === undefined;
-    if (follows && this.#others.isRegistered) this.#publisher.openAt(lastOffset);
-    if (this.#publisher.isOpen) this.#warnings.look(this.#committed.image, delta?.records);
-    this.#answers.answerDue();
+    if (follows && this.#lifecycle.isRegistered) this.#publisher.openAt(lastOffset);
+    if (this.#publisher.isOpen) this.#warnings.check(this.#committed.image, delta?.records);
+    this.#requests.answerDue();
   }
 
   #stopLeading(term: number): void {
     if (this.#awaitsStock === term) this.#awaitsStock = undefined;
     if (!this.#proposer.stop(term)) return;
     const { lastOffset } = this.#committed.image;
-    this.#answers.lostLeadership(lastOffset);
+    this.#requests.lostLeadership(lastOffset);
   }
 
   onSnapshotDue(): void {
@@ -287,13 +285,13 @@ export class Controller implements OwnHandlers {
 
   onWorkerJoined({ workerIndex }: Args<"workerJoined">): void {
     this.#publisher.joined(workerIndex);
-    if (workerIndex === 0) this.#others.tellDirectories();
+    if (workerIndex === 0) this.#lifecycle.publishBrokerEpoch();
   }
 
   onWorkerApplied({ workerIndex, offset }: Args<"workerApplied">): void {
     this.#publisher.applied(workerIndex, offset);
-    this.#others.moved();
-    this.#answers.answerDue();
+    this.#lifecycle.metadataChanged();
+    this.#requests.answerDue();
   }
 
   /**
@@ -304,7 +302,7 @@ export class Controller implements OwnHandlers {
   }
 
   onDirectoriesSeen({ workerIndex, ...report }: Args<"directoriesSeen">): void {
-    this.#ownDirectories.heard(workerIndex, report, this.#environment.monotonicMs());
+    this.#ownDirectories.noteReport(workerIndex, report, this.#environment.monotonicMs());
     this.onDirectoriesDue();
   }
 
@@ -318,7 +316,7 @@ export class Controller implements OwnHandlers {
     this.#out.startTimer("directories", DIRECTORIES_EVERY_MS, "directoriesDue", {});
     const own = this.#ownDirectories;
     const wasBehind = own.isBehind;
-    if (own.look(this.#environment.monotonicMs())) this.#others.directoriesChanged();
+    if (own.refresh(this.#environment.monotonicMs())) this.#lifecycle.directoriesChanged();
     const { isBehind } = own;
     if (isBehind && this.#proposer.image !== undefined && !this.#isResigning) {
       this.#isResigning = true;
@@ -344,17 +342,17 @@ export class Controller implements OwnHandlers {
     this.#isResigning = false;
   }
 
-  onFailureTold({ outcome, context }: ArgsOf<ControllerSelf, "failureTold">): void {
+  onFailureReported({ outcome, context }: ArgsOf<ControllerSelf, "failureReported">): void {
     const errorCode = outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_CONTROLLER;
-    this.#failures.told(context.directoryId, errorCode);
+    this.#failures.reportAnswered(context.directoryId, errorCode);
   }
 
   onFailuresDue(): void {
-    this.#failures.tell();
+    this.#failures.report();
   }
 
   onBalanceDue(): void {
-    this.#upkeep.balance();
+    this.#tasks.balance();
   }
 
   onTokensDue(): void {
@@ -362,19 +360,19 @@ export class Controller implements OwnHandlers {
   }
 
   onElectionsDue(): void {
-    this.#upkeep.electLeaders();
+    this.#tasks.electLeaders();
   }
 
-  onVotersTold(told: ArgsOf<ControllerSelf, "votersTold">): void {
-    this.#levels.votersTold(told);
+  onQuorumDescribed(result: ArgsOf<ControllerSelf, "quorumDescribed">): void {
+    this.#levels.quorumDescribed(result);
   }
 
   onConfirmed(confirmed: ArgsOf<ControllerSelf, "confirmed">): void {
-    this.#answers.confirmed(confirmed);
+    this.#requests.confirmed(confirmed);
   }
 
   onExpireDue(): void {
-    this.#answers.expire();
+    this.#requests.expire();
   }
 
   // ------------------------------------------------------------ other nodes
@@ -384,61 +382,61 @@ export class Controller implements OwnHandlers {
   }
 
   onLeaderIs({ leaderId }: Args<"leaderIs">): void {
-    this.#others.leaderIs(leaderId);
+    this.#lifecycle.leaderIs(leaderId);
   }
 
   onRegistered({ outcome }: ArgsOf<ControllerSelf, "registered">): void {
-    this.#others.registered(outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_CONTROLLER);
+    this.#lifecycle.registered(outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_CONTROLLER);
   }
 
   onRegisterDue(): void {
-    this.#others.register();
+    this.#lifecycle.register();
   }
 
   onBrokersDue(): void {
-    this.#others.beat();
+    this.#lifecycle.beat();
   }
 
   onPeerMessage({ nodeId, message }: ArgsOf<ControllerSelf, "peerMessage">): void {
-    this.#others.hear(nodeId, message);
+    this.#lifecycle.receive(nodeId, message);
   }
 
-  onAskedFor(asked: ArgsOf<ControllerSelf, "askedFor">): void {
-    this.#others.answer(asked);
+  onForwardedDone(asked: ArgsOf<ControllerSelf, "forwardedDone">): void {
+    this.#lifecycle.answer(asked);
   }
 
   onPeerOpened({ nodeId }: ArgsOf<ControllerSelf, "peerOpened">): void {
-    this.#others.connected(nodeId);
+    this.#lifecycle.connected(nodeId);
   }
 
   onPeerClosed({ nodeId }: ArgsOf<ControllerSelf, "peerClosed">): void {
-    this.#others.disconnected(nodeId);
+    this.#lifecycle.disconnected(nodeId);
   }
 
   onStreamMissed({ nodeId }: ArgsOf<ControllerSelf, "streamMissed">): void {
-    this.#others.streamMissed(nodeId);
+    this.#lifecycle.streamMissed(nodeId);
   }
 
   // ------------------------------------------------------------ shutdown
 
-  onLeave({ withinMs }: Args<"leave">, replyTo: Answer<"leave">): void {
-    this.#others.leave(withinMs, replyTo);
+  onLeave({ withinMs }: Args<"leave">, replyTo: ReplyFor<"leave">): void {
+    this.#lifecycle.leave(withinMs, replyTo);
   }
 
   onResigned(): void {
-    this.#others.askToLeave();
+    this.#lifecycle.askToLeave();
   }
 
   onLeaveAgainDue(): void {
-    this.#others.askToLeave();
+    this.#lifecycle.askToLeave();
   }
 
   onLeaveAnswered({ outcome }: ArgsOf<ControllerSelf, "leaveAnswered">): void {
-    this.#others.leaveAnswered(outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_CONTROLLER);
+    this.#lifecycle.leaveAnswered(outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_CONTROLLER);
   }
 
   onLeaveDue(): void {
-    this.#others.left();
+    this.#lifecycle.left();
   }
 }
 
@@ -446,7 +444,7 @@ export const controllerActor: ActorKind<ControllerSelf, ControllerSettings> = {
   kind: controllerKind,
   create: (settings, out, environment) => {
     const controller = new Controller(settings, out, environment);
-    const handlers = operationHandlers((name, args, to) => controller.carryOut(name, args, to));
+    const handlers = operationHandlers((name, args, to) => controller.execute(name, args, to));
     return Object.assign(controller, handlers);
   },
   placeOn: (_key, _workerCount, asideIndex) => asideIndex,

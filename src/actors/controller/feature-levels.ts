@@ -2,6 +2,7 @@
 // understands them, so their plans call `requireLevel` first. The active controller raises the
 // level once all nodes support it.
 
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   GOFKA_VERSION,
   levelOf,
@@ -9,9 +10,12 @@ import {
   TRANSACTIONS_FROM_GOFKA_VERSION,
 } from "../../metadata/features.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { ArgsOf, Outbox } from "../../runtime/actor.ts";
+import { raftNodeRef } from "../raft-node/messages.ts";
+import type { ControllerSelf } from "./messages.ts";
 import type { Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
+import type { Proposer } from "./proposer.ts";
 
 /** The level that each feature needs, and its name in error messages. */
 const guarded = {
@@ -47,9 +51,62 @@ export function requireLevel(
 }
 
 /** Ids of the brokers that don't support this level of gofka.version. */
-export function olderThan(image: MetadataImage, level: number): readonly number[] {
+function olderThan(image: MetadataImage, level: number): readonly number[] {
   return [...image.brokers().values()]
     .filter((broker) => rangeOf(broker, GOFKA_VERSION).max < level)
     .map(({ brokerId }) => brokerId)
     .sort((a, b) => a - b);
+}
+
+// The active controller raises `gofka.version` as soon as every registered broker and every voter
+// supports the latest level. The level is never lowered.
+
+export class LevelRaiser {
+  readonly #out: Pick<Outbox<ControllerSelf>, "ask" | "log">;
+  readonly #proposer: Proposer;
+  readonly #latest: number;
+  #isAsking = false;
+
+  constructor(
+    out: Pick<Outbox<ControllerSelf>, "ask" | "log">,
+    proposer: Proposer,
+    latest: number,
+  ) {
+    this.#out = out;
+    this.#proposer = proposer;
+    this.#latest = latest;
+  }
+
+  /**
+   * Checks whether the level can be raised. Only the Raft node knows the voters, so it's asked
+   * first.
+   */
+  metadataChanged(): void {
+    if (this.#isAsking || this.#raisable === undefined) return;
+    this.#isAsking = true;
+    const options = { timeoutMs: Infinity, context: {}, into: "quorumDescribed" } as const;
+    this.#out.ask(raftNodeRef(), "describeQuorum", {}, options);
+  }
+
+  quorumDescribed({ outcome }: ArgsOf<ControllerSelf, "quorumDescribed">): void {
+    this.#isAsking = false;
+    const image = this.#raisable;
+    if (image === undefined || !outcome.ok) return;
+    // All registered brokers support the level, so each voter only has to be registered.
+    const { voters } = outcome.value;
+    if (!voters.every(({ nodeId }) => image.brokers().has(nodeId))) return;
+    const value = { name: GOFKA_VERSION, featureLevel: this.#latest };
+    this.#out.log("info", "all nodes run this release: raising gofka.version", {
+      from: levelOf(image, GOFKA_VERSION),
+      to: this.#latest,
+    });
+    this.#proposer.propose([{ kind: "FeatureLevelRecord", value }]);
+  }
+
+  /** The proposed image, if this controller is active and all brokers support a higher level. */
+  get #raisable(): MetadataImage | undefined {
+    const { image } = this.#proposer;
+    if (image === undefined || levelOf(image, GOFKA_VERSION) >= this.#latest) return undefined;
+    return olderThan(image, this.#latest).length === 0 ? image : undefined;
+  }
 }

@@ -7,9 +7,9 @@
 import { firstQuestion } from "../../base/question-numbers.ts";
 import type { Environment, Outbox } from "../../runtime/actor.ts";
 import type { Heartbeat } from "./broker-sessions.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 import type { OperationName } from "./operation-protocol.ts";
-import { isOperation, mayBeAskedBy } from "./operation-protocol.ts";
+import { isOperation, isValidRequestFrom } from "./operation-protocol.ts";
 import { fits } from "./shape.ts";
 
 export const CHANNEL = "controller";
@@ -24,9 +24,9 @@ export type Forwarded = {
 };
 
 /** `lost`: the request was sent and may have succeeded. `noLeader`: it certainly had no effect. */
-export type ForwardingFailure = "nobodyLeads" | "lost" | "timeout";
+export type ForwardingFailure = "noLeader" | "lost" | "timeout";
 
-type Said =
+type PeerRequest =
   | {
       readonly say: "ask";
       readonly id: number;
@@ -42,7 +42,7 @@ export class Forwarding {
   readonly #outOfReach = new Set<number>();
   #next: number;
   /** The active controller's node id. Null if there's no leader, or if this node leads. */
-  leaderId: number | null = null;
+  #leaderId: number | null = null;
 
   constructor(out: Pick<Outbox<ControllerSelf>, "peer">, environment: Pick<Environment, "uint32">) {
     this.#out = out;
@@ -53,38 +53,46 @@ export class Forwarding {
     return this.#pending.size;
   }
 
+  get hasLeader(): boolean {
+    return this.#leaderId !== null;
+  }
+
+  setLeader(nodeId: number | null): void {
+    this.#leaderId = nodeId;
+  }
+
   forward(request: Forwarded): void {
-    const to = this.leaderId;
+    const to = this.#leaderId;
     const isReached = to !== null && !this.#outOfReach.has(to);
-    if (!isReached || this.size >= PENDING_MAX) return request.failed("nobodyLeads");
+    if (!isReached || this.size >= PENDING_MAX) return request.failed("noLeader");
     const id = this.#next++;
     this.#pending.set(id, { ...request, to });
-    this.#say(to, ["ask", id, request.name, request.args]);
+    this.#send(to, ["ask", id, request.name, request.args]);
   }
 
   answer(to: number, id: number, value: unknown, offset: number): void {
-    this.#say(to, ["answer", id, value, offset]);
+    this.#send(to, ["answer", id, value, offset]);
   }
 
   refuse(to: number, id: number): void {
-    this.#say(to, ["refusal", id]);
+    this.#send(to, ["refusal", id]);
   }
 
-  sayAlive(
+  sendHeartbeat(
     { incarnationId, isReady, blocked }: Omit<Heartbeat, "brokerId">,
-    to: Iterable<number> = this.leaderId === null ? [] : [this.leaderId],
+    to: Iterable<number> = this.#leaderId === null ? [] : [this.#leaderId],
   ): void {
     // Older releases know only the first three elements.
     const alive = ["alive", incarnationId, isReady, ...(blocked.length > 0 ? [blocked] : [])];
-    for (const nodeId of to) this.#say(nodeId, alive);
+    for (const nodeId of to) this.#send(nodeId, alive);
   }
 
-  #say(nodeId: number, message: readonly unknown[]): void {
+  #send(nodeId: number, message: readonly unknown[]): void {
     this.#out.peer({ do: "send", lane: "control", nodeId, channel: CHANNEL, message });
   }
 
   /** Handles replies itself. Returns valid requests and heartbeats to the caller. */
-  hear(from: number, message: unknown): Said | undefined {
+  receive(from: number, message: unknown): PeerRequest | undefined {
     if (!Array.isArray(message)) return undefined;
     const [say, first, second, third] = message as unknown[];
     if (say === "alive" && typeof first === "string") {
@@ -93,7 +101,7 @@ export class Forwarding {
     }
     if (typeof first !== "number") return undefined;
     if (say === "ask") {
-      if (isOperation(second) && mayBeAskedBy(from, second, third)) {
+      if (isOperation(second) && isValidRequestFrom(from, second, third)) {
         return { say, id: first, name: second, args: third };
       }
       // Reject it now, so that the sender doesn't wait for its timeout.
@@ -102,7 +110,7 @@ export class Forwarding {
     }
     const pending = this.#pending.get(first);
     if (pending === undefined || pending.to !== from) return undefined;
-    if (say === "refusal") this.#fail(first, "nobodyLeads");
+    if (say === "refusal") this.#fail(first, "noLeader");
     if (say === "answer" && typeof third === "number") {
       this.#pending.delete(first);
       pending.answered(second, third);
@@ -124,7 +132,7 @@ export class Forwarding {
    * Fails the requests pending at earlier leaders. A deposed leader may be frozen with its stream
    * still open.
    */
-  ledBy(nodeId: number): void {
+  failPendingExcept(nodeId: number): void {
     for (const [id, { to }] of this.#pending) if (to !== nodeId) this.#fail(id, "lost");
   }
 

@@ -1,14 +1,16 @@
 // The controller's messages. Each node has one controller: the state machine on the metadata log,
 // which holds topics, partitions, configs, features and producer id blocks.
 
-import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
-import { refTo } from "../../runtime/actor.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
-import type { LogDirectoryFacts } from "../log-directory/messages.ts";
-import type { CommittedEntry } from "../raft-node/messages.ts";
+import type { ActorRef, Call, Cast, PeerCasts } from "../../runtime/actor.ts";
+import { refTo } from "../../runtime/actor.ts";
+import type { LogDirectoryFacts, Stock } from "../log-directory/messages.ts";
+import type { CommittedEntry, QuorumDescription } from "../raft-node/messages.ts";
 import type { OperationProtocol } from "./operation-protocol.ts";
 
-export { isToBeAskedAgain, mayBeDoneAlready } from "./ask-again.ts";
+export { shouldRetry, mayHaveSucceeded } from "./operation-protocol.ts";
 export type { Payer } from "./mutation-quotas.ts";
 export type { OperationName, PlannedName } from "./operation-protocol.ts";
 export { refusalOf } from "./operation-protocol.ts";
@@ -110,3 +112,45 @@ export type ControllerProtocol = OperationProtocol & {
   /** Called during startup. Replies once all workers have applied the first image. */
   ready: Call<Record<string, never>, { ok: boolean; reason: string }>;
 };
+
+// Internal messages: replies to the controller's own calls, and its timers.
+
+type ControllerEvents = {
+  proposed: Cast<{
+    outcome: Outcome<Outcome<{ lastOffset: number }>>;
+    context: { term: number };
+  }>;
+  confirmed: Cast<{ outcome: Outcome<Outcome<{ end: number }>>; context: { id: number } }>;
+  stockTaken: Cast<{ outcome: Outcome<Outcome<Stock>>; context: { term: number } }>;
+  registered: Cast<{ outcome: Outcome<{ errorCode: ErrorCode }>; context: Record<string, never> }>;
+  quorumDescribed: Cast<{ outcome: Outcome<QuorumDescription>; context: Record<string, never> }>;
+  /** The outcome of a request that another node forwarded. */
+  forwardedDone: Cast<{ outcome: Outcome<unknown>; context: { nodeId: number; id: number } }>;
+  /** This node is no longer the leader, or never was. */
+  resigned: Cast<{ outcome: Outcome<unknown>; context: Record<string, never> }>;
+  leaveAnswered: Cast<{
+    outcome: Outcome<{ errorCode: ErrorCode }>;
+    context: Record<string, never>;
+  }>;
+  leaveAgainDue: Cast<Record<string, never>>;
+  leaveDue: Cast<Record<string, never>>;
+  registerDue: Cast<Record<string, never>>;
+  brokersDue: Cast<Record<string, never>>;
+  failureReported: Cast<{
+    outcome: Outcome<{ errorCode: ErrorCode }>;
+    context: { directoryId: string };
+  }>;
+  failuresDue: Cast<Record<string, never>>;
+  directoriesDue: Cast<Record<string, never>>;
+  /** The stream to the node closed and hasn't reopened in time. */
+  streamMissed: Cast<{ nodeId: number }>;
+  balanceDue: Cast<Record<string, never>>;
+  electionsDue: Cast<Record<string, never>>;
+  tokensDue: Cast<Record<string, never>>;
+  expireDue: Cast<Record<string, never>>;
+  snapshotDue: Cast<Record<string, never>>;
+};
+
+export type ControllerSelf = ControllerProtocol &
+  ControllerEvents &
+  Pick<PeerCasts, "peerOpened" | "peerMessage" | "peerClosed">;

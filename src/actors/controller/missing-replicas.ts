@@ -38,7 +38,9 @@ export function wantMoreReplicas(
   replicas: number,
 ): readonly MetadataRecord[] {
   const factor = defaultFactor(config, name);
-  return replicas < factor && !factorKeys.has(name) ? [wish(topicId, String(factor))] : [];
+  return replicas < factor && !factorKeys.has(name)
+    ? [targetFactorRecord(topicId, String(factor))]
+    : [];
 }
 
 /** Removes the topic's target factor, so it keeps its current replicas. */
@@ -46,7 +48,7 @@ export function wantNoMoreReplicas(
   image: MetadataImage,
   topicId: string,
 ): readonly MetadataRecord[] {
-  return wantedFactor(image, topicId) === undefined ? [] : [wish(topicId, null)];
+  return wantedFactor(image, topicId) === undefined ? [] : [targetFactorRecord(topicId, null)];
 }
 
 /** Adds as many missing replicas as the current nodes allow. */
@@ -73,7 +75,7 @@ function wantedFactor(image: MetadataImage, topicId: string): number | undefined
   return text === undefined ? undefined : Number(text);
 }
 
-function wish(topicId: string, value: string | null): MetadataRecord {
+function targetFactorRecord(topicId: string, value: string | null): MetadataRecord {
   const config = {
     resourceType: ResourceType.TOPIC_WISH,
     resourceName: topicId,

@@ -13,20 +13,20 @@ import type { Fields, ValueOf } from "./shape.ts";
  * Sent with NOT_CONTROLLER if the request may have succeeded. Nodes match on this exact text, so
  * don't change it.
  */
-export const lostOverRequest =
+export const outcomeUnknown =
   "The controller changed before it answered: the request may have been carried out.";
 
 /** The active controller's checks and session bookkeeping for broker registrations. */
 export type Registrar = {
   isTaken(image: MetadataImage, broker: BrokerRegistration): boolean;
   isTooOld(image: MetadataImage, broker: BrokerRegistration): boolean;
-  isThere(brokerId: number): void;
+  startSession(brokerId: number): void;
 };
 
 export type Coded = { readonly errorCode: ErrorCode; readonly errorMessage?: string | null };
 /** A reply has one error code, or one per result, or one per partition of each result. */
-export type Answer = Coded | { readonly results: readonly AnswerPart[] };
-export type AnswerPart = Coded | { readonly partitions: readonly Coded[] };
+export type OperationReply = Coded | { readonly results: readonly ReplyPart[] };
+export type ReplyPart = Coded | { readonly partitions: readonly Coded[] };
 
 /**
  * How to handle a client's request whose controller was lost and may have applied it.
@@ -36,7 +36,7 @@ export type AnswerPart = Coded | { readonly partitions: readonly Coded[] };
  *   have changed since, it's rejected, because the first attempt may have caused that change.
  * - `report`: return an error saying that the outcome is unknown.
  */
-type IfLost = "askAgain" | "askAgainUnlessTopicsChanged" | "tell";
+type IfLost = "retry" | "retryUnlessTopicsChanged" | "report";
 
 /**
  * `anyNode`, or a function that returns the only node id allowed. A node can't act for another
@@ -57,7 +57,7 @@ export type Planned<Args, Reply> = {
   readonly ifLost: IfLost;
 };
 
-export function planned<const Message extends Fields, Reply extends Answer>(
+export function planned<const Message extends Fields, Reply extends OperationReply>(
   declaration: Omit<Planned<ValueOf<Message>, Reply>, "by" | "message" | "refuse"> & {
     readonly message: Message;
     readonly refuse: (args: ValueOf<Message>, why: Refusal) => NoInfer<Reply>;
@@ -74,11 +74,11 @@ export type Relayed<Args, Reply> = {
   readonly call: Calls<RaftNodeProtocol>;
   /** Returns a reply if the request can be answered without the leader. */
   readonly answerAtOnce: (args: Args) => Reply | undefined;
-  readonly nobodyLeads: Reply;
+  readonly noLeader: Reply;
   /** The reply if the leader was lost or timed out. The request may have succeeded. */
   readonly lost: Reply;
   /** Whether to retry a client's request after this reply. */
-  readonly isToBeAskedAgain: (reply: Reply) => boolean;
+  readonly shouldRetry: (reply: Reply) => boolean;
 };
 
 export function relayed<

@@ -38,7 +38,7 @@ export type PartitionRules = {
   readonly newDirectory: (brokerId: number) => string;
 };
 
-export type Wish = {
+export type PartitionUpdate = {
   readonly isr?: Replicas;
   /** A broker that shut down uncleanly and may lack the end of its log. */
   readonly unclean?: number;
@@ -50,17 +50,17 @@ export type Wish = {
   /** Elects the preferred replica if possible, even if there's a leader. */
   readonly prefersFirst?: true;
   /** Starts a new leader epoch, even if the leader stays the same. */
-  readonly beginsEpoch?: true;
+  readonly bumpsEpoch?: true;
   /**
    * Clears the ELR because min.insync.replicas changed: its members may lack records that fewer
    * replicas acknowledge.
    */
-  readonly forgetsEligible?: true;
+  readonly clearsElr?: true;
   /** The leader reports that it has recovered from an unclean election. */
   readonly isRecovered?: true;
 };
 
-type Standing = {
+type Election = {
   readonly leader: number;
   readonly isr: Replicas;
   readonly elr: Replicas;
@@ -73,58 +73,58 @@ export type PartitionChange = Extract<MetadataRecord, { kind: "PartitionChangeRe
 export function changePartition(
   topicId: string,
   old: PartitionRegistration,
-  wish: Wish,
+  update: PartitionUpdate,
   rules: PartitionRules,
 ): PartitionChange | undefined {
-  const wanted = wish.isr ?? old.isr;
-  const assignment = settled(wish.assignment ?? old, wanted, rules.minInSync);
+  const wanted = update.isr ?? old.isr;
+  const assignment = settled(update.assignment ?? old, wanted, rules.minInSync);
   const { replicas } = assignment;
   const minInSync = minInSyncOf(assignment, rules.minInSync);
   const isr = withoutBlocked(
-    wanted.filter((id) => replicas.includes(id) && id !== wish.unclean),
+    wanted.filter((id) => replicas.includes(id) && id !== update.unclean),
     minInSync,
     rules,
   );
   // A replica that restarts on a new disk must not be elected for records that were on the old one.
   const keepsLog = (id: number): boolean =>
-    replicas.includes(id) && (id !== wish.moved?.brokerId || rules.hasDisk(id));
+    replicas.includes(id) && (id !== update.moved?.brokerId || rules.hasDisk(id));
   const elr = unique([...(old.eligibleLeaderReplicas ?? []), ...old.isr]).filter(
-    (id) => keepsLog(id) && !isr.includes(id) && id !== wish.unclean,
+    (id) => keepsLog(id) && !isr.includes(id) && id !== update.unclean,
   );
-  const isForgotten = wish.forgetsEligible === true && old.leader !== NO_LEADER;
+  const isForgotten = update.clearsElr === true && old.leader !== NO_LEADER;
   const isEligible = rules.hasElr && isr.length < minInSync && !isForgotten;
   const before = { isr, elr: isEligible ? elr : [] };
-  const known = lastKnownMembers(old, wish.unclean).filter(keepsLog);
-  const isLastHope = [...isr, ...before.elr, ...known].every(
-    (id) => id === wish.older || !rules.hasDisk(id),
+  const known = lastKnownMembers(old, update.unclean).filter(keepsLog);
+  const isOnlyCopy = [...isr, ...before.elr, ...known].every(
+    (id) => id === update.older || !rules.hasDisk(id),
   );
-  const lastKnown = isLastHope ? known : known.filter((id) => id !== wish.older);
-  const standing = elect(old, { ...before, lastKnown }, replicas, wish, rules);
-  const { leader, isUnclean } = standing;
-  const isKept = !rules.hasElr && standing.isr.length === 0;
+  const lastKnown = isOnlyCopy ? known : known.filter((id) => id !== update.older);
+  const election = elect(old, { ...before, lastKnown }, replicas, update, rules);
+  const { leader, isUnclean } = election;
+  const isKept = !rules.hasElr && election.isr.length === 0;
   // Once the ISR is large enough, writes resume and eligible replicas fall behind.
-  const isShort = standing.isr.length < minInSync;
-  const eligibleLeaderReplicas = isShort ? standing.elr : [];
+  const isShort = election.isr.length < minInSync;
+  const eligibleLeaderReplicas = isShort ? election.elr : [];
   // While there's a leader, the last known ELR lists only replicas that are in no other set.
   const isElsewhere = (id: number): boolean => id === leader || eligibleLeaderReplicas.includes(id);
   const others = leader === NO_LEADER ? lastKnown : lastKnown.filter((id) => !isElsewhere(id));
-  const isNewBeginning = isUnclean && !lastKnown.includes(leader);
+  const startsOver = isUnclean && !lastKnown.includes(leader);
   const next = {
     ...assignment,
     leader,
-    isr: isKept ? old.isr : standing.isr,
+    isr: isKept ? old.isr : election.isr,
     eligibleLeaderReplicas,
-    lastKnownElr: isShort && rules.hasElr && !isNewBeginning ? others : [],
+    lastKnownElr: isShort && rules.hasElr && !startsOver ? others : [],
     leaderRecoveryState: isUnclean
       ? RECOVERING
-      : wish.isRecovered === true
+      : update.isRecovered === true
         ? RECOVERED
         : old.leaderRecoveryState,
-    directories: directoriesOf(old, replicas, isr, wish, rules),
+    directories: directoriesOf(old, replicas, isr, update, rules),
   };
   // A removed replica learns of its removal through the new leader epoch.
   const isDropped = old.replicas.some((id) => !replicas.includes(id));
-  return difference(topicId, old, next, isDropped || wish.beginsEpoch === true);
+  return difference(topicId, old, next, isDropped || update.bumpsEpoch === true);
 }
 
 /**
@@ -141,12 +141,12 @@ function withoutBlocked(
 }
 
 /** The replicas that aren't blocked, or all of them if every one is. */
-export function ableAmong(ids: Replicas, isBlocked: (brokerId: number) => boolean): Replicas {
+export function preferUnblocked(ids: Replicas, isBlocked: (brokerId: number) => boolean): Replicas {
   const able = ids.filter((id) => !isBlocked(id));
   return able.length > 0 ? able : ids;
 }
 
-type Members = Pick<Standing, "isr" | "elr"> & { readonly lastKnown: Replicas };
+type Members = Pick<Election, "isr" | "elr"> & { readonly lastKnown: Replicas };
 
 /**
  * Prefers an available in-sync replica, then an available eligible one, then the last leader.
@@ -156,18 +156,18 @@ function elect(
   old: PartitionRegistration,
   { isr, elr, lastKnown }: Members,
   replicas: Replicas,
-  { prefersFirst }: Wish,
+  { prefersFirst }: PartitionUpdate,
   { mayLead, isBlocked, hasDisk, isUncleanAllowed }: PartitionRules,
-): Standing {
+): Election {
   const present = replicas.filter((id) => isr.includes(id) && mayLead(id));
-  const inSync = ableAmong(present, isBlocked);
+  const inSync = preferUnblocked(present, isBlocked);
   const mayStay = inSync.includes(old.leader);
   const isMoved = prefersFirst === true && inSync[0] === replicas[0];
   const clean = mayStay && !isMoved ? old.leader : inSync[0];
   if (clean !== undefined) return { leader: clean, isr, elr, isUnclean: false };
 
   const eligibleAndPresent = replicas.filter((id) => elr.includes(id) && mayLead(id));
-  const [eligible] = ableAmong(eligibleAndPresent, isBlocked);
+  const [eligible] = preferUnblocked(eligibleAndPresent, isBlocked);
   if (eligible !== undefined) {
     const others = [...isr, ...elr].filter((id) => id !== eligible);
     return { leader: eligible, isr: [eligible], elr: others, isUnclean: false };
@@ -204,7 +204,7 @@ function directoriesOf(
   { replicas: old, directories, isr: before }: PartitionRegistration,
   replicas: Replicas,
   isr: Replicas,
-  { moved }: Wish,
+  { moved }: PartitionUpdate,
   { hasDisk, newDirectory }: PartitionRules,
 ): readonly string[] {
   return replicas.map((id) => {
@@ -221,11 +221,11 @@ function difference(
   topicId: string,
   old: PartitionRegistration,
   next: Next,
-  beginsEpoch: boolean,
+  bumpsEpoch: boolean,
 ): PartitionChange | undefined {
   const changed = <T>(before: readonly T[] | null, after: readonly T[] | null) =>
     isSame(before ?? [], after ?? []) ? null : after;
-  const isMoved = next.leader !== old.leader || beginsEpoch;
+  const isMoved = next.leader !== old.leader || bumpsEpoch;
   const isRecovery = next.leaderRecoveryState !== old.leaderRecoveryState;
   const change = {
     isr: changed(old.isr, next.isr),

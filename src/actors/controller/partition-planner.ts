@@ -2,6 +2,7 @@
 // say, and passes that to the rules in partition-change.ts.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import { resolveTopicSettings } from "../../config/topic-config.ts";
 import type {
@@ -11,10 +12,10 @@ import type {
 } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
-import type { PartitionChange, PartitionRules, Wish } from "./partition-change.ts";
+import { requireLevel } from "./feature-levels.ts";
+import type { PartitionChange, PartitionRules, PartitionUpdate } from "./partition-change.ts";
 import { changePartition } from "./partition-change.ts";
 import type { PlanContext } from "./plan.ts";
-import { requireLevel } from "./feature-levels.ts";
 
 /** Whether the broker may lead new partitions. */
 export function isUsable({ fenced, inControlledShutdown }: BrokerRegistration): boolean {
@@ -24,30 +25,30 @@ export function isUsable({ fenced, inControlledShutdown }: BrokerRegistration): 
 /**
  * The future state of a broker that this plan adds or removes. The image doesn't reflect it yet.
  */
-export type Turn = { readonly broker: BrokerRegistration; readonly mayLead: boolean };
+export type BrokerTransition = { readonly broker: BrokerRegistration; readonly mayLead: boolean };
 
-const concerned = ["min.insync.replicas", "unclean.leader.election.enable"];
+const relevantKeys = ["min.insync.replicas", "unclean.leader.election.enable"];
 
 export class PartitionPlanner {
   readonly #context: PlanContext;
-  readonly #turn: Turn | undefined;
+  readonly #transition: BrokerTransition | undefined;
   readonly #isReplicated: boolean;
   /** Cached by the topic's overrides of the few relevant keys. Most topics have none. */
   readonly #settings = new Map<string, TopicSettings>();
 
-  constructor(context: PlanContext, turn?: Turn) {
+  constructor(context: PlanContext, transition?: BrokerTransition) {
     this.#context = context;
-    this.#turn = turn;
+    this.#transition = transition;
     this.#isReplicated = requireLevel(context.image, "replicas") === undefined;
   }
 
   change(
     topic: TopicState,
     partition: PartitionRegistration,
-    wish: Wish,
+    update: PartitionUpdate,
     isUncleanAllowed = this.#settingsOf(topic).uncleanLeaderElection,
   ): PartitionChange | undefined {
-    return changePartition(topic.topicId, partition, wish, {
+    return changePartition(topic.topicId, partition, update, {
       ...this.#rulesOf(topic, partition),
       isUncleanAllowed,
     });
@@ -76,20 +77,20 @@ export class PartitionPlanner {
   }
 
   #brokerOf(brokerId: number): BrokerRegistration | undefined {
-    const turning = this.#turn?.broker;
-    return turning?.brokerId === brokerId ? turning : this.#context.image.brokers().get(brokerId);
+    const changing = this.#transition?.broker;
+    return changing?.brokerId === brokerId ? changing : this.#context.image.brokers().get(brokerId);
   }
 
   #mayLead(partition: PartitionRegistration, brokerId: number): boolean {
     const broker = this.#brokerOf(brokerId);
     if (broker === undefined || !hasDisk(partition, broker)) return false;
-    return broker === this.#turn?.broker ? this.#turn.mayLead : isUsable(broker);
+    return broker === this.#transition?.broker ? this.#transition.mayLead : isUsable(broker);
   }
 
   #settingsOf({ name }: TopicState): TopicSettings {
     const { image, config } = this.#context;
     const overrides = image.configsOf(ResourceType.TOPIC, name);
-    const entries = concerned.flatMap((key) => {
+    const entries = relevantKeys.flatMap((key) => {
       const value = overrides[key];
       return value === undefined ? [] : [[key, value] as const];
     });
@@ -121,4 +122,33 @@ export function isBlocked(
   const directory = directories[replicas.indexOf(brokerId)] ?? ZERO_UUID;
   if (directory !== ZERO_UUID) return isDirectoryBlocked(brokerId, directory);
   return logDirs.length > 0 && logDirs.every((id) => isDirectoryBlocked(brokerId, id));
+}
+
+// An eligible replica has every record acknowledged under the current min.insync.replicas. That may
+// stop being true when the setting changes, so the ELR is cleared in the same batch (Kafka's
+// ClearElrRecord). A leaderless partition acknowledges nothing, so it keeps its ELR.
+
+/** Returns the ELR changes that the config records in `changes` require. */
+export function clearEligibleReplicas(
+  context: PlanContext,
+  changes: readonly MetadataRecord[],
+): readonly MetadataRecord[] {
+  const topics = new Set(changes.flatMap((change) => affectedTopics(context, change)));
+  const planner = new PartitionPlanner(context);
+  return [...topics].flatMap((topic) =>
+    topic.partitions.flatMap((partition): MetadataRecord[] => {
+      if (!partition.eligibleLeaderReplicas?.length) return [];
+      const record = planner.change(topic, partition, { clearsElr: true });
+      return record === undefined ? [] : [record];
+    }),
+  );
+}
+
+function affectedTopics(
+  { image }: PlanContext,
+  { kind, value }: MetadataRecord,
+): readonly TopicState[] {
+  if (kind !== "ConfigRecord" || value.name !== "min.insync.replicas") return [];
+  if (value.resourceType === ResourceType.BROKER) return image.topics();
+  return [image.topicByName(value.resourceName)].filter((topic) => topic !== undefined);
 }

@@ -1,15 +1,15 @@
 // Places new replicas on brokers and data directories, and validates assignments that clients
 // specify (`StripedReplicaPlacer`, `ReplicationControlManager.validateManualPartitionAssignment`).
 
-import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
+import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { ableAmong, NO_LEADER } from "./partition-change.ts";
+import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
+import { requireLevel } from "./feature-levels.ts";
+import { NO_LEADER, preferUnblocked } from "./partition-change.ts";
 import { isUsable } from "./partition-planner.ts";
-import { StripedPlacer } from "./striped-placer.ts";
 import type { PlanContext, Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
-import { requireLevel } from "./feature-levels.ts";
 
 export type Replicas = readonly number[];
 
@@ -29,7 +29,7 @@ export function placePartitions(
   count: number,
   replicationFactor: number,
 ): readonly Replicas[] | Refusal {
-  const { image, chance } = context;
+  const { image, random } = context;
   const impossible = (why: string): Refusal =>
     refusal(
       ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -50,7 +50,7 @@ export function placePartitions(
   }
   const problem = replicationFactor > 1 ? requireLevel(image, "replicas") : undefined;
   if (problem !== undefined) return problem;
-  const placer = new StripedPlacer(brokers, chance);
+  const placer = new StripedPlacer(brokers, random);
   return Array.from({ length: count }, () => placer.place(replicationFactor));
 }
 
@@ -110,7 +110,7 @@ export function newPartition(
   leaderEpoch = 0,
 ): MetadataRecord {
   const places = new Map(replicas.map((id) => [id, directories.next(image, id)]));
-  const isr = ableAmong(
+  const isr = preferUnblocked(
     replicas.filter((brokerId) => isUsable(image.brokers().get(brokerId)!)),
     (brokerId) => isDirectoryBlocked(brokerId, places.get(brokerId)!),
   );
@@ -130,4 +130,169 @@ export function newPartition(
     lastKnownElr: null,
   };
   return { kind: "PartitionRecord", value };
+}
+
+// A new replica goes to its broker's data directory with the fewest partitions, unless that disk is
+// full or hanging. (In Kafka, the broker chooses and reports the directory: KIP-858.)
+
+/** Lives for one plan, and also counts the replicas that the plan has placed so far. */
+export class DirectoryChooser {
+  readonly #isBlocked: (brokerId: number, directoryId: string) => boolean;
+  /** Partition count by directory id. */
+  #counts: Map<string, number> | undefined;
+
+  constructor(isBlocked: (brokerId: number, directoryId: string) => boolean = () => false) {
+    this.#isBlocked = isBlocked;
+  }
+
+  next(image: MetadataImage, brokerId: number): string {
+    const all = image.brokers().get(brokerId)?.logDirs ?? [];
+    const able = all.filter((id) => !this.#isBlocked(brokerId, id));
+    const [first, ...others] = able.length > 0 ? able : all;
+    if (first === undefined || others.length === 0) return first ?? ZERO_UUID;
+    const counts = (this.#counts ??= countPartitions(image));
+    const countOf = (id: string): number => counts.get(id) ?? 0;
+    const chosen = others.reduce((least, id) => (countOf(id) < countOf(least) ? id : least), first);
+    counts.set(chosen, countOf(chosen) + 1);
+    return chosen;
+  }
+}
+
+function countPartitions(image: MetadataImage): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { partitions } of image.topics()) {
+    for (const { directories } of partitions) {
+      for (const id of directories) counts.set(id, (counts.get(id) ?? 0) + 1);
+    }
+  }
+  return counts;
+}
+
+// Striped placement: leaders rotate through the racks, and through the brokers within each rack.
+// Followers go to other racks if possible. Once every unfenced broker has received a leader, the
+// order is shuffled, so that the same brokers aren't always paired.
+
+export type PlaceableBroker = {
+  readonly brokerId: number;
+  readonly rack: string | null;
+  readonly fenced: boolean;
+};
+
+type Random = () => number;
+
+export class StripedPlacer {
+  readonly #racks: Rack[];
+  readonly #random: Random;
+  readonly #unfenced: number;
+  #epoch = 0;
+  #offset = 0;
+
+  /** At least one of `brokers` must be unfenced. */
+  constructor(brokers: readonly PlaceableBroker[], random: Random) {
+    this.#random = random;
+    this.#unfenced = brokers.filter(({ fenced }) => !fenced).length;
+    const names = [...new Set(brokers.map(({ rack }) => rack ?? ""))].sort();
+    this.#racks = names.map((name) => {
+      const here = brokers.filter(({ rack }) => (rack ?? "") === name);
+      const idsOf = (fenced: boolean): number[] =>
+        here.filter((broker) => broker.fenced === fenced).map(({ brokerId }) => brokerId);
+      return new Rack(new Round(idsOf(false)), new Round(idsOf(true)));
+    });
+    this.#shuffle();
+  }
+
+  /** Returns distinct brokers for the next partition, leader first. */
+  place(replicationFactor: number): readonly number[] {
+    if (this.#epoch === this.#unfenced && this.#unfenced > 1) {
+      this.#shuffle();
+      this.#epoch = 0;
+    }
+    const count = this.#racks.length;
+    const start = this.#offset % count;
+    const inOrder = this.#racks.map((_, at) => this.#racks[(start + at) % count]!);
+    const replicas: number[] = [];
+    let led: Rack | undefined;
+    for (const rack of inOrder) {
+      const leader = rack.nextUnfenced(this.#epoch);
+      if (leader === undefined) continue;
+      replicas.push(leader);
+      led = rack;
+      break;
+    }
+    // Skip the leader's rack in the first round.
+    for (let at = 0; replicas.length < replicationFactor; at++) {
+      const rack = inOrder[at % count]!;
+      if (rack === led && at < count) continue;
+      const follower = rack.next(this.#epoch);
+      if (follower !== undefined) replicas.push(follower);
+    }
+    this.#epoch += 1;
+    this.#offset += 1;
+    return replicas;
+  }
+
+  #shuffle(): void {
+    shuffle(this.#racks, this.#random);
+    for (const rack of this.#racks) rack.shuffle(this.#random);
+  }
+}
+
+class Rack {
+  readonly #unfenced: Round;
+  readonly #fenced: Round;
+
+  constructor(unfenced: Round, fenced: Round) {
+    this.#unfenced = unfenced;
+    this.#fenced = fenced;
+  }
+
+  nextUnfenced(epoch: number): number | undefined {
+    return this.#unfenced.next(epoch);
+  }
+
+  /** Fenced brokers come last. */
+  next(epoch: number): number | undefined {
+    return this.#unfenced.next(epoch) ?? this.#fenced.next(epoch);
+  }
+
+  shuffle(random: Random): void {
+    this.#unfenced.shuffle(random);
+    this.#fenced.shuffle(random);
+  }
+}
+
+/** Yields each broker once per epoch. Every epoch starts with a different broker. */
+class Round {
+  readonly #brokerIds: number[];
+  #epoch = -1;
+  #taken = 0;
+  #offset = 0;
+
+  constructor(brokerIds: number[]) {
+    this.#brokerIds = brokerIds;
+  }
+
+  next(epoch: number): number | undefined {
+    const count = this.#brokerIds.length;
+    if (count === 0) return undefined;
+    if (this.#epoch !== epoch) {
+      this.#epoch = epoch;
+      this.#taken = 0;
+      this.#offset = (this.#offset + 1) % count;
+    }
+    if (this.#taken >= count) return undefined;
+    return this.#brokerIds[(this.#offset + this.#taken++) % count];
+  }
+
+  shuffle(random: Random): void {
+    shuffle(this.#brokerIds, random);
+    this.#epoch = -1;
+  }
+}
+
+function shuffle<T>(items: T[], random: Random): void {
+  for (let at = items.length - 1; at > 0; at--) {
+    const other = random() % (at + 1);
+    [items[at], items[other]] = [items[other]!, items[at]!];
+  }
 }

@@ -2,12 +2,14 @@
 // to send once they're committed. Plans are made against an image that includes all earlier
 // proposals, so they never conflict.
 
-import type { BrokerSettings } from "../../config/broker-config.ts";
-import type { MetadataImage } from "../../metadata/image.ts";
-import type { Mutations } from "./mutation-quotas.ts";
-import type { DirectoryChooser } from "./directory-chooser.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import type { BrokerSettings } from "../../config/broker-config.ts";
+import { withDynamicConfigs } from "../../config/broker-config.ts";
+import type { ConfigValues, MetadataImage } from "../../metadata/image.ts";
+import { ResourceType } from "../../metadata/image.ts";
+import type { Mutations } from "./mutation-quotas.ts";
+import type { DirectoryChooser } from "./placement.ts";
 
 export type Plan<R> = {
   readonly records: readonly MetadataRecord[];
@@ -29,7 +31,7 @@ export type PlanContext = {
   readonly newId: () => string;
   readonly wallMs: () => number;
   /** Returns a random integer in [0, 2^32). */
-  readonly chance: () => number;
+  readonly random: () => number;
   /** The requester's mutation quota, if one applies. */
   readonly mutations?: Mutations | undefined;
 };
@@ -67,4 +69,32 @@ export function listed<R>(plan: Plan<R>): Plan<{ readonly results: R }> {
 export function duplicates<T>(values: readonly T[]): ReadonlySet<T> {
   const seen = new Set<T>();
   return new Set(values.filter((value) => seen.size === seen.add(value).size));
+}
+
+// The broker's settings with an image's dynamic configs applied. Recomputed only when those change.
+
+export class EffectiveConfig {
+  readonly #nodeName: string;
+  readonly #started: BrokerSettings;
+  #own: ConfigValues | undefined;
+  #all: ConfigValues | undefined;
+  #settings: BrokerSettings;
+
+  constructor(nodeId: number, started: BrokerSettings) {
+    this.#nodeName = String(nodeId);
+    this.#started = started;
+    this.#settings = started;
+  }
+
+  under(image: MetadataImage): BrokerSettings {
+    const own = image.configsOf(ResourceType.BROKER, this.#nodeName);
+    const all = image.configsOf(ResourceType.BROKER, "");
+    // The image replaces the object on every change, so comparing references is enough.
+    if (own !== this.#own || all !== this.#all) {
+      this.#own = own;
+      this.#all = all;
+      this.#settings = withDynamicConfigs(this.#started, own, all);
+    }
+    return this.#settings;
+  }
 }

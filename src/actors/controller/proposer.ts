@@ -9,10 +9,10 @@ import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadat
 import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 import type { Refusal } from "./plan.ts";
 import { recordsPerRequestMax, refusal } from "./plan.ts";
-import { changeTopics } from "./topic-changes.ts";
+import { changeTopics } from "./committed-image.ts";
 
 /** Kafka's maximum batch size for the metadata log. */
 export const proposalBytesMax = 8 * 1024 * 1024;
@@ -20,7 +20,7 @@ export const proposalBytesMax = 8 * 1024 * 1024;
 const PROPOSALS_IN_FLIGHT_MAX = 1000;
 
 /** The reason for a change and its requester, for the history. */
-export type Why = { readonly because?: string; readonly askedBy?: string };
+export type ChangeReason = { readonly because?: string; readonly askedBy?: string };
 
 /** Maximum length of either text. A client's self-description can be long. */
 const WORDS_MAX = 300;
@@ -84,7 +84,7 @@ export class Proposer {
    * Proposes the records as one atomic batch. The Raft node appends voter changes of its own, so
    * the batch's offset isn't known until it replies.
    */
-  propose(changes: readonly MetadataRecord[], why: Why = {}): Refusal | undefined {
+  propose(changes: readonly MetadataRecord[], why: ChangeReason = {}): Refusal | undefined {
     const image = this.#image;
     if (image === undefined) return refusal(ErrorCode.NOT_CONTROLLER, null);
     const records = this.#explained(changes, why);
@@ -109,7 +109,7 @@ export class Proposer {
   }
 
   /** Proposes independent records in as many batches as needed. */
-  proposeInParts(records: readonly MetadataRecord[], why: Why = {}): Refusal | undefined {
+  proposeInParts(records: readonly MetadataRecord[], why: ChangeReason = {}): Refusal | undefined {
     for (let from = 0; from < records.length; from += recordsPerRequestMax) {
       const refused = this.propose(records.slice(from, from + recordsPerRequestMax), why);
       if (refused !== undefined) return refused;
@@ -123,7 +123,7 @@ export class Proposer {
    */
   #explained(
     changes: readonly MetadataRecord[],
-    { because = "", askedBy = "" }: Why,
+    { because = "", askedBy = "" }: ChangeReason,
   ): readonly MetadataRecord[] {
     if (!makeHistory(changes)) return changes;
     const value = {

@@ -6,7 +6,6 @@
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
 import type { Outbox, ReplyTo } from "../../runtime/actor.ts";
 import { brokerRef } from "../broker/messages.ts";
-import { WorkerTable } from "./worker-table.ts";
 import type { ControllerProtocol } from "./messages.ts";
 
 export type Ready = { readonly ok: boolean; readonly reason: string };
@@ -106,5 +105,38 @@ export class Publisher {
     if (!this.isApplied(this.#opensAt) || !this.#mayServe()) return;
     for (const replyTo of this.#askedReady) this.#out.reply(replyTo, { ok: true, reason: "" });
     this.#askedReady = [];
+  }
+}
+
+const NO_IMAGE = -1;
+
+class WorkerTable {
+  readonly #applied = new Map<number, number>();
+
+  has(workerIndex: number): boolean {
+    return this.#applied.has(workerIndex);
+  }
+
+  workers(): readonly number[] {
+    return [...this.#applied.keys()];
+  }
+
+  /** Resets the worker's offset, because it has no image. */
+  joined(workerIndex: number): void {
+    this.#applied.set(workerIndex, NO_IMAGE);
+  }
+
+  applied(workerIndex: number, offset: number): void {
+    this.#applied.set(workerIndex, Math.max(offset, this.#applied.get(workerIndex) ?? NO_IMAGE));
+  }
+
+  /** The offset that every joined worker has applied, or Infinity if none has joined. */
+  appliedByAll(): number {
+    return Math.min(Infinity, ...this.#applied.values());
+  }
+
+  /** Whether all `workerCount` workers have joined and applied `offset`. */
+  haveAll(workerCount: number, offset: number): boolean {
+    return this.#applied.size >= workerCount && this.appliedByAll() >= offset;
   }
 }

@@ -43,14 +43,18 @@ export function* readingOf(
   { silentMs, ...own }: Own,
   pace: Pace,
 ): Routine<ControllerReading> {
-  const { image, nodeId } = context;
+  const { image, nodeId, config } = context;
   const self = image.brokers().get(nodeId);
+  const defaults = {
+    defaultFactor: Number(brokerText(config, "default.replication.factor")),
+    minInSync: Number(brokerText(config, "min.insync.replicas")),
+  };
   const missing = new Set<string | undefined>();
   let offline = 0;
   let short = 0;
   let notPreferred = 0;
   for (const topic of image.topics()) {
-    short += Number(isShortOfReplicas(context, topic));
+    short += Number(isShortOfReplicas(image, defaults, topic));
     for (const partition of topic.partitions) {
       const { leader, replicas, directories } = partition;
       const leading = image.brokers().get(leader);
@@ -89,12 +93,16 @@ export function* readingOf(
 }
 
 /** Internal topics are skipped: they have their own settings and gain replicas automatically. */
-function isShortOfReplicas({ image, config }: PlanContext, topic: TopicState): boolean {
+function isShortOfReplicas(
+  image: MetadataImage,
+  { defaultFactor, minInSync }: { readonly defaultFactor: number; readonly minInSync: number },
+  topic: TopicState,
+): boolean {
   if (topic.isInternal) return false;
   const own = image.configsOf(ResourceType.TOPIC, topic.name)["min.insync.replicas"];
   const wanted = wantedReplicas({
-    defaultFactor: Number(brokerText(config, "default.replication.factor")),
-    minInSync: Number(own ?? brokerText(config, "min.insync.replicas")),
+    defaultFactor,
+    minInSync: own === undefined ? minInSync : Number(own),
     isMinInSyncOwn: own !== undefined,
   });
   const possible = Math.min(wanted, image.brokers().size);

@@ -12,12 +12,7 @@ import type { ArgsOf, Environment, ReplyOf } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, sleep } from "../../runtime/routine.ts";
 import type { ControllerProtocol, OperationName, PlannedName } from "../controller/messages.ts";
-import {
-  controllerRef,
-  isToBeAskedAgain,
-  mayBeDoneAlready,
-  refusalOf,
-} from "../controller/messages.ts";
+import { controllerRef, shouldRetry, mayHaveSucceeded, refusalOf } from "../controller/messages.ts";
 
 const PAUSE_LEAST_MS = 10;
 const PAUSE_MOST_MS = 100;
@@ -48,12 +43,10 @@ export function* askController<K extends OperationName>(
     const leftMs = Math.max(untilMs - environment.monotonicMs(), 1);
     const answer = yield* ask(controllerRef(), kind, asked, leftMs);
     // Nobody leads, or the controller's thread is just being started.
-    const mayHelp = answer.ok
-      ? isToBeAskedAgain(kind, answer.value)
-      : answer.fault === "noSuchActor";
+    const mayHelp = answer.ok ? shouldRetry(kind, answer.value) : answer.fault === "noSuchActor";
     if (!mayHelp) return answer;
     if (caller.isDraining || untilMs - environment.monotonicMs() <= pauseMs) return answer;
-    if (answer.ok && mayBeDoneAlready(kind, answer.value)) asked = { ...asked, unlessChangedSince };
+    if (answer.ok && mayHaveSucceeded(kind, answer.value)) asked = { ...asked, unlessChangedSince };
     yield* sleep(pauseMs);
   }
 }

@@ -1,4 +1,4 @@
-// ACLs as the controller makes and removes them.
+// How the controller creates and deletes ACLs.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -8,7 +8,7 @@ import { planDeleteAcls } from "../../../src/actors/controller/operations/delete
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Acl } from "../../../src/security/acl.ts";
-import { carryOut, contextOf, idOf } from "./plan-context.ts";
+import { execute, contextOf, idOf } from "./plan-context.ts";
 
 const acl: Acl = {
   resourceType: 2,
@@ -30,14 +30,14 @@ const anything = {
 };
 
 describe("ACLs", () => {
-  test("are made once, however often they are asked for", () => {
+  test("creates an ACL once, however often it's requested", () => {
     const { image, ...rest } = contextOf();
     const context = { image, ...rest };
     const other = { ...acl, operation: 4 };
-    assert.equal(carryOut(image, planCreateAcls(context, [acl, acl, other])).length, 3);
+    assert.equal(execute(image, planCreateAcls(context, [acl, acl, other])).length, 3);
     assert.equal(image.acls.size, 2);
     assert.deepEqual(planCreateAcls(context, [other, acl]).records, []);
-    carryOut(image, planDeleteAcls(context, [{ ...anything, operation: 4 }]));
+    execute(image, planDeleteAcls(context, [{ ...anything, operation: 4 }]));
     assert.deepEqual(
       [...image.acls.values()].map(({ id: _, ...each }) => each),
       [acl],
@@ -45,18 +45,18 @@ describe("ACLs", () => {
     assert.equal(planCreateAcls(context, [other]).records.length, 1);
   });
 
-  test("outlast a snapshot", () => {
+  test("keeps ACLs across a snapshot", () => {
     const context = contextOf();
-    carryOut(context.image, planCreateAcls(context, [acl]));
+    execute(context.image, planCreateAcls(context, [acl]));
     const copy = MetadataImage.from(context.image.snapshot());
     assert.deepEqual([...copy.acls.values()], [...context.image.acls.values()]);
     assert.ok(copy.acls.has(acl));
   });
 
-  test("are told to each filter that means them, and removed once", () => {
+  test("lists an ACL under every filter that matches it, and removes it once", () => {
     const context = contextOf();
     const prefix = { ...acl, resourceName: "or", patternType: 4 };
-    carryOut(context.image, planCreateAcls(context, [acl, prefix]));
+    execute(context.image, planCreateAcls(context, [acl, prefix]));
     const matching = { ...anything, resourceName: "orders", patternType: 2 };
     const plan = planDeleteAcls(context, [matching, { ...matching, patternType: 1 }]);
     assert.deepEqual(
@@ -64,18 +64,18 @@ describe("ACLs", () => {
       [[acl, prefix], [acl]],
     );
     assert.equal(plan.records.length, 2);
-    carryOut(context.image, plan);
+    execute(context.image, plan);
     assert.equal(context.image.acls.size, 0);
   });
 
-  test("wait until every node understands them", () => {
+  test("rejects ACLs until every node supports them", () => {
     const context = contextOf({ "internal.gofka.version.max": "1" });
     const [result] = planCreateAcls(context, [acl]).results;
     assert.equal(result?.errorCode, ErrorCode.UNSUPPORTED_VERSION);
     assert.match(result?.errorMessage ?? "", /^ACLs need gofka\.version 2/);
   });
 
-  test("of a Kafka before are taken over, where the cluster may have them", () => {
+  test("imports Kafka's ACLs if the cluster's level allows it", () => {
     const cluster = {
       metadataVersion: 25,
       nextProducerId: 0,

@@ -1,4 +1,4 @@
-// What leaders say of who is in sync with them, and what the controller believes of it.
+// How the controller validates the ISR changes that leaders request.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -8,11 +8,13 @@ import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { fits } from "../../../src/actors/controller/shape.ts";
 import { operations } from "../../../src/actors/controller/operations/index.ts";
-import { carryOut, contextOf, idOf } from "./plan-context.ts";
+import { execute, contextOf, idOf } from "./plan-context.ts";
 
 type Members = readonly (readonly [brokerId: number, brokerEpoch: number])[];
 
-/** A topic of two partitions on three brokers, all of epoch 1; the first partition is led by broker 1. */
+/**
+ * A topic with two partitions on three brokers, all at epoch 1. Broker 1 leads the first partition.
+ */
 function stage(): PlanContext {
   const context = contextOf({}, [1, 2, 3]);
   const assignments = [
@@ -20,7 +22,7 @@ function stage(): PlanContext {
     { index: 1, brokerIds: [1, 3, 2] },
   ];
   const topic = { name: "a", partitionCount: -1, replicationFactor: -1, assignments, configs: [] };
-  carryOut(context.image, planCreateTopics(context, [topic]));
+  execute(context.image, planCreateTopics(context, [topic]));
   return context;
 }
 
@@ -33,7 +35,7 @@ function alteration(members: Members, others: object = {}) {
 function alter(context: PlanContext, ...partitions: ReturnType<typeof alteration>[]) {
   const request = { brokerId: 1, brokerEpoch: 1, partitions };
   assert.ok(fits(request, operations.alterPartition.message));
-  return carryOut(context.image, planAlterPartition(context, request));
+  return execute(context.image, planAlterPartition(context, request));
 }
 
 const whole: Members = [
@@ -43,7 +45,7 @@ const whole: Members = [
 ];
 
 describe("AlterPartition", () => {
-  test("changes many partitions at once, each by its epoch", () => {
+  test("changes several partitions at once, each checked against its own epoch", () => {
     const context = stage();
     const shrunk = whole.slice(0, 2);
     const { errorCode, partitions } = alter(
@@ -65,7 +67,7 @@ describe("AlterPartition", () => {
     assert.deepEqual(next.partitions[0]!.isr, [1, 2, 3]);
   });
 
-  test("is refused in Kafka's codes, and then changes nothing", () => {
+  test("rejects invalid changes with Kafka's error codes and changes nothing", () => {
     const cases: readonly (readonly [keyof typeof ErrorCode, Members, object?])[] = [
       ["UNKNOWN_TOPIC_ID", whole, { topicId: idOf(99) }],
       ["UNKNOWN_TOPIC_OR_PARTITION", whole, { index: 7 }],
@@ -89,7 +91,7 @@ describe("AlterPartition", () => {
     }
   });
 
-  test("needs no epoch of those who are in sync, and one of everybody else", () => {
+  test("requires a broker epoch only for replicas that join the ISR", () => {
     const context = stage();
     const unheard: Members = [
       [1, -1],
@@ -101,17 +103,17 @@ describe("AlterPartition", () => {
     assert.equal(refused.errorCode, ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  test("doesn't take back a replica whose directory has failed", () => {
+  test("doesn't readmit a replica whose directory has failed", () => {
     const context = stage();
     const { image } = context;
     const broker = { ...image.brokers().get(3)!, logDirs: [idOf(7)], isMigratingZkBroker: false };
     assert.equal(alter(context, alteration(whole.slice(0, 2))).partitions[0]!.errorCode, 0);
-    carryOut(image, { records: [{ kind: "RegisterBrokerRecord", value: broker }], results: null });
+    execute(image, { records: [{ kind: "RegisterBrokerRecord", value: broker }], results: null });
     const refused = alter(context, alteration(whole, { partitionEpoch: 1 })).partitions[0]!;
     assert.equal(refused.errorCode, ErrorCode.INELIGIBLE_REPLICA);
   });
 
-  test("is believed of the leader only, in the run of it that is registered, and once", () => {
+  test("accepts a change only from the leader's current incarnation, and only once per partition", () => {
     const context = stage();
     const ask = (brokerId: number, brokerEpoch: number, partitions = [alteration(whole)]) =>
       planAlterPartition(context, { brokerId, brokerEpoch, partitions }).results;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { brokerConfigs } from "../../../src/actors/controller/bootstrap.ts";
 import { contextOf } from "./plan-context.ts";
 
-test("of Kafka's dynamic configs those are taken over that can hold together here", () => {
+test("imports those of Kafka's dynamic configs that are valid together on this node", () => {
   const { own, allBrokers, refusedConfigs } = brokerConfigs(contextOf(), {
     metadataVersion: 30,
     nextProducerId: 0,

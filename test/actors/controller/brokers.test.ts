@@ -1,4 +1,4 @@
-// Brokers that come, stop, are fenced and forgotten, and what becomes of the partitions they lead.
+// What happens to partitions when brokers register, stop, are fenced or are unregistered.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -17,13 +17,13 @@ import { MetadataImage } from "../../../src/metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
-  carryOut,
+  execute,
   contextOf,
   idOf,
   killed,
   lostPower,
   settingsOf,
-  wellStopped,
+  cleanShutdown,
   withEpoch,
 } from "./plan-context.ts";
 
@@ -37,12 +37,12 @@ function stage(): PlanContext {
     assignments: [1, 2, 3].map((brokerId, index) => ({ index, brokerIds: [brokerId] })),
     configs: [],
   };
-  carryOut(context.image, planCreateTopics(context, [topic]));
+  execute(context.image, planCreateTopics(context, [topic]));
   return context;
 }
 
 function apply({ image }: PlanContext, records: readonly MetadataRecord[]): void {
-  carryOut(image, { records, results: null });
+  execute(image, { records, results: null });
 }
 
 function leaders({ image }: PlanContext): string {
@@ -55,7 +55,7 @@ function brokerIn({ image }: PlanContext, brokerId: number) {
 }
 
 describe("a broker", () => {
-  test("that is fenced leads nothing, and leads again in a new epoch when it is not", () => {
+  test("loses its leaderships when fenced, and regains them in a new epoch when unfenced", () => {
     const context = stage();
     assert.equal(leaders(context), "1/0 2/0 3/0");
     apply(context, fencing(context, brokerIn(context, 2)));
@@ -67,10 +67,10 @@ describe("a broker", () => {
     assert.equal(brokerIn(context, 2).fenced, false);
   });
 
-  test("that stops is fenced at once, stays so, and is a new one when it is registered again", () => {
+  test("is fenced as soon as it stops, and stays fenced until it registers again", () => {
     const context = stage();
     const stop = { brokerId: 2, brokerEpoch: 1 };
-    assert.deepEqual(carryOut(context.image, planStopBroker(context, stop)), {
+    assert.deepEqual(execute(context.image, planStopBroker(context, stop)), {
       errorCode: ErrorCode.NONE,
     });
     assert.equal(leaders(context), "1/0 -1/1 3/0");
@@ -87,16 +87,16 @@ describe("a broker", () => {
     const sessions = new BrokerSessions(1000);
     const { incarnationId } = brokerIn(context, 2);
     const beat = { brokerId: 2, incarnationId, isReady: true };
-    assert.equal(sessions.heard(context.image, beat, 0), undefined);
+    assert.equal(sessions.heartbeat(context.image, beat, 0), undefined);
     const config = { ...settingsOf(), nodeId: 2 };
     const next = { ...brokerOf(config, idOf(800)), fenced: true };
     assert.equal(sessions.isTaken(context.image, next, 0), false);
-    apply(context, registrationRecords(context, next, wellStopped));
+    apply(context, registrationRecords(context, next, cleanShutdown));
     assert.equal(brokerIn(context, 2).inControlledShutdown, false);
     assert.ok(brokerIn(context, 2).brokerEpoch > 1);
   });
 
-  test("is spoken for by its own epoch only", () => {
+  test("can't be stopped with a stale broker epoch", () => {
     const context = stage();
     for (const stop of [
       { brokerId: 2, brokerEpoch: 7 },
@@ -109,37 +109,37 @@ describe("a broker", () => {
     }
   });
 
-  test("that is unregistered is gone, and its partitions wait for it", () => {
+  test("leaves its partitions without a leader when it's unregistered", () => {
     const context = stage();
     assert.equal(
       planUnregisterBroker(context, 9).results.errorCode,
       ErrorCode.BROKER_ID_NOT_REGISTERED,
     );
-    const { errorCode } = carryOut(context.image, planUnregisterBroker(context, 3));
+    const { errorCode } = execute(context.image, planUnregisterBroker(context, 3));
     assert.equal(errorCode, ErrorCode.NONE);
     assert.equal(context.image.brokers().has(3), false);
     assert.equal(leaders(context), "1/0 2/0 -1/1");
     const back = { ...brokerOf({ ...settingsOf(), nodeId: 3 }, idOf(801)), fenced: true };
-    apply(context, registrationRecords(context, back, wellStopped));
+    apply(context, registrationRecords(context, back, cleanShutdown));
     assert.equal(leaders(context), "1/0 2/0 -1/1");
     apply(context, unfencing(context, brokerIn(context, 3)));
     assert.equal(leaders(context), "1/0 2/0 3/2");
   });
 
-  test("that was killed gives up its partitions when another run of it is registered", () => {
+  test("gives up its partitions when it registers again after a crash", () => {
     const context = stage();
     const next = { ...brokerOf({ ...settingsOf(), nodeId: 1 }, idOf(802)), fenced: true };
     apply(context, registrationRecords(context, next, lostPower));
     assert.equal(leaders(context), "-1/1 2/0 3/0");
   });
 
-  test("that registers twice, because the answer was lost, keeps its epoch and stays eligible", () => {
+  test("keeps its epoch and stays eligible if it retries its registration", () => {
     const context = stage();
     const broker = { ...brokerOf({ ...settingsOf(), nodeId: 2 }, idOf(803)), fenced: true };
-    const brokers = { isTooOld: () => false, isTaken: () => false, isThere: () => {} };
+    const brokers = { isTooOld: () => false, isTaken: () => false, startSession: () => {} };
     const register = () => {
       const plan = registerBroker.plan(context, { broker, ...withEpoch(killed, 1) }, brokers);
-      assert.equal(carryOut(context.image, plan).errorCode, ErrorCode.NONE);
+      assert.equal(execute(context.image, plan).errorCode, ErrorCode.NONE);
       return brokerIn(context, 2).brokerEpoch;
     };
     const epochs = [register(), register()];
@@ -162,13 +162,13 @@ describe("a partition with three replicas", () => {
       assignments,
       configs: [],
     };
-    carryOut(context.image, planCreateTopics(context, [topic]));
+    execute(context.image, planCreateTopics(context, [topic]));
     return context;
   };
   const partitionOf = ({ image }: PlanContext, index: number) =>
     image.topicByName("a")!.partitions[index]!;
 
-  test("has another leader as soon as its own is fenced, stops or is unregistered", () => {
+  test("gets a new leader as soon as its leader is fenced, stops or is unregistered", () => {
     const goings: readonly ((context: PlanContext) => readonly MetadataRecord[])[] = [
       (context) => fencing(context, brokerIn(context, 2)),
       (context) => planStopBroker(context, { brokerId: 2, brokerEpoch: 1 }).records,
@@ -184,16 +184,16 @@ describe("a partition with three replicas", () => {
     }
   });
 
-  test("can be made while one of its brokers is stopped", () => {
+  test("can be created while one of its brokers is stopped", () => {
     const context = replicated();
     apply(context, planStopBroker(context, { brokerId: 3, brokerEpoch: 1 }).records);
     const topic = { name: "b", partitionCount: 1, assignments: [], configs: [] };
     const plan = planCreateTopics(context, [{ ...topic, replicationFactor: 3 }]);
-    assert.equal(carryOut(context.image, plan)[0]!.errorCode, ErrorCode.NONE);
+    assert.equal(execute(context.image, plan)[0]!.errorCode, ErrorCode.NONE);
     assert.equal(context.image.topicByName("b")!.partitions[0]!.isr.length, 2);
   });
 
-  test("is led by who was killed, not by who lost power, and waits for nobody else", () => {
+  test("elects the replica that was killed rather than the one that lost power", () => {
     for (const [first, last] of [
       [killed, lostPower],
       [lostPower, killed],
@@ -213,19 +213,19 @@ describe("a partition with three replicas", () => {
     }
   });
 
-  test("does not count on a disk that had failed and is there again", () => {
+  test("doesn't trust a disk that failed and came back", () => {
     const context = replicated();
     const own = brokerIn(context, 1);
     const others = { ...own, logDirs: [idOf(900)] };
     for (const brokerId of [3, 2, 1]) apply(context, fencing(context, brokerIn(context, brokerId)));
     const { eligibleLeaderReplicas } = partitionOf(context, 0);
     assert.deepEqual(eligibleLeaderReplicas, [2, 1]);
-    apply(context, registrationRecords(context, { ...others, fenced: true }, wellStopped));
+    apply(context, registrationRecords(context, { ...others, fenced: true }, cleanShutdown));
     apply(context, registrationRecords(context, { ...own, fenced: true }, killed));
     assert.deepEqual(partitionOf(context, 0).eligibleLeaderReplicas, [2]);
   });
 
-  test("has another leader when its disk, or this replica alone, fails", () => {
+  test("gets a new leader when the leader's disk or replica fails", () => {
     const context = replicated();
     const replica = { brokerId: 2, topicId: context.image.topicByName("a")!.topicId, index: 1 };
     const stale = planFailReplica(context, { ...replica, brokerEpoch: 7 });
@@ -239,7 +239,7 @@ describe("a partition with three replicas", () => {
 describe("a session", () => {
   const beat = (incarnationId: string, isReady = true) => ({ brokerId: 2, incarnationId, isReady });
 
-  test("lasts as long as the broker is heard of; who is silent is overdue", () => {
+  test("expires when the broker stops sending heartbeats", () => {
     const { image } = stage();
     const sessions = new BrokerSessions(1000);
     sessions.begin(image, 0);
@@ -247,34 +247,34 @@ describe("a session", () => {
     const overdue = (nowMs: number) =>
       sessions.overdue(image, 1, nowMs).map(({ brokerId }) => brokerId);
     assert.deepEqual(overdue(1000), []);
-    sessions.heard(image, beat(incarnationId), 900);
+    sessions.heartbeat(image, beat(incarnationId), 900);
     assert.deepEqual(overdue(1001), [3]);
     assert.deepEqual(overdue(1901), [2, 3]);
-    sessions.heard(image, beat(idOf(1)), 1900);
+    sessions.heartbeat(image, beat(idOf(1)), 1900);
     assert.deepEqual(overdue(1901), [2, 3], "nothing is believed of another incarnation");
   });
 
-  test("unfences a broker when it can serve, and not before", () => {
+  test("unfences a broker only once it's ready", () => {
     const context = stage();
     apply(context, fencing(context, brokerIn(context, 2)));
     const sessions = new BrokerSessions(1000);
     const { incarnationId } = brokerIn(context, 2);
-    assert.equal(sessions.heard(context.image, beat(incarnationId, false), 0), undefined);
-    assert.equal(sessions.heard(context.image, beat(incarnationId), 0)?.brokerId, 2);
+    assert.equal(sessions.heartbeat(context.image, beat(incarnationId, false), 0), undefined);
+    assert.equal(sessions.heartbeat(context.image, beat(incarnationId), 0)?.brokerId, 2);
   });
 
-  test("keeps others from its number until it is over, or its stream is", () => {
+  test("blocks other processes from using the broker id until it expires or its stream closes", () => {
     const { image } = stage();
     const sessions = new BrokerSessions(1000);
     sessions.begin(image, 0);
     const other = brokerOf({ ...settingsOf(), nodeId: 2 }, idOf(803));
     const { incarnationId } = image.brokers().get(2)!;
     assert.equal(sessions.isTaken(image, other, 0), false, "nobody has spoken for it");
-    sessions.heard(image, beat(incarnationId), 0);
+    sessions.heartbeat(image, beat(incarnationId), 0);
     assert.equal(sessions.isTaken(image, other, 1000), true);
     assert.equal(sessions.isTaken(image, image.brokers().get(2)!, 1000), false);
     assert.equal(sessions.isTaken(image, other, 1001), false);
-    sessions.heard(image, beat(incarnationId), 2000);
+    sessions.heartbeat(image, beat(incarnationId), 2000);
     sessions.streamChanged(2);
     assert.equal(sessions.isTaken(image, other, 2000), false);
   });
@@ -286,19 +286,19 @@ describe("features", () => {
   ];
   const [upgrade, safe, unsafe] = [1, 2, 3];
 
-  test("go down and up, in the log and in snapshots", () => {
+  test("can be downgraded and upgraded, in the log and in snapshots", () => {
     const context = stage();
     const down = planUpdateFeatures(context, update("group.version", 0, safe));
-    assert.equal(carryOut(context.image, down).errorCode, ErrorCode.NONE);
+    assert.equal(execute(context.image, down).errorCode, ErrorCode.NONE);
     assert.equal(context.image.features().has("group.version"), false);
     const copy = MetadataImage.from(context.image.snapshot());
     assert.deepEqual(copy.features(), context.image.features());
     const up = planUpdateFeatures(context, update("group.version", 1, upgrade));
-    assert.equal(carryOut(context.image, up).errorCode, ErrorCode.NONE);
+    assert.equal(execute(context.image, up).errorCode, ErrorCode.NONE);
     assert.equal(context.image.features().get("group.version"), 1);
   });
 
-  test("are refused in Kafka's words, and then nothing is done", () => {
+  test("rejects invalid updates with Kafka's messages and changes nothing", () => {
     const context = stage();
     const wrong: readonly [string, number, number, RegExp][] = [
       ["group.version", 0, upgrade, /Can't downgrade the version of this feature without/],
@@ -335,7 +335,7 @@ describe("an election", () => {
       topics: [{ name: "a", partitionIds }],
     }).results[0]!.partitions.map(({ errorCode }) => errorCode);
 
-  test("is not needed where the leader is there, and finds nobody where it is not", () => {
+  test("isn't needed if the leader is available, and fails if no replica is", () => {
     const context = stage();
     apply(context, fencing(context, brokerIn(context, 2)));
     const { ELECTION_NOT_NEEDED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;

@@ -1,4 +1,4 @@
-// Client quotas as the controller changes them, and which of them holds for whom.
+// How the controller changes client quotas, and which quota applies to which client.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -13,7 +13,7 @@ import { MetadataImage } from "../../../src/metadata/image.ts";
 import type { QuotaEntity } from "../../../src/metadata/quota-book.ts";
 import { partsOf } from "../../../src/metadata/quota-book.ts";
 import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
-import { carryOut, contextOf } from "./plan-context.ts";
+import { execute, contextOf } from "./plan-context.ts";
 
 type Quotas = Readonly<Record<string, number | null>>;
 
@@ -28,13 +28,13 @@ const alteration = (entity: QuotaEntity, quotas: Quotas) => ({
 
 function alter(context: ReturnType<typeof contextOf>, entity: QuotaEntity, quotas: Quotas) {
   const plan = planAlterClientQuotas(context, [alteration(entity, quotas)]);
-  carryOut(context.image, plan);
+  execute(context.image, plan);
   const [{ errorCode, errorMessage } = { errorCode: 0, errorMessage: null }] = plan.results;
   return errorCode === 0 ? plan.records.length : `${describeError(errorCode).name} ${errorMessage}`;
 }
 
 describe("client quotas", () => {
-  test("are set, replaced and removed, each by a record of its own", () => {
+  test("sets, replaces and removes each quota with its own record", () => {
     const context = contextOf();
     const { quotas } = context.image;
     const ann = { user: "ann" };
@@ -54,7 +54,7 @@ describe("client quotas", () => {
     assert.deepEqual([...quotas.all()], []);
   });
 
-  test("hold by the most exact entity, and are shared by all that it means", () => {
+  test("applies the most specific entity, whose clients share the quota", () => {
     const context = contextOf();
     const entities: readonly QuotaEntity[] = [
       { "client-id": null },
@@ -84,11 +84,11 @@ describe("client quotas", () => {
     assert.equal(context.image.quotas.limitOf("producer_byte_rate", "u", "c"), undefined);
   });
 
-  test("are refused where they make no sense, and then nothing changes", () => {
+  test("rejects invalid quotas and changes nothing", () => {
     const context = contextOf();
     const refused: readonly [QuotaEntity, Quotas, RegExp][] = [
       [{}, { producer_byte_rate: 1 }, /needs a user, a client id or an address/],
-      [{ user: "" }, { producer_byte_rate: 1 }, /user is empty/],
+      [{ user: "" }, { producer_byte_rate: 1 }, /user name is empty/],
       [{ ip: "localhost" }, { connection_creation_rate: 1 }, /localhost is not an IP address/],
       [{ ip: "::1", user: "a" }, { connection_creation_rate: 1 }, /cannot name a user/],
       [{ ip: "::1" }, { producer_byte_rate: 1 }, /Unknown quota producer_byte_rate for an address/],
@@ -115,7 +115,7 @@ describe("client quotas", () => {
     assert.deepEqual([...context.image.quotas.all()], []);
   });
 
-  test("of a Kafka that was here before are taken over, unless other nodes may not know them", () => {
+  test("imports Kafka's quotas unless other nodes may not support them", () => {
     const quota = { entity: partsOf({ user: "a" }), key: "x", value: 1, remove: false };
     const found = {
       metadataVersion: null,
@@ -135,7 +135,7 @@ describe("client quotas", () => {
   });
 });
 
-describe("a quota for changes of topics", () => {
+describe("a controller mutation quota", () => {
   const topics = (...names: readonly string[]) =>
     names.map((name) => ({
       ...{ name, partitionCount: 5, replicationFactor: 1, assignments: [], configs: [] },
@@ -153,12 +153,12 @@ describe("a quota for changes of topics", () => {
     return { context, open, pass: (ms: number) => (nowMs += ms) };
   }
 
-  test("refuses topics one by one, until enough of it is there again", () => {
+  test("rejects topics one by one until the quota is replenished", () => {
     const { context, open, pass } = limited();
     const create = (...names: readonly string[]) => {
       const mutations = open(strict);
       const plan = planCreateTopics({ ...context, mutations }, topics(...names));
-      carryOut(context.image, plan);
+      execute(context.image, plan);
       return [...codesOf(plan.results), mutations!.pauseMs()];
     };
     const no = "THROTTLING_QUOTA_EXCEEDED";
@@ -174,7 +174,7 @@ describe("a quota for changes of topics", () => {
     assert.deepEqual(create("d", "e"), ["NONE", no, 5000]);
   });
 
-  test("lets clients through that do not know the error, and has them pause", () => {
+  test("throttles old clients instead of rejecting them", () => {
     const { context, open } = limited();
     const mutations = open({ ...strict, isStrict: false });
     const plan = planCreateTopics({ ...context, mutations }, topics("a", "b", "c", "d"));
@@ -182,7 +182,7 @@ describe("a quota for changes of topics", () => {
     assert.equal(mutations?.pauseMs(), 9000);
   });
 
-  test("is for whom it names, and for no sender of nonsense", () => {
+  test("applies only to the client it names, and ignores malformed payers", () => {
     const { open } = limited();
     for (const payer of [undefined, null, "ann", { user: "ann" }, { ...strict, user: "bob" }]) {
       assert.equal(open(payer), undefined);

@@ -13,7 +13,7 @@ import type {
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { ResourceType } from "../../../src/metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { carryOut, contextOf } from "./plan-context.ts";
+import { execute, contextOf } from "./plan-context.ts";
 
 const { TOPIC, BROKER, GROUP } = ResourceType;
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3];
@@ -27,7 +27,7 @@ function withTopic(): PlanContext {
     assignments: [],
     configs: [],
   };
-  carryOut(context.image, planCreateTopics(context, [topic]));
+  execute(context.image, planCreateTopics(context, [topic]));
   return context;
 }
 
@@ -45,12 +45,12 @@ function edits(type: number, name: string, ...changes: readonly Change[]): Confi
 }
 
 describe("IncrementalAlterConfigs", () => {
-  // Codes, words and which check comes first are those of Kafka 4.3.1, unless said.
+  // Error codes, messages and the order of checks match Kafka 4.3.1 unless noted.
   type Case = readonly [string, ConfigEdits, keyof typeof ErrorCode, string | null];
   const cases: readonly Case[] = [
     ["a topic's key", edits(TOPIC, "t", ["retention.ms", "5"]), "NONE", null],
     ["a key that was not set", edits(TOPIC, "t", ["retention.ms", null, DELETE]), "NONE", null],
-    ["a key nobody knows, deleted", edits(TOPIC, "t", ["foo", null, DELETE]), "NONE", null],
+    ["deleting an unknown key", edits(TOPIC, "t", ["foo", null, DELETE]), "NONE", null],
     ["a group's key", edits(GROUP, "g", ["consumer.session.timeout.ms", "50000"]), "NONE", null],
     [
       "the default of all groups",
@@ -222,7 +222,7 @@ describe("IncrementalAlterConfigs", () => {
     });
   }
 
-  test("each resource stands for itself, one named twice for none", () => {
+  test("handles each resource independently, and rejects one that appears twice", () => {
     const good = edits(TOPIC, "t", ["flush.ms", "5"]);
     const { records, results } = planChangeConfigs(withTopic(), [
       edits(BROKER, "1", ["log.retention.ms", "5"]),
@@ -242,13 +242,13 @@ describe("IncrementalAlterConfigs", () => {
     assert.equal(records.length, 1);
   });
 
-  test("lists grow from what they hold unset, and shrink", () => {
+  test("appends to and subtracts from a list, starting from its default", () => {
     const context = withTopic();
     const after = (value: string, operation = SET!): string | undefined => {
       const plan = planChangeConfigs(context, [
         edits(TOPIC, "t", ["cleanup.policy", value, operation]),
       ]);
-      carryOut(context.image, plan);
+      execute(context.image, plan);
       return context.image.configsOf(TOPIC, "t")["cleanup.policy"];
     };
     assert.equal(after("compact", APPEND), "delete,compact");
@@ -258,20 +258,20 @@ describe("IncrementalAlterConfigs", () => {
     assert.equal(after("compact", SUBTRACT), "");
   });
 
-  test("what stays the same is not written", () => {
+  test("writes no record for an unchanged value", () => {
     const context = withTopic();
     const plan = () => planChangeConfigs(context, [edits(TOPIC, "t", ["flush.ms", "5"])]);
-    carryOut(context.image, plan());
+    execute(context.image, plan());
     assert.deepEqual(plan().records, []);
   });
 });
 
 describe("AlterConfigs", () => {
-  test("what is not given returns to its default", () => {
+  test("resets omitted configs to their defaults", () => {
     const context = withTopic();
     const resource = { type: TOPIC, name: "t" };
     const replace = (...configs: { name: string; value: string | null }[]) =>
-      carryOut(context.image, planReplaceConfigs(context, [{ resource, configs }]));
+      execute(context.image, planReplaceConfigs(context, [{ resource, configs }]));
     replace({ name: "flush.ms", value: "5" }, { name: "retention.ms", value: "6" });
     replace({ name: "retention.ms", value: "7" });
     assert.deepEqual(context.image.configsOf(TOPIC, "t"), { "retention.ms": "7" });
@@ -282,7 +282,7 @@ describe("AlterConfigs", () => {
   });
 });
 
-describe("edits of configs", () => {
+describe("config edits", () => {
   const keys = ["retention.ms", "flush.ms", "cleanup.policy", "max.message.bytes"];
   const change = fc.record({
     name: fc.constantFrom(...keys),
@@ -290,7 +290,7 @@ describe("edits of configs", () => {
     value: fc.constantFrom("1", "2", "delete", "compact", "bad"),
   });
 
-  /** What one edit does to the set, as the documentation of IncrementalAlterConfigs tells it. */
+  /** Applies one edit as the IncrementalAlterConfigs documentation specifies. */
   function model(set: Map<string, string>, { name, operation, value }: ConfigChange): boolean {
     const isList = name === "cleanup.policy";
     const isGood = isList ? value === "delete" || value === "compact" : /^\d$/.test(value ?? "");
@@ -303,7 +303,7 @@ describe("edits of configs", () => {
     return operation === DELETE || operation === SUBTRACT || isGood;
   }
 
-  test("come to what a model of them comes to", () => {
+  test("produce the same result as a reference model", () => {
     const property = fc.property(
       fc.array(fc.array(change, { maxLength: 3 }), { maxLength: 8 }),
       (requests) => {
@@ -314,7 +314,7 @@ describe("edits of configs", () => {
           const plan = planChangeConfigs(context, [
             { resource: { type: TOPIC, name: "t" }, changes },
           ]);
-          const [result] = carryOut(context.image, plan);
+          const [result] = execute(context.image, plan);
           const next = new Map(expected);
           const isGood =
             new Set(names).size === names.length && changes.every((each) => model(next, each));

@@ -21,7 +21,7 @@ function listener() {
   return { heard, warnings: new ConfigWarnings(1, started, { log }) };
 }
 
-test("each stored config that cannot be used is told once, with what holds instead", () => {
+test("warns once about each invalid stored config, and names the value that applies instead", () => {
   const { heard, warnings } = listener();
   const image = new MetadataImage();
   const records = [
@@ -34,8 +34,8 @@ test("each stored config that cannot be used is told once, with what holds inste
     config(BROKER, "", "log.retention.ms", "5"),
   ];
   image.advance({ records, lastOffset: 6 });
-  warnings.look(image, records.slice(0, 1));
-  warnings.look(image, records);
+  warnings.check(image, records.slice(0, 1));
+  warnings.check(image, records);
   const told = heard.map(({ resource, name, value, instead }) =>
     [resource, name, value, "->", instead].join(" "),
   );
@@ -48,7 +48,7 @@ test("each stored config that cannot be used is told once, with what holds inste
   ]);
 });
 
-test("a stored config that cannot be used does not stand in the way of other changes", () => {
+test("an invalid stored config doesn't block other changes", () => {
   const context = contextOf();
   const bad = [config(BROKER, "", "log.flush.interval.ms", "-1")];
   context.image.advance({ records: bad, lastOffset: context.image.lastOffset + 1 });

@@ -1,4 +1,5 @@
-// Delegation tokens as the controller makes, renews and ends them, by Kafka's rules (`DelegationTokenControlManager`).
+// How the controller creates, renews and expires delegation tokens
+// (`DelegationTokenControlManager`).
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -7,7 +8,7 @@ import { operations } from "../../../src/actors/controller/operations/index.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
-import { carryOut, contextOf } from "./plan-context.ts";
+import { execute, contextOf } from "./plan-context.ts";
 
 const HOUR = 3_600_000;
 const settings = {
@@ -18,8 +19,8 @@ const settings = {
 const ofAlice = { owner: "User:alice", requester: "User:admin", renewers: ["User:bob"] };
 
 const { createToken, renewToken, expireToken } = operations;
-// None of them asks about brokers.
-const nobody = undefined as never;
+// These operations don't use the registrar.
+const noRegistrar = undefined as never;
 const nameOf = (errorCode: number): string => describeError(errorCode).name;
 
 class Tokens {
@@ -31,20 +32,20 @@ class Tokens {
   }
 
   create(lifetimeMs = -1) {
-    const plan = createToken.plan(this.context, { ...ofAlice, lifetimeMs }, nobody);
-    return carryOut(this.context.image, plan);
+    const plan = createToken.plan(this.context, { ...ofAlice, lifetimeMs }, noRegistrar);
+    return execute(this.context.image, plan);
   }
 
-  /** When it ends from now on, or why not. */
+  /** Returns the token's remaining time, or the name of the error. */
   change(how: typeof renewToken, tokenId: string, by: string, periodMs: number): number | string {
-    const plan = how.plan(this.context, { tokenId, by: `User:${by}`, periodMs }, nobody);
-    const { errorCode, expiresMs } = carryOut(this.context.image, plan);
+    const plan = how.plan(this.context, { tokenId, by: `User:${by}`, periodMs }, noRegistrar);
+    const { errorCode, expiresMs } = execute(this.context.image, plan);
     return errorCode === 0 ? expiresMs - this.nowMs : nameOf(errorCode);
   }
 }
 
 describe("delegation tokens", () => {
-  test("last as long as they may, and are in every copy of the image", () => {
+  test("get the configured lifetime, and survive a snapshot", () => {
     const tokens = new Tokens();
     const { tokenId, issuedMs, expiresMs, endsMs } = tokens.create();
     assert.deepEqual(
@@ -60,7 +61,7 @@ describe("delegation tokens", () => {
     assert.equal(copy.tokens.get(tokenId)!.owner, "User:alice");
   });
 
-  test("are renewed by their owner and by those whom they name, up to their end", () => {
+  test("can be renewed by their owner and renewers, up to their maximum lifetime", () => {
     const tokens = new Tokens();
     const { tokenId } = tokens.create();
     tokens.nowMs += HOUR;
@@ -81,7 +82,7 @@ describe("delegation tokens", () => {
     assert.equal(tokens.change(renewToken, tokenId, "admin", -1), "DELEGATION_TOKEN_EXPIRED");
   });
 
-  test("are ended at once, or later", () => {
+  test("can be expired immediately or after a period", () => {
     const tokens = new Tokens();
     const { tokenId } = tokens.create();
     assert.equal(
@@ -95,13 +96,13 @@ describe("delegation tokens", () => {
     assert.equal(tokens.context.image.tokens.get(tokenId), undefined);
   });
 
-  test("are not made without a secret, nor where an older node would misread them", () => {
+  test("can't be created without a secret key, or while an older node would misread them", () => {
     assert.equal(nameOf(new Tokens({}).create().errorCode), "DELEGATION_TOKEN_AUTH_DISABLED");
     const old = new Tokens({ ...settings, "internal.gofka.version.max": "1" });
     assert.equal(nameOf(old.create().errorCode), "UNSUPPORTED_VERSION");
   });
 
-  test("of a Kafka directory come along", () => {
+  test("are imported from a Kafka directory", () => {
     const { context } = new Tokens();
     const value = {
       ...{ ...ofAlice, tokenId: "t" },

@@ -1,5 +1,6 @@
-// Brokers that are killed, stopped, fenced, set back to an older copy and started again in any order, while leaders
-// write and change who is in sync. A model of the logs tells whether anybody came to lead who lacks what was acknowledged.
+// Kills, stops, fences, restores and restarts brokers in random order while leaders write and
+// change their ISRs. A model of the logs checks that no replica is elected that lacks acknowledged
+// records.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -13,7 +14,7 @@ import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import type { PartitionRegistration } from "../../../src/metadata/image.ts";
 import { minInSyncOf } from "../../../src/metadata/min-in-sync.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { carryOut, contextOf, killed, lostPower, wellStopped, withEpoch } from "./plan-context.ts";
+import { execute, contextOf, killed, lostPower, cleanShutdown, withEpoch } from "./plan-context.ts";
 
 const SEEDS = 200;
 const STEPS = 120;
@@ -22,19 +23,19 @@ const MIN_IN_SYNC = 2;
 
 type Proposal = Parameters<typeof planAlterPartition>[1];
 
-/** What a broker's disk has of one partition, as a number of records. */
+/** The number of records that a broker's disk holds for one partition. */
 type Log = { records: number };
 
-/** A backup of a broker that had stopped: the epoch in its marks, and its records of each partition. */
+/** A backup of a stopped broker: its broker epoch, and its record count per partition. */
 type Copy = { readonly brokerEpoch: number; readonly records: readonly number[] };
 
 class Cluster {
   readonly context: PlanContext;
   readonly #prng: Prng;
   readonly #isUncleanAllowed: boolean;
-  /** Processes that run, whatever the metadata says of them. */
+  /** Brokers whose processes are running, regardless of the metadata. */
   readonly #running = new Set(BROKERS);
-  /** How each that is down will find its disk, when it has not stopped in good order. */
+  /** The disk state that each broker will find after an unclean shutdown. */
   readonly #ended = new Map<number, typeof killed | typeof lostPower>();
   readonly #copies = new Map<number, Copy>();
   /** By partition and broker. */
@@ -61,7 +62,7 @@ class Cluster {
       assignments: [{ index: 0, brokerIds }],
       configs,
     }));
-    carryOut(this.context.image, planCreateTopics(this.context, topics));
+    execute(this.context.image, planCreateTopics(this.context, topics));
     this.#logs = topics.map(() => new Map(BROKERS.map((id) => [id, { records: 0 }])));
     this.#acknowledged = topics.map(() => 0);
   }
@@ -94,7 +95,7 @@ class Cluster {
 
   #apply(records: readonly MetadataRecord[], startedUncleanly?: number): void {
     const before = this.#logs.map((_, at) => this.partition(at));
-    carryOut(this.context.image, { records, results: null });
+    execute(this.context.image, { records, results: null });
     for (const [at, old] of before.entries()) this.#check(at, old, startedUncleanly);
   }
 
@@ -109,8 +110,8 @@ class Cluster {
     assert.ok(now.leader === old.leader || now.leaderEpoch > old.leaderEpoch, told);
     const joined = now.isr.filter((id) => id !== now.leader && !old.isr.includes(id));
     const logs = this.#logs[at]!;
-    const isWhole = joined.every((id) => logs.get(id)!.records >= this.#acknowledged[at]!);
-    assert.ok(isWhole, `who joins has everything that is acknowledged: ${told}`);
+    const isComplete = joined.every((id) => logs.get(id)!.records >= this.#acknowledged[at]!);
+    assert.ok(isComplete, `who joins has everything that is acknowledged: ${told}`);
     if (now.leader === old.leader || now.leader === -1) return;
     this.counts.elections += 1;
     const log = logs.get(now.leader)!;
@@ -120,14 +121,17 @@ class Cluster {
       isLastLeft && [old.leader, ...(old.lastKnownElr ?? [])].includes(now.leader);
     const isUnclean = old.leaderRecoveryState === 0 && now.leaderRecoveryState === 1;
     if (log.records >= this.#acknowledged[at]!) return;
-    // An unclean election of one that was elected uncleanly before shows in nothing but its ISR.
+    // A second unclean election in a row is visible only in the ISR.
     const mayLack = isUnclean || now.leaderRecoveryState === 1;
     assert.ok(mayLack && (isLastKnown || this.#isUncleanAllowed), `records are lost: ${told}`);
     this.counts.unclean += 1;
     this.#acknowledged[at] = log.records;
   }
 
-  /** With acks=all, to whoever leads and runs. Those that it has asked for count as if they were in sync. */
+  /**
+   * Writes with acks=all if the leader is running. Replicas proposed for the ISR must acknowledge
+   * too.
+   */
   #write(at: number): void {
     const { isr, leader } = this.partition(at);
     if (!this.#running.has(leader)) return;
@@ -145,7 +149,7 @@ class Cluster {
     this.counts.acknowledged += 1;
   }
 
-  /** What may still come of proposals that are on their way. */
+  /** The ISR members of proposals that are in flight and may still be accepted. */
   #proposed(at: number): readonly number[] {
     const { partitionEpoch } = this.partition(at);
     const { topicId } = this.context.image.topicByName(`t${at}`)!;
@@ -164,11 +168,11 @@ class Cluster {
     const partitions = [{ topicId, index: 0, leaderEpoch, partitionEpoch, newIsr }];
     const proposal = { brokerId: leader, brokerEpoch: epochOf(leader), partitions };
     this.#proposals.push(proposal);
-    // Some are on their way for long.
+    // Some proposals stay in flight for a long time.
     if (this.#prng.chance(0.6)) this.#apply(planAlterPartition(this.context, proposal).records);
   }
 
-  /** A follower fetches what it lacks, and cuts what the leader has not. */
+  /** A follower fetches what it lacks, and truncates what the leader doesn't have. */
   #catchUp(at: number): void {
     const { isr, leader, replicas } = this.partition(at);
     if (!this.#running.has(leader)) return;
@@ -197,12 +201,12 @@ class Cluster {
     this.#apply(planElectLeaders(this.context, asked).records);
   }
 
-  /** Nobody is told. */
+  /** The controller isn't notified. */
   #kill(brokerId: number): void {
     if (this.#running.delete(brokerId)) this.#ended.set(brokerId, killed);
   }
 
-  /** It may have been killed before. */
+  /** The broker may have been killed already. */
   #cutPower(brokerId: number): void {
     this.#kill(brokerId);
     if (this.#ended.has(brokerId)) this.#ended.set(brokerId, lostPower);
@@ -218,7 +222,7 @@ class Cluster {
     this.#copies.set(brokerId, { brokerEpoch, records });
   }
 
-  /** Epoch that the broker finds in its marks: that of an older run when a copy has taken the place of its disk. */
+  /** Sometimes restores a backup. Returns the broker epoch that the broker finds on its disk. */
   #restoreOrKeep(brokerId: number, latest: number): number {
     const copy = this.#copies.get(brokerId);
     if (copy === undefined || copy.brokerEpoch === latest || this.#prng.chance(0.8)) return latest;
@@ -228,7 +232,7 @@ class Cluster {
     return copy.brokerEpoch;
   }
 
-  /** It may run, and know nothing of it yet. */
+  /** The broker may still be running, unaware that it's fenced. */
   #fence(brokerId: number): void {
     const broker = this.context.image.brokers().get(brokerId)!;
     if (!broker.fenced) this.#apply(fencing(this.context, broker));
@@ -240,19 +244,19 @@ class Cluster {
     const old = this.context.image.brokers().get(brokerId)!;
     const broker = { ...old, fenced: true, inControlledShutdown: false };
     const brokerEpoch = this.#restoreOrKeep(brokerId, old.brokerEpoch);
-    const found = this.#ended.get(brokerId) ?? wellStopped;
+    const found = this.#ended.get(brokerId) ?? cleanShutdown;
     this.#ended.delete(brokerId);
-    // What was not synced is gone, and may be all.
+    // Unsynced records are lost, possibly all of them.
     for (const logs of found.hasAllWritten ? [] : this.#logs) {
       const log = logs.get(brokerId)!;
       if (this.#prng.chance(0.5)) log.records = this.#prng.below(log.records + 1);
     }
     const records = registrationRecords(this.context, broker, withEpoch(found, brokerEpoch));
-    const isWhole = found.hasAllWritten && brokerEpoch === old.brokerEpoch;
-    this.#apply(records, isWhole ? undefined : brokerId);
+    const isComplete = found.hasAllWritten && brokerEpoch === old.brokerEpoch;
+    this.#apply(records, isComplete ? undefined : brokerId);
   }
 
-  /** So fast that the controller hears of both at once. */
+  /** Restarts so quickly that the controller sees the stop and the start together. */
   #restart(brokerId: number): void {
     if (this.#prng.chance(0.5)) this.#kill(brokerId);
     else this.#cutPower(brokerId);
@@ -269,7 +273,7 @@ class Cluster {
 }
 
 describe("elections", () => {
-  test("lose nothing that was acknowledged unless they are allowed to", () => {
+  test("never lose acknowledged records unless the election is unclean", () => {
     const all = { elections: 0, unclean: 0, acknowledged: 0, restored: 0 };
     for (let seed = 1; seed <= SEEDS; seed++) {
       const cluster = new Cluster(seed);

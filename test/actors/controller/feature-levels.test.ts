@@ -1,5 +1,5 @@
-// `gofka.version`: what is refused while a node of the first release is there, when the level rises, and that
-// nothing leads back.
+// `gofka.version`: what is rejected while a node runs the first release, when the level rises, and
+// that it never falls.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -22,11 +22,11 @@ import {
 import { RemoveTopicRecord } from "../../../protocol/src/kafka/records/metadata/09-remove-topic-record.ts";
 import { Reader } from "../../../protocol/src/kafka/wire.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
-import { contextOf, idOf, settingsOf, wellStopped } from "./plan-context.ts";
+import { contextOf, idOf, settingsOf, cleanShutdown } from "./plan-context.ts";
 
 const gofkaVersion = "gofka.version";
 
-/** As the first release registers: it tells nothing of the feature. */
+/** A registration from the first release, which doesn't list the feature. */
 function oldBroker(brokerId: number): BrokerRegistration {
   const broker = brokerOf({ ...settingsOf(), nodeId: brokerId }, idOf(800 + brokerId));
   const features = broker.features.filter(({ name }) => name !== gofkaVersion);
@@ -37,7 +37,7 @@ function registered(broker: BrokerRegistration): MetadataRecord {
   return { kind: "RegisterBrokerRecord", value: { ...broker, isMigratingZkBroker: false } };
 }
 
-/** Three nodes, of which these are of the first release; the level is the first as well. */
+/** Three nodes at level 1. Those in `old` run the first release. */
 function upgrading(old: readonly number[]): PlanContext {
   const context = contextOf({}, [1, 2, 3]);
   const first: MetadataRecord = {
@@ -49,8 +49,8 @@ function upgrading(old: readonly number[]): PlanContext {
   return context;
 }
 
-describe("what old nodes would misread", () => {
-  test("is refused with the nodes to upgrade", () => {
+describe("a feature that old nodes would misread", () => {
+  test("is rejected with a list of the nodes to upgrade", () => {
     const { image } = upgrading([3, 2]);
     assert.deepEqual(requireLevel(image, "replicas"), {
       errorCode: ErrorCode.UNSUPPORTED_VERSION,
@@ -64,19 +64,19 @@ describe("what old nodes would misread", () => {
     );
   });
 
-  test("is taken by a new cluster at once", () => {
+  test("is available immediately in a new cluster", () => {
     assert.equal(requireLevel(contextOf().image, "replicas"), undefined);
   });
 });
 
-describe("the level on its way to the log", () => {
+describe("the encoded feature level", () => {
   const bytesOf = (featureLevel: number): Uint8Array =>
     encodeMetadataRecord({
       kind: "FeatureLevelRecord",
       value: { name: gofkaVersion, featureLevel },
     });
 
-  test("is the removal of an unknown topic to a node of the first release, from 2 on", () => {
+  test("looks like the removal of an unknown topic to the first release, from level 2 up", () => {
     for (const featureLevel of [1, 2, 3]) {
       const value = { name: gofkaVersion, featureLevel };
       const bytes = bytesOf(featureLevel);
@@ -94,7 +94,7 @@ describe("UpdateFeatures", () => {
   const plan = (context: PlanContext, level: number, upgradeType: number) =>
     planUpdateFeatures(context, [{ feature: gofkaVersion, level, upgradeType }]);
 
-  test("does not raise the level above an old node, nor lower it", () => {
+  test("can't raise the level above an old node's, or lower it", () => {
     const old = plan(upgrading([2]), 2, upgrade).results.errorMessage;
     assert.match(old!, /Broker 2 only supports versions 1-1$/);
     for (const upgradeType of [safe, unsafe]) {
@@ -105,14 +105,14 @@ describe("UpdateFeatures", () => {
     assert.match(plan(contextOf(), 0, safe).results.errorMessage!, /only supports versions 1-2$/);
   });
 
-  test("writes nothing of a level that holds already", () => {
+  test("writes no record if the level is unchanged", () => {
     const nothing = { records: [], results: { errorCode: ErrorCode.NONE, errorMessage: null } };
     assert.deepEqual(plan(contextOf(), 2, upgrade), nothing);
     assert.deepEqual(plan(upgrading([2]), 1, upgrade), nothing);
   });
 });
 
-/** A controller that comes to lead what an earlier release has written; its Raft node is played. */
+/** A controller that takes over a log written by an earlier release. Its Raft node is faked. */
 class Leading {
   readonly #harness = new ActorHarness({
     kinds: [controllerActor],
@@ -139,7 +139,7 @@ class Leading {
     this.#harness.tell(controllerRef(), "committed", { snapshot: false, entries, lastOffset });
   }
 
-  /** All that was proposed, and what it was. */
+  /** Commits all proposals and returns their records. */
   commitProposed(): readonly MetadataRecord[] {
     const proposed = this.#harness.unanswered("propose").flatMap(({ args }) => {
       const { records } = args as { records: readonly Uint8Array[] };
@@ -161,11 +161,11 @@ class Leading {
     this.#harness.answer("describeQuorum", { voters });
   }
 
-  /** Another run of the broker: the one before has ended. */
+  /** Ends the broker's previous incarnation and registers a new one. */
   register(broker: BrokerRegistration) {
     const closed = { nodeId: broker.brokerId, detail: "" } as never;
     this.#harness.tell(controllerRef(), "peerClosed" as never, closed);
-    const args = { broker, ...wellStopped };
+    const args = { broker, ...cleanShutdown };
     const answer = this.#harness.ask(controllerRef(), "registerBroker", args);
     const records = this.commitProposed();
     while (this.#harness.unanswered("confirm").length > 0) {
@@ -200,7 +200,7 @@ describe("a controller", () => {
   const newBroker = (brokerId: number) =>
     brokerOf({ ...settingsOf(), nodeId: brokerId }, idOf(700 + brokerId));
 
-  test("raises the level when the last broker and the last voter are new, and refuses old ones then", () => {
+  test("raises the level once all brokers and voters are upgraded, then rejects old brokers", () => {
     const controller = new Leading(earlier);
     controller.register(newBroker(2));
     assert.equal(controller.isAskingForVoters, false, "broker 3 is old");
@@ -227,7 +227,7 @@ describe("a controller", () => {
     assert.deepEqual(more, [], "once is enough");
   });
 
-  test("that knows less than the cluster stops, and leaves the metadata alone", () => {
+  test("stops without taking a snapshot if the cluster's level is above its own", () => {
     const often = { "metadata.log.max.record.bytes.between.snapshots": "1" };
     const levels = [{ kind: "FeatureLevelRecord", value: metadataVersion } as const, raised];
     const current = new Leading(levels, often);

@@ -1,10 +1,10 @@
-// Nodes of different releases speak to one another while a cluster is upgraded: what a controller sends on,
-// and what the leader answers, keep their form to the byte.
+// Nodes of different releases talk to each other during an upgrade, so forwarded requests and their
+// replies must keep their exact format.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
-import { lostOverRequest } from "../../../src/actors/controller/operation.ts";
+import { outcomeUnknown } from "../../../src/actors/controller/operation.ts";
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { packWithBlobs, unpackWithBlobs } from "../../../src/runtime/envelope.ts";
@@ -19,8 +19,8 @@ function linesOf(name: string): readonly string[] {
 const read = (bytes: Uint8Array): unknown => unpackWithBlobs(bytes, []);
 
 /**
- * What is told in words is for people, and may be said better. How far the metadata log is by then follows from how many
- * records a change takes.
+ * Hides the parts that may change: error messages, and the metadata offset, which depends on how
+ * many records a change takes.
  */
 function withoutWords(bytes: Uint8Array): unknown {
   const hide = (key: string, value: unknown): unknown =>
@@ -33,8 +33,8 @@ function withoutWords(bytes: Uint8Array): unknown {
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
 
 describe("messages between controllers", () => {
-  // Written by commit ae28644: the name, what it sent and what it answered, each in base64.
-  test("are those of an earlier release, byte for byte", () => {
+  // Recorded at commit ae28644. Each line has the name, then the request and the reply in base64.
+  test("match those of an earlier release byte for byte", () => {
     const nodes = new TwoControllers();
     const recorded = linesOf("forwarded.txt");
     assert.equal(recorded.length, samples.length);
@@ -49,16 +49,16 @@ describe("messages between controllers", () => {
     }
   });
 
-  test("that lead to nothing are told of as ever", () => {
+  test("produce the same errors as before when they're rejected or lost", () => {
     const nodes = new TwoControllers();
     const told = samples.map(
       ([name, args]) => `${name} ${JSON.stringify(nodes.refusals(name, args))}`,
     );
-    const shown = told.map((line) => line.replaceAll(lostOverRequest, "lost"));
+    const shown = told.map((line) => line.replaceAll(outcomeUnknown, "lost"));
     assert.deepEqual(shown, linesOf("refusals.txt"));
   });
 
-  test("that are sent again after topics have changed are carried out where that does no harm", () => {
+  test("are retried after a topic change only if that is safe", () => {
     const nodes = new TwoControllers();
     for (const [name, args] of samples.slice(0, 2)) nodes.ask(name, args);
     const errorOf = (name: string, args: object): number => {

@@ -1,4 +1,4 @@
-// A request of each kind that one controller may send to another, in an order in which most succeed.
+// A sample of each kind of forwarded request, ordered so that most of them succeed.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { directoryId, idOf } from "./plan-context.ts";

@@ -1,4 +1,4 @@
-// What one controller asks of another, and what it makes of the answers: none of it is believed.
+// Forwarding requests to another controller, and validating what it sends back.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -8,7 +8,7 @@ import { operations } from "../../../src/actors/controller/operations/index.ts";
 import { fits } from "../../../src/actors/controller/shape.ts";
 import type { PeerCommand } from "../../../src/runtime/actor.ts";
 
-/** `drawn`: by chance, when its process began. */
+/** `drawn` is the random number that the process drew at startup. */
 function stage(drawn = 0) {
   const sent: { nodeId: number; message: unknown[] }[] = [];
   const out = {
@@ -31,53 +31,53 @@ function stage(drawn = 0) {
 }
 
 describe("requests to another controller", () => {
-  test("go to the one that leads, and come back with how far it was", () => {
+  test("go to the leader, and return with its metadata offset", () => {
     const { forwarding, sent, heard, ask } = stage();
-    forwarding.leaderId = 2;
+    forwarding.setLeader(2);
     ask();
     assert.deepEqual(sent, [{ nodeId: 2, message: ["ask", 1, "deleteTopics", { topics: [] }] }]);
-    // Somebody else cannot answer for it.
-    forwarding.hear(3, ["answer", 1, "forged", 7]);
+    // A reply from another node is ignored.
+    forwarding.receive(3, ["answer", 1, "forged", 7]);
     assert.deepEqual(heard, []);
-    forwarding.hear(2, ["answer", 1, { results: [] }, 41]);
-    forwarding.hear(2, ["answer", 1, { results: [] }, 41]);
+    forwarding.receive(2, ["answer", 1, { results: [] }, 41]);
+    forwarding.receive(2, ["answer", 1, { results: [] }, 41]);
     assert.deepEqual(heard, [[{ results: [] }, 41]]);
     assert.equal(forwarding.size, 0);
   });
 
-  test("of a process that has ended are not answered to the next one", () => {
+  test("aren't confused with those of the previous process", () => {
     const [before, after] = [stage(5), stage(4_294_967_295)];
     for (const { forwarding, ask } of [before, after]) {
-      forwarding.leaderId = 2;
+      forwarding.setLeader(2);
       ask();
     }
     const answer = ({ sent }: typeof before) => ["answer", sent[0]!.message[1], "done", 41];
-    after.forwarding.hear(2, answer(before));
+    after.forwarding.receive(2, answer(before));
     assert.deepEqual(after.heard, []);
-    after.forwarding.hear(2, answer(after));
+    after.forwarding.receive(2, answer(after));
     assert.deepEqual(after.heard, [["done", 41]]);
   });
 
-  test("fail when nobody leads, when it says no, when it is gone, and when it takes too long", () => {
+  test("fail if there's no leader, or it rejects them, disconnects or times out", () => {
     const { forwarding, heard, ask } = stage();
     ask();
-    assert.deepEqual(heard.splice(0), ["nobodyLeads"]);
-    forwarding.leaderId = 2;
+    assert.deepEqual(heard.splice(0), ["noLeader"]);
+    forwarding.setLeader(2);
     ask();
-    forwarding.hear(2, ["refusal", 1]);
-    assert.deepEqual(heard.splice(0), ["nobodyLeads"]);
+    forwarding.receive(2, ["refusal", 1]);
+    assert.deepEqual(heard.splice(0), ["noLeader"]);
     ask();
     forwarding.lost(3);
     assert.deepEqual(heard, []);
     forwarding.lost(2);
     assert.deepEqual(heard.splice(0), ["lost"]);
     ask();
-    assert.deepEqual(heard.splice(0), ["nobodyLeads"], "nobody would hear it");
+    assert.deepEqual(heard.splice(0), ["noLeader"], "nobody would hear it");
     forwarding.reached(2);
     ask();
-    forwarding.ledBy(2);
+    forwarding.failPendingExcept(2);
     assert.deepEqual(heard, []);
-    forwarding.ledBy(3);
+    forwarding.failPendingExcept(3);
     assert.deepEqual(heard.splice(0), ["lost"], "another leads");
     ask(100);
     forwarding.expire(99);
@@ -87,9 +87,9 @@ describe("requests to another controller", () => {
     assert.equal(forwarding.size, 0);
   });
 
-  test("of another release, or of no release at all, are refused and end nothing", () => {
+  test("are rejected without a crash if they're malformed or from another release", () => {
     const { forwarding, sent } = stage();
-    const asked = (name: string, args: unknown) => forwarding.hear(5, ["ask", 9, name, args]);
+    const asked = (name: string, args: unknown) => forwarding.receive(5, ["ask", 9, name, args]);
     assert.notEqual(asked("deleteTopics", { topics: [{ name: "a", topicId: "b" }] }), undefined);
     assert.equal(sent.length, 0);
     for (const args of [
@@ -102,18 +102,18 @@ describe("requests to another controller", () => {
     ]) {
       assert.equal(asked("deleteTopics", args), undefined);
     }
-    // A change that a later release may know is not taken for another.
+    // A kind of change that only a later release knows isn't mistaken for another.
     const voter = { nodeId: 3, directoryId: null, endpoints: [] };
     assert.notEqual(asked("changeVoters", { kind: "remove", voter }), undefined);
     assert.equal(asked("changeVoters", { kind: "update", voter }), undefined);
     assert.equal(asked("becameLeader", { term: 9 }), undefined);
     assert.deepEqual(sent.at(-1), { nodeId: 5, message: ["refusal", 9] });
-    fc.assert(fc.property(fc.anything(), (message) => void forwarding.hear(5, message)));
+    fc.assert(fc.property(fc.anything(), (message) => void forwarding.receive(5, message)));
     const any = fc.property(
       fc.constantFrom(...Object.values(operations)),
       fc.object(),
       (operation, args) => {
-        // Only what asks for nothing can be right by chance.
+        // Random arguments can be valid only for a request without fields.
         const hasNoFields = operation === operations.describeQuorum;
         assert.equal(fits(args, operation.message), hasNoFields);
       },

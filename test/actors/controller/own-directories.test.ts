@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { OwnDirectories } from "../../../src/actors/controller/own-directories.ts";
+import { OwnDirectories } from "../../../src/actors/controller/directory-health.ts";
 
 /** Two workers that report every half second. */
 class Stage {
@@ -8,21 +8,21 @@ class Stage {
   readonly blocked: [string[], string[]] = [[], []];
   nowMs = 0;
 
-  /** When the blocked directories have changed, and to which. */
+  /** Advances time, and returns when and how the blocked directories changed. */
   pass(spanMs: number, workers: readonly (0 | 1)[] = [0, 1]): [number, string][] {
     const changes: [number, string][] = [];
     for (const untilMs = this.nowMs + spanMs; this.nowMs < untilMs;) {
       this.nowMs += 500;
       for (const worker of workers)
-        this.own.heard(worker, { blocked: this.blocked[worker], isBehind: false }, this.nowMs);
-      if (this.own.look(this.nowMs)) changes.push([this.nowMs, this.own.blocked.join()]);
+        this.own.noteReport(worker, { blocked: this.blocked[worker], isBehind: false }, this.nowMs);
+      if (this.own.refresh(this.nowMs)) changes.push([this.nowMs, this.own.blocked.join()]);
     }
     return changes;
   }
 }
 
-describe("the data directories of a node", () => {
-  test("are blocked while any worker says so, and return after five seconds", () => {
+describe("a node's data directories", () => {
+  test("are blocked while any worker reports them, and unblocked five seconds later", () => {
     const stage = new Stage();
     stage.blocked[1] = ["b"];
     assert.deepEqual(stage.pass(10_000), [[500, "b"]]);
@@ -30,7 +30,7 @@ describe("the data directories of a node", () => {
     assert.deepEqual(stage.pass(20_000), [[15_500, ""]]);
   });
 
-  test("have to be fine for longer each time they are blocked again", () => {
+  test("must stay healthy longer each time they're blocked again", () => {
     const stage = new Stage();
     const pauses = Array.from({ length: 9 }, () => {
       stage.blocked[0] = ["a"];

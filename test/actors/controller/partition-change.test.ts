@@ -1,14 +1,17 @@
-// Who is in sync, who is eligible and who leads after each kind of change of one partition.
+// A partition's ISR, ELR and leader after each kind of change.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import type { PartitionRules, Wish } from "../../../src/actors/controller/partition-change.ts";
+import type {
+  PartitionRules,
+  PartitionUpdate,
+} from "../../../src/actors/controller/partition-change.ts";
 import { changePartition, NO_LEADER } from "../../../src/actors/controller/partition-change.ts";
 import { reverted, towards } from "../../../src/metadata/reassignment.ts";
 import type { PartitionRegistration } from "../../../src/metadata/image.ts";
 import { changedPartition } from "../../../src/metadata/image.ts";
 
-/** Three replicas of which two have to be in sync. */
+/** Three replicas, with min.insync.replicas=2. */
 const three: PartitionRegistration = {
   partitionId: 0,
   replicas: [1, 2, 3],
@@ -33,8 +36,12 @@ class Partition {
     this.#rules = rules;
   }
 
-  /** `there`: the brokers that may lead. */
-  change(wish: Wish, there: readonly number[], rules: Partial<PartitionRules> = {}): string {
+  /** `there` lists the brokers that may lead. */
+  change(
+    wish: PartitionUpdate,
+    there: readonly number[],
+    rules: Partial<PartitionRules> = {},
+  ): string {
     const record = changePartition("t", this.state, wish, {
       mayLead: (brokerId) => there.includes(brokerId),
       isBlocked: () => false,
@@ -51,7 +58,7 @@ class Partition {
     return this.toString();
   }
 
-  /** Leader/epoch, ISR, ELR, and the last known leader where nobody leads. */
+  /** Leader/epoch, ISR, ELR, and the last known ELR if there is one. */
   toString(): string {
     const { leader, leaderEpoch, isr, eligibleLeaderReplicas: elr, lastKnownElr } = this.state;
     const last = lastKnownElr?.length ? ` last ${lastKnownElr.join()}` : "";
@@ -63,8 +70,8 @@ class Partition {
   }
 }
 
-describe("a partition whose brokers go and come", () => {
-  test("is led by the next one in sync, then by an eligible one, and by nobody else", () => {
+describe("a partition whose brokers leave and return", () => {
+  test("elects an in-sync replica, then an eligible one, and no other", () => {
     const partition = new Partition();
     assert.equal(partition.change(partition.without(1), [2, 3]), "2/6 isr 2,3 elr ");
     assert.equal(partition.change(partition.without(2), [3]), "3/7 isr 3 elr 2");
@@ -76,7 +83,7 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(grown, "2/9 isr 2,1 elr ", "who was eligible lacks what is acknowledged now");
   });
 
-  test("keeps its leader and its epoch while a follower goes or comes", () => {
+  test("keeps its leader and epoch when a follower leaves or joins", () => {
     const partition = new Partition();
     assert.equal(partition.change(partition.without(3), [1, 2]), "1/5 isr 1,2 elr ");
     assert.equal(partition.change({ isr: [1, 2, 3] }, [1, 2, 3]), "1/5 isr 1,2,3 elr ");
@@ -84,7 +91,7 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(partition.change({ isr: [1, 2, 3] }, [1, 2, 3]), "nothing");
   });
 
-  test("forgets who has stopped uncleanly; the last known leader leads when nobody else is left", () => {
+  test("drops replicas that shut down uncleanly, and falls back to the last known leader", () => {
     const partition = new Partition({ isr: [3], leader: 3, eligibleLeaderReplicas: [2] });
     assert.equal(partition.change(partition.without(3), []), "none/6 isr  elr 2,3 last 3");
     assert.equal(partition.change({ unclean: 3 }, []), "none/6 isr  elr 2 last 3");
@@ -97,7 +104,7 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(partition.state.leaderRecoveryState, 0);
   });
 
-  test("does without a replica whose disk is full or hangs, if enough others are in sync", () => {
+  test("drops a replica whose disk is full or hanging, if enough others are in sync", () => {
     const all = [1, 2, 3];
     const blocked = (...ids: number[]) => ({ isBlocked: (id: number) => ids.includes(id) });
     const partition = new Partition();
@@ -115,7 +122,7 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(partition.change({ prefersFirst: true }, all, blocked(1)), "3/7 isr 2,3 elr ");
   });
 
-  test("is led by another one that stopped uncleanly where the last leader has lost its disk", () => {
+  test("elects another last known replica if the last leader lost its disk", () => {
     const partition = new Partition({ isr: [2, 3], leader: 3 });
     assert.equal(partition.change(partition.without(3), [2]), "2/6 isr 2 elr 3");
     assert.equal(partition.change({ unclean: 3 }, [2]), "2/6 isr 2 elr  last 3");
@@ -127,7 +134,7 @@ describe("a partition whose brokers go and come", () => {
     assert.deepEqual(partition.state.directories, ["d1", "d2", "d3"]);
   });
 
-  test("is led by anybody who is there only where its topic allows that", () => {
+  test("elects an arbitrary live replica only if its topic allows unclean elections", () => {
     const lost = { isr: [], leader: NO_LEADER, eligibleLeaderReplicas: [2], lastKnownElr: [2] };
     assert.equal(new Partition(lost).change({}, [1, 3]), "nothing");
     const partition = new Partition(lost, { isUncleanAllowed: true });
@@ -137,7 +144,7 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(clean.change({}, [1, 2, 3]), "2/6 isr 2 elr ", "not without need");
   });
 
-  test("with one replica waits for it, and takes it back whatever has happened to it", () => {
+  test("waits for a sole replica, and elects it again however it stopped", () => {
     const only = { replicas: [1], isr: [1], directories: ["d1"] };
     const partition = new Partition(only);
     assert.equal(partition.change({ isr: [] }, []), "none/6 isr  elr 1 last 1");
@@ -146,18 +153,18 @@ describe("a partition whose brokers go and come", () => {
     assert.equal(partition.change({}, [1]), "1/9 isr 1 elr ");
   });
 
-  test("keeps the last one in its ISR where the cluster knows no eligible leaders", () => {
+  test("keeps its last ISR member if the cluster has no ELR", () => {
     const only = { replicas: [1], isr: [1], directories: ["d1"] };
     const partition = new Partition(only, { hasElr: false });
     assert.equal(partition.change({ isr: [] }, []), "none/6 isr 1 elr ");
     assert.equal(partition.change({}, [1]), "1/7 isr 1 elr ");
     partition.change({ isr: [] }, []);
-    // The level has been raised meanwhile.
+    // The feature level has been raised since.
     assert.equal(partition.change({ unclean: 1 }, [], { hasElr: true }), "none/8 isr  elr  last 1");
     assert.equal(partition.change({}, [1], { hasElr: true }), "1/9 isr 1 elr ");
   });
 
-  test("has nobody eligible who may lack what one replica in sync is enough to acknowledge", () => {
+  test("has no eligible replicas if one in-sync replica is enough to acknowledge writes", () => {
     const lost = { isr: [], leader: NO_LEADER, eligibleLeaderReplicas: [2, 3], lastKnownElr: [3] };
     assert.equal(new Partition(lost).change({}, [2]), "2/6 isr 2 elr 3");
     assert.equal(new Partition(lost, { minInSync: 1 }).change({}, [2]), "2/6 isr 2 elr ");
@@ -166,8 +173,8 @@ describe("a partition whose brokers go and come", () => {
   });
 });
 
-describe("an election by hand", () => {
-  test("gives the first replica its place back when it is in sync and there", () => {
+describe("a manual election", () => {
+  test("elects the preferred replica if it's in sync and available", () => {
     const moved = { leader: 2, isr: [2, 1] };
     assert.equal(new Partition(moved).change({}, [1, 2]), "nothing");
     assert.equal(new Partition(moved).change({ prefersFirst: true }, [1, 2]), "1/6 isr 2,1 elr ");
@@ -177,8 +184,8 @@ describe("an election by hand", () => {
   });
 });
 
-describe("a partition that gets other replicas", () => {
-  test("has them when all of them are in sync, and stays writable until then", () => {
+describe("a partition that is reassigned", () => {
+  test("switches once all new replicas are in sync, and stays writable until then", () => {
     const partition = new Partition({ replicas: [1], isr: [1], directories: ["d1"] });
     const assignment = towards(partition.state, [1, 2, 3]);
     assert.equal(partition.change({ assignment }, [1, 2, 3]), "1/5 isr 1 elr ");
@@ -191,7 +198,7 @@ describe("a partition that gets other replicas", () => {
     assert.deepEqual(partition.state.addingReplicas, []);
   });
 
-  test("drops those that are to go in a new epoch, the leader too", () => {
+  test("drops the removed replicas in a new epoch, including the leader", () => {
     const partition = new Partition();
     const assignment = towards(partition.state, [4, 2]);
     partition.change({ assignment }, [1, 2, 3, 4]);
@@ -206,7 +213,7 @@ describe("a partition that gets other replicas", () => {
     assert.equal(fewer.change(wish, [1, 2, 3]), "1/6 isr 1,2 elr ");
   });
 
-  test("goes back to what it had when that is called off", () => {
+  test("returns to its old replicas when the reassignment is canceled", () => {
     const partition = new Partition();
     partition.change({ assignment: towards(partition.state, [4, 2]) }, [1, 2, 3, 4]);
     partition.change({ isr: [1, 2, 3] }, [1, 2, 3, 4]);
@@ -215,7 +222,7 @@ describe("a partition that gets other replicas", () => {
     assert.deepEqual(partition.state.removingReplicas, []);
   });
 
-  test("awaits a replica that was being added when it is asked for again", () => {
+  test("keeps waiting for a replica being added if a new assignment includes it", () => {
     const partition = new Partition({ replicas: [1], isr: [1], directories: ["d1"] });
     partition.change({ assignment: towards(partition.state, [1, 2]) }, [1, 2]);
     partition.change({ assignment: towards(partition.state, [1, 2, 3]) }, [1, 2, 3]);

@@ -1,12 +1,12 @@
-// A context for plans: an image made of plans already carried out, and ids that are easy to read.
+// A context for testing plans: an image built from earlier plans, and readable ids.
 
 import assert from "node:assert/strict";
 import { brokerOf, featureRecords } from "../../../src/actors/controller/bootstrap.ts";
 import type { ControllerSettings } from "../../../src/actors/controller/messages.ts";
 import type { Plan, PlanContext } from "../../../src/actors/controller/plan.ts";
-import type { Start } from "../../../src/actors/controller/whole-replicas.ts";
+import type { BrokerStart } from "../../../src/actors/controller/brokers.ts";
 import { resolveBrokerSettings } from "../../../src/config/broker-config.ts";
-import { DirectoryChooser } from "../../../src/actors/controller/directory-chooser.ts";
+import { DirectoryChooser } from "../../../src/actors/controller/placement.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import {
@@ -20,18 +20,18 @@ export function idOf(n: number): string {
   return `${String(n).padStart(21, "0")}A`;
 }
 
-/** How a node of an earlier release finds its directories after a stop in good order. */
-export const wellStopped = { cleanStart: true, hasAllWritten: true, directories: undefined };
-/** After the end of a process whose system still runs, and after a power cut. */
-export const killed = { ...wellStopped, cleanStart: false };
+/** The startup state that an earlier release reports after a clean shutdown. */
+export const cleanShutdown = { cleanStart: true, hasAllWritten: true, directories: undefined };
+/** The startup states after the process was killed, and after a power failure. */
+export const killed = { ...cleanShutdown, cleanStart: false };
 export const lostPower = { ...killed, hasAllWritten: false };
 
-/** The same with the epoch of the run that left the directories, as today's nodes tell it. */
+/** Adds the broker epoch found in the directories, as current releases do. */
 export function withEpoch(
-  { cleanStart, hasAllWritten }: Start,
+  { cleanStart, hasAllWritten }: BrokerStart,
   brokerEpoch: number,
   ids: readonly string[] = [directoryId],
-): Start {
+): BrokerStart {
   const directories = ids.map((id) => ({ directoryId: id, brokerEpoch, hasAllWritten }));
   return { cleanStart, hasAllWritten, directories };
 }
@@ -62,16 +62,16 @@ export function settingsOf(
   };
 }
 
-/** A cluster of one broker, or of more that differ in their ids alone. */
+/** A cluster of brokers that differ only in their ids. */
 export function contextOf(properties: Record<string, string> = {}, brokers = [1]): PlanContext {
   const settings = settingsOf(properties);
   const image = new MetadataImage();
-  carryOut(image, { records: featureRecords(null, settings.config), results: null });
+  execute(image, { records: featureRecords(null, settings.config), results: null });
   for (const nodeId of brokers) {
     const broker = brokerOf({ ...settings, nodeId }, idOf(900 + nodeId));
     const value = { ...broker, brokerEpoch: 1, isMigratingZkBroker: false };
     const records = [{ kind: "RegisterBrokerRecord", value }] as const;
-    carryOut(image, { records, results: null });
+    execute(image, { records, results: null });
   }
   let ids = 0;
   return {
@@ -82,12 +82,12 @@ export function contextOf(properties: Record<string, string> = {}, brokers = [1]
     config: settings.config,
     newId: () => idOf(++ids),
     wallMs: () => 1_000,
-    chance: () => 0,
+    random: () => 0,
   };
 }
 
-/** The records go the way of the log: encoded and decoded. */
-export function carryOut<R>(image: MetadataImage, { records, results }: Plan<R>): R {
+/** Applies a plan. Its records are encoded and decoded, as they would be in the log. */
+export function execute<R>(image: MetadataImage, { records, results }: Plan<R>): R {
   const decoded = records.map(
     (record) => decodeMetadataRecord(encodeMetadataRecord(record)) as MetadataRecord,
   );

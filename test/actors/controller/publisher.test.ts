@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { Publisher } from "../../../src/actors/controller/publisher.ts";
 import type { Ready } from "../../../src/actors/controller/publisher.ts";
-import { Waiters } from "../../../src/actors/controller/waiters.ts";
+import { Waiters } from "../../../src/actors/controller/requests.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplyTo } from "../../../src/runtime/actor.ts";
 
-/** A publisher of an empty image to a node of several workers, and what it tells them. */
+/** A publisher with an empty image, and the messages it sends to the workers. */
 function publishing(workerCount: number) {
   const told: string[] = [];
   const ready: string[] = [];
@@ -26,7 +26,7 @@ function publishing(workerCount: number) {
 }
 
 describe("publisher", () => {
-  test("opens to every worker at once, and tells changes to those that are there", () => {
+  test("sends the first image to every worker, and deltas only to those that have joined", () => {
     const { publisher, move, took } = publishing(3);
     publisher.joined(0);
     publisher.openAt(2);
@@ -42,7 +42,7 @@ describe("publisher", () => {
     assert.deepEqual(took(), ["imageChanged 0", "imageChanged 1"]);
   });
 
-  test("is as far as the worker that is farthest behind", () => {
+  test("reports the offset of the slowest worker", () => {
     const { publisher, move } = publishing(2);
     assert.equal(publisher.appliedByAll(), Infinity);
     publisher.openAt(0);
@@ -59,7 +59,7 @@ describe("publisher", () => {
     assert.equal(publisher.appliedByAll(), -1, "its successor starts from nothing");
   });
 
-  test("is ready when all workers have the first image, not only those that are there", () => {
+  test("is ready only when all workers have the first image, not just those that have joined", () => {
     const { publisher, move, ready } = publishing(2);
     publisher.ready({ worker: 0, callId: 7 });
     publisher.openAt(1);
@@ -76,7 +76,7 @@ describe("publisher", () => {
     assert.deepEqual(ready, ["7", "8"]);
   });
 
-  test("a worker that has followed an earlier controller catches up once", () => {
+  test("resends the image once to a worker that followed an earlier controller", () => {
     const { publisher, move, took } = publishing(2);
     publisher.openAt(1);
     move(1);
@@ -89,7 +89,7 @@ describe("publisher", () => {
     assert.equal(publisher.appliedByAll(), 2);
   });
 
-  test("another image goes to everyone whole", () => {
+  test("sends a replaced image whole to every worker", () => {
     const { publisher, move, took } = publishing(2);
     publisher.openAt(0);
     move(0);
@@ -117,7 +117,7 @@ describe("waiters", () => {
     return { waiters, ended };
   }
 
-  test("are answered in order, up to what has been reached", () => {
+  test("are answered in order, up to the offset reached", () => {
     const { waiters, ended } = waiting(1, 2, 2, 5);
     waiters.reached(2);
     assert.deepEqual(ended, ["1", "2", "2"]);
@@ -125,7 +125,7 @@ describe("waiters", () => {
     assert.equal(waiters.size, 1);
   });
 
-  test("fail beyond what is committed, and when their time is up", () => {
+  test("fail if their offset isn't committed, or when they time out", () => {
     const { waiters, ended } = waiting(1, 2, 3);
     waiters.failBeyond(2, ErrorCode.NOT_CONTROLLER);
     assert.deepEqual(ended, ["3 failed 41"]);

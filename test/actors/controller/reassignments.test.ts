@@ -1,4 +1,4 @@
-// Partitions that get other replicas: asked for by clients, and by the controller for its own topics.
+// Reassignments that clients request, and those that the controller starts for internal topics.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -9,10 +9,13 @@ import { planChangeConfigs } from "../../../src/actors/controller/operations/cha
 import { planCreateTopics } from "../../../src/actors/controller/operations/create-topics.ts";
 import { planReassignPartitions } from "../../../src/actors/controller/operations/reassign-partitions.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
-import { missingElections, preferredElections } from "../../../src/actors/controller/upkeep.ts";
+import {
+  missingElections,
+  preferredElections,
+} from "../../../src/actors/controller/background-tasks.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { carryOut, contextOf } from "./plan-context.ts";
+import { execute, contextOf } from "./plan-context.ts";
 
 function stage(
   assignments: readonly (readonly number[])[],
@@ -32,11 +35,11 @@ function create(context: PlanContext, name: string, assignments: readonly (reado
     assignments: assignments.map((brokerIds, index) => ({ index, brokerIds })),
     configs: [],
   };
-  return carryOut(context.image, planCreateTopics(context, [topic]));
+  return execute(context.image, planCreateTopics(context, [topic]));
 }
 
 function apply({ image }: PlanContext, records: readonly MetadataRecord[]): number {
-  carryOut(image, { records, results: null });
+  execute(image, { records, results: null });
   return records.length;
 }
 
@@ -50,13 +53,13 @@ function reassign(
   { name = "a", index = 0, mayChangeFactor = true } = {},
 ): string {
   const asked = { topics: [{ name, partitions: [{ index, replicas }] }], mayChangeFactor };
-  const [topic] = carryOut(context.image, planReassignPartitions(context, asked));
+  const [topic] = execute(context.image, planReassignPartitions(context, asked));
   const { errorCode, errorMessage } = topic!.partitions[0]!;
   const code = Object.entries(ErrorCode).find(([, value]) => value === errorCode)![0];
   return errorMessage === null ? code : `${code} ${errorMessage}`;
 }
 
-/** The leader has found that these are in sync. */
+/** The leader reports this ISR. */
 function inSync(context: PlanContext, isr: readonly number[], name = "a", index = 0): void {
   const { leader, leaderEpoch, partitionEpoch } = partitionOf(context, name, index);
   const { topicId } = context.image.topicByName(name)!;
@@ -73,7 +76,7 @@ function inSync(context: PlanContext, isr: readonly number[], name = "a", index 
 }
 
 describe("a reassignment", () => {
-  test("adds replicas, and ends when they are in sync", () => {
+  test("adds replicas, and completes when they're in sync", () => {
     const context = stage([[1]], [1, 2, 3]);
     assert.equal(reassign(context, [2, 1, 3]), "NONE");
     const { replicas, addingReplicas, isr, leader } = partitionOf(context);
@@ -82,11 +85,11 @@ describe("a reassignment", () => {
     assert.deepEqual(partitionOf(context).addingReplicas, []);
     assert.equal(partitionOf(context).leader, 1);
     assert.equal(apply(context, preferredElections(context)), 1);
-    assert.equal(partitionOf(context).leader, 2, "its first replica leads by and by");
+    assert.equal(partitionOf(context).leader, 2, "its preferred replica leads eventually");
     assert.equal(apply(context, preferredElections(context)), 0);
   });
 
-  test("takes a partition to other brokers, and its leader with it", () => {
+  test("moves a partition and its leadership to other brokers", () => {
     const context = stage([[1, 2]], [1, 2, 3, 4]);
     assert.equal(reassign(context, [3, 4]), "NONE");
     inSync(context, [1, 2, 3]);
@@ -96,7 +99,7 @@ describe("a reassignment", () => {
     assert.deepEqual([replicas, isr, leader, removingReplicas], [[3, 4], [3, 4], 3, []]);
   });
 
-  test("can be called off", () => {
+  test("can be canceled", () => {
     const context = stage([[1, 2]], [1, 2, 3, 4]);
     const idle = "NO_REASSIGNMENT_IN_PROGRESS No partition reassignment is in progress.";
     assert.equal(reassign(context, null), idle);
@@ -108,7 +111,7 @@ describe("a reassignment", () => {
     assert.equal(reassign(context, null), idle);
   });
 
-  test("is not called off where only new replicas are left in sync", () => {
+  test("can't be canceled if only new replicas are in sync", () => {
     const context = stage([[1]], [1, 2, 3]);
     reassign(context, [2, 3]);
     inSync(context, [1, 2]);
@@ -121,7 +124,7 @@ describe("a reassignment", () => {
     );
   });
 
-  test("is not called off either when the last one in sync is away: its records are nowhere else", () => {
+  test("can't be canceled while the only replica with all records is offline", () => {
     const context = stage([[1]], [1, 2, 3]);
     reassign(context, [2, 3]);
     inSync(context, [1, 2]);
@@ -137,7 +140,7 @@ describe("a reassignment", () => {
     assert.equal(partitionOf(context).leader, 2, "it is a replica still");
   });
 
-  test("does not end by leaving fewer in sync than acknowledge a record", () => {
+  test("doesn't complete if that would leave fewer than min.insync.replicas in sync", () => {
     const context = stage([[1, 2, 3]], [1, 2, 3, 4]);
     reassign(context, [4, 2, 3]);
     inSync(context, [1, 4]);
@@ -155,7 +158,7 @@ describe("a reassignment", () => {
     assert.deepEqual([after.replicas, after.isr, after.leader], [[4, 2, 3], [4, 2], 4]);
   });
 
-  test("is refused in Kafka's codes and words", () => {
+  test("is rejected with Kafka's error codes and messages", () => {
     const context = stage([[1, 2]], [1, 2, 3]);
     const manual = "INVALID_REPLICA_ASSIGNMENT The manual partition assignment";
     assert.equal(reassign(context, []), `${manual} includes an empty replica list.`);
@@ -180,15 +183,15 @@ describe("a reassignment", () => {
   });
 });
 
-describe("the cluster's own topics", () => {
+describe("internal topics", () => {
   const offsets = "__consumer_offsets";
   const create = (context: PlanContext, replicationFactor = -1) => {
     const topic = { name: offsets, partitionCount: 6, assignments: [], configs: [] };
     const plan = planCreateTopics(context, [{ ...topic, replicationFactor }]);
-    return carryOut(context.image, plan)[0]!;
+    return execute(context.image, plan)[0]!;
   };
 
-  test("have as many replicas as their setting says, or as there are nodes", () => {
+  test("get the configured number of replicas, capped at the number of nodes", () => {
     assert.equal(create(contextOf({}, [1])).replicationFactor, 1);
     assert.equal(create(contextOf({}, [1, 2])).replicationFactor, 2);
     assert.equal(create(contextOf({}, [1, 2, 3, 4])).replicationFactor, 3);
@@ -196,7 +199,7 @@ describe("the cluster's own topics", () => {
     assert.equal(create(contextOf(configured, [1, 2, 3, 4])).replicationFactor, 2);
   });
 
-  test("get what they lack when nodes come, and nothing twice", () => {
+  test("get their missing replicas exactly once as nodes join", () => {
     const context = contextOf({}, [1, 2, 3]);
     for (const brokerId of [2, 3]) {
       apply(context, fencing(context, context.image.brokers().get(brokerId)!));
@@ -219,7 +222,7 @@ describe("partitions without a leader", () => {
   const change = (context: PlanContext, name: string, value: string): void => {
     const changes = [{ name, operation: 0, value }];
     const plan = planChangeConfigs(context, [{ resource: { type: 2, name: "a" }, changes }]);
-    assert.equal(carryOut(context.image, plan)[0]!.errorCode, ErrorCode.NONE);
+    assert.equal(execute(context.image, plan)[0]!.errorCode, ErrorCode.NONE);
   };
 
   test("get one as soon as their topic allows an unclean election", () => {
@@ -237,7 +240,7 @@ describe("partitions without a leader", () => {
     assert.deepEqual([leader, isr, leaderRecoveryState], [2, [2], 1]);
   });
 
-  test("are not led by whoever was eligible under another min.insync.replicas", () => {
+  test("don't elect a replica that was eligible under a different min.insync.replicas", () => {
     const context = stage([[1, 2]], [1, 2, 3]);
     inSync(context, [1]);
     assert.deepEqual(partitionOf(context).eligibleLeaderReplicas, [2]);

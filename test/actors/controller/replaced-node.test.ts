@@ -1,4 +1,4 @@
-// A process that stood still while another one took its place in the cluster.
+// A process that was frozen while another one took over its node id.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,7 +7,7 @@ import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metada
 import { idOf, settingsOf } from "./plan-context.ts";
 import { TwoControllers } from "./two-controllers.ts";
 
-test("a node whose broker is another process now ends, and tells its workers nothing of that", () => {
+test("a replaced node stops without publishing the other registration to its workers", () => {
   const { follower, incarnationId: own } = new TwoControllers();
   const registered = (incarnationId: string, offset: number): void => {
     const broker = brokerOf({ ...settingsOf(), nodeId: 2 }, incarnationId);

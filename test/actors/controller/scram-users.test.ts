@@ -1,4 +1,4 @@
-// SCRAM credentials as the controller makes and removes them, with Kafka's words (`ScramControlManager`).
+// How the controller sets and removes SCRAM credentials (`ScramControlManager`).
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -7,7 +7,7 @@ import type { ScramChange } from "../../../src/actors/controller/operations/alte
 import { planAlterScramUsers } from "../../../src/actors/controller/operations/alter-scram-users.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
 import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
-import { carryOut, contextOf } from "./plan-context.ts";
+import { execute, contextOf } from "./plan-context.ts";
 
 const keys = { iterations: 4096, salt: "AAAA", storedKey: "BBBB", serverKey: "CCCC" };
 const user = (name: string, mechanism = 1, iterations = 4096) => ({
@@ -19,7 +19,7 @@ const user = (name: string, mechanism = 1, iterations = 4096) => ({
 
 function answers(context: ReturnType<typeof contextOf>, change: Partial<ScramChange>) {
   const plan = planAlterScramUsers(context, { deletions: [], upsertions: [], ...change });
-  carryOut(context.image, plan);
+  execute(context.image, plan);
   return plan.results.map(({ user: name, errorCode, errorMessage }) =>
     [name, describeError(errorCode).name, errorMessage].join(" "),
   );
@@ -40,7 +40,7 @@ describe("SCRAM credentials", () => {
     assert.deepEqual(context.image.scram.names(), ["b"]);
   });
 
-  test("are refused one by one", () => {
+  test("are rejected individually", () => {
     const context = contextOf();
     const change = {
       deletions: [{ name: "nobody", mechanism: 1 }],
@@ -68,7 +68,7 @@ describe("SCRAM credentials", () => {
     assert.deepEqual(context.image.scram.names(), ["ok"]);
   });
 
-  test("come from Kafka's metadata, and from the settings while there are none", () => {
+  test("are imported from Kafka's metadata, or created from the settings if there are none", () => {
     const context = contextOf();
     const credential = {
       name: "k",
@@ -103,7 +103,7 @@ describe("SCRAM credentials", () => {
     const config = { ...context.config, initialUsers: [initial] };
     const made = initialUsers({ ...context, config });
     assert.equal(made.length, 1);
-    carryOut(context.image, { records: made, results: [] });
+    execute(context.image, { records: made, results: [] });
     assert.deepEqual(context.image.scram.names(), ["admin"]);
     assert.deepEqual(initialUsers({ ...context, config }), []);
   });

@@ -1,10 +1,10 @@
-// Replicas are spread over racks and over the brokers of each, whatever chance says.
+// Replicas are spread over racks and their brokers, for any random seed.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import type { PlaceableBroker } from "../../../src/actors/controller/striped-placer.ts";
-import { StripedPlacer } from "../../../src/actors/controller/striped-placer.ts";
+import type { PlaceableBroker } from "../../../src/actors/controller/placement.ts";
+import { StripedPlacer } from "../../../src/actors/controller/placement.ts";
 import { Prng } from "../../../src/base/prng.ts";
 
 const anyBrokers = fc
@@ -28,7 +28,7 @@ function counts(values: readonly (string | number)[]): number[] {
 }
 
 describe("placement", () => {
-  test("twelve partitions over three brokers are four, four and four", () => {
+  test("spreads twelve partitions evenly over three brokers", () => {
     const brokers = [1, 2, 3].map((brokerId) => ({ brokerId, rack: null, fenced: false }));
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -38,7 +38,7 @@ describe("placement", () => {
     );
   });
 
-  test("leaders go round racks of unlike sizes", () => {
+  test("rotates leaders through racks of different sizes", () => {
     const racks = ["a", "a", "a", "b"];
     const brokers = racks.map((rack, at) => ({ brokerId: at + 1, rack, fenced: false }));
     fc.assert(
@@ -49,7 +49,7 @@ describe("placement", () => {
     );
   });
 
-  test("a partition has no broker twice, is led by one that is there, and is in as many racks as may be", () => {
+  test("uses distinct brokers, an unfenced leader, and as many racks as possible", () => {
     fc.assert(
       fc.property(anyBrokers, fc.nat(), fc.nat(), (brokers, seed, wanted) => {
         const factor = 1 + (wanted % brokers.length);

@@ -7,7 +7,7 @@ import type { NewTopic } from "../../../src/actors/controller/operations/create-
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { carryOut, contextOf, directoryId, idOf } from "./plan-context.ts";
+import { execute, contextOf, directoryId, idOf } from "./plan-context.ts";
 
 type Words = readonly [code: keyof typeof ErrorCode, message: string | null];
 const taken: Words = ["NONE", null];
@@ -36,18 +36,18 @@ function words(of: readonly { errorCode: number; errorMessage: string | null }[]
 /** A cluster with the topic `a.b` of three partitions. */
 function withTopic(): PlanContext {
   const context = contextOf();
-  carryOut(context.image, planCreateTopics(context, [topic("a.b", 3)]));
+  execute(context.image, planCreateTopics(context, [topic("a.b", 3)]));
   return context;
 }
 
 describe("CreateTopics", () => {
-  // Codes, words and which check comes first are those of Kafka 4.3.1.
+  // Error codes, messages and the order of checks match Kafka 4.3.1.
   const nonPositive = "Number of partitions was set to an invalid non-positive value.";
   const noReplicas = "Replication factor must be larger than 0, or -1 to use the default value.";
   const notALong = "Invalid value x for configuration retention.ms: Not a number of type LONG";
   const gap = "partitions should be a consecutive 0-based integer sequence";
   const cases: readonly (readonly [string, NewTopic, ...Words])[] = [
-    ["what can be made", topic("new", 3), ...taken],
+    ["a valid topic", topic("new", 3), ...taken],
     ["defaults", topic("new", -1, -1), ...taken],
     ["a name that exists", topic("a.b"), "TOPIC_ALREADY_EXISTS", "Topic 'a.b' already exists."],
     [
@@ -173,23 +173,23 @@ describe("CreateTopics", () => {
     [5, [1, 2, 3, 4], 4],
     [0, [1], 1],
   ] as const) {
-    test(`default.replication.factor=${byDefault} among ${brokers.length} comes to ${replicas}`, () => {
+    test(`default.replication.factor=${byDefault} on ${brokers.length} brokers gives ${replicas} replicas`, () => {
       const settings = { "default.replication.factor": String(byDefault) };
       const context = contextOf(settings, [...brokers]);
       const wanted = { ...topic("t", -1), replicationFactor: -1 };
-      const [result] = carryOut(context.image, planCreateTopics(context, [wanted]));
+      const [result] = execute(context.image, planCreateTopics(context, [wanted]));
       assert.deepEqual([result?.errorCode, result?.replicationFactor], [0, replicas]);
     });
   }
 
-  test("a topic is its name, its configs and its partitions, led by their first replica", () => {
+  test("creates the topic, its configs and its partitions, each led by its first replica", () => {
     const context = contextOf({}, [1, 2, 3]);
     const wanted = {
       ...configured("t", "retention.ms", "5"),
       partitionCount: 4,
       replicationFactor: 2,
     };
-    const [result] = carryOut(context.image, planCreateTopics(context, [wanted]));
+    const [result] = execute(context.image, planCreateTopics(context, [wanted]));
     assert.deepEqual(result, {
       name: "t",
       topicId: idOf(1),
@@ -211,7 +211,7 @@ describe("CreateTopics", () => {
     assert.deepEqual([partitions[0]!.leaderEpoch, partitions[0]!.partitionEpoch], [0, 0]);
   });
 
-  test("each topic of a request stands for itself, a name given twice for none", () => {
+  test("handles each topic independently, and rejects a name that appears twice", () => {
     const request = [topic("x"), topic("twice"), topic("y", 0), topic("twice"), topic("z")];
     const { results } = planCreateTopics(contextOf(), request);
     assert.deepEqual(
@@ -225,7 +225,7 @@ describe("CreateTopics", () => {
     );
   });
 
-  test("names that collide with one another are not both made", () => {
+  test("creates only the first of two names that collide", () => {
     const { results } = planCreateTopics(contextOf(), [topic("c.d"), topic("c_d"), topic("c-d")]);
     assert.deepEqual(
       results.map(({ errorMessage }) => errorMessage),
@@ -239,11 +239,11 @@ describe("DeleteTopics", () => {
   const byName = (name: string) => ({ name, topicId: ZERO_UUID });
   const byId = (topicId: string) => ({ name: null, topicId });
 
-  test("by name and by id, and what nobody knows", () => {
+  test("deletes by name and by id, and reports unknown topics", () => {
     const context = withTopic();
-    carryOut(context.image, planCreateTopics(context, [topic("other")]));
+    execute(context.image, planCreateTopics(context, [topic("other")]));
     const request = [byName("a.b"), byId(idOf(2)), byName("nope"), byId(idOf(77))];
-    const results = carryOut(context.image, planDeleteTopics(context, request));
+    const results = execute(context.image, planDeleteTopics(context, request));
     assert.deepEqual(
       results.map(({ name, topicId }) => [name, topicId]),
       [
@@ -262,7 +262,7 @@ describe("DeleteTopics", () => {
     assert.equal(context.image.topicCount, 0);
   });
 
-  test("neither, both, twice, and an id beside its own name", () => {
+  test("rejects an entry with neither or both identifiers, and a topic named twice", () => {
     const both = { name: "a.b", topicId: idOf(1) };
     const neither = { name: null, topicId: ZERO_UUID };
     const refused = (...request: (typeof both | typeof neither)[]) => {
@@ -281,7 +281,7 @@ describe("DeleteTopics", () => {
     );
   });
 
-  test("not at all when that is switched off", () => {
+  test("deletes nothing if delete.topic.enable is false", () => {
     const context = contextOf({ "delete.topic.enable": "false" });
     const { results } = planDeleteTopics(context, [byName("a")]);
     assert.deepEqual(words(results), [["TOPIC_DELETION_DISABLED", null]]);
@@ -348,16 +348,16 @@ describe("CreatePartitions", () => {
     test(what, () => {
       const context = withTopic();
       const plan = planCreatePartitions(context, [{ name, count, assignments }]);
-      assert.deepEqual(words(carryOut(context.image, plan)), [expected]);
+      assert.deepEqual(words(execute(context.image, plan)), [expected]);
       if (expected[0] === "NONE") {
         assert.equal(context.image.topicByName(name)?.partitions.length, count);
       }
     });
   }
 
-  test("a replica count that differs from the topic's is refused", () => {
+  test("rejects a replica count that differs from the topic's", () => {
     const context = contextOf({}, [1, 2]);
-    carryOut(context.image, planCreateTopics(context, [topic("t", 1, 1)]));
+    execute(context.image, planCreateTopics(context, [topic("t", 1, 1)]));
     const more = { name: "t", count: 2, assignments: [[1, 2]] };
     assert.deepEqual(words(planCreatePartitions(context, [more]).results), [
       [
@@ -367,7 +367,7 @@ describe("CreatePartitions", () => {
     ]);
   });
 
-  test("a topic named twice is refused once", () => {
+  test("returns one error for a topic named twice", () => {
     const more = { name: "a.b", count: 9, assignments: null };
     const { results } = planCreatePartitions(withTopic(), [more, more]);
     assert.deepEqual(words(results), [["INVALID_REQUEST", "Duplicate topic name."]]);

@@ -1,6 +1,6 @@
-// Runs the dialogues of transcripts/*.txt between a controller, its Raft node, the workers and clients:
-// commands, `----`, and everything they caused. Rewritten with REWRITE_TRANSCRIPTS=1; commit a change
-// only when you know what caused it.
+// Runs the scripts in transcripts/*.txt against a controller, with its Raft node, workers and
+// clients faked. Each step has commands, `----`, and everything that they caused.
+// REWRITE_TRANSCRIPTS=1 regenerates the output. Commit a change only if you know what caused it.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -28,7 +28,7 @@ import {
 import type { Calls } from "../../../src/runtime/actor.ts";
 import type { Asked, Heard } from "../../support/actor-harness.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
-import { carryOut, contextOf, idOf, settingsOf } from "./plan-context.ts";
+import { execute, contextOf, idOf, settingsOf } from "./plan-context.ts";
 
 const directory = new URL("./transcripts/", import.meta.url);
 const rewrite = process.env["REWRITE_TRANSCRIPTS"] === "1";
@@ -48,7 +48,7 @@ class Stage {
   private proposals: Proposal[] = [];
   private confirms: Heard[] = [];
   private nextOffset = 0;
-  /** Of the latest registration that was proposed. */
+  /** Epoch of the latest proposed registration. */
   private brokerEpoch = -1;
   private stock: Stock = { topics: [], cluster: null };
   private readonly out: string[] = [];
@@ -185,7 +185,7 @@ class Stage {
     }
   }
 
-  /** Without records: the first entry of a term. */
+  /** With no records, commits the first entry of a term. */
   private commit(records: readonly Uint8Array[]): void {
     const entries = records.map((record, at) => ({ offset: this.nextOffset + at, record }));
     this.nextOffset += Math.max(1, records.length);
@@ -193,7 +193,7 @@ class Stage {
     this.harness.tell(controllerRef(), "committed", { snapshot: false, entries, lastOffset });
   }
 
-  /** What the log holds of an earlier run of the node: its broker and topics of so many partitions. */
+  /** Commits an earlier run's history: its broker, and topics given as `name:partitions`. */
   private commitPast(topics: readonly string[]): void {
     const context = contextOf();
     const wanted = topics.map((text) => {
@@ -201,7 +201,7 @@ class Stage {
       const partitionCount = Number(count);
       return { name, partitionCount, replicationFactor: 1, assignments: [], configs: [] };
     });
-    carryOut(context.image, planCreateTopics(context, wanted));
+    execute(context.image, planCreateTopics(context, wanted));
     const { records } = context.image.snapshot();
     this.commit(records.map((record) => encodeMetadataRecord(record)));
   }
@@ -212,7 +212,7 @@ class Stage {
     }
   }
 
-  /** The Raft node has heard from a majority that it leads, or from somebody that it does not. */
+  /** The Raft node answers the pending leadership confirmations. */
   private confirm(leads: boolean): void {
     for (const { replyTo } of this.confirms.splice(0)) {
       const answer = leads ? success({ end: this.nextOffset }) : failure("refused", "");
@@ -220,7 +220,7 @@ class Stage {
     }
   }
 
-  /** The log directory answers at once. */
+  /** The log directory replies immediately. */
   private hear(): readonly Heard[] {
     const heard = this.harness.take();
     const asked = heard.findIndex(({ message }) => message === "takeStock");
@@ -230,7 +230,7 @@ class Stage {
     return [...heard, ...this.hear()];
   }
 
-  /** What the Raft node and the broker have heard, and what has been answered. */
+  /** Collects the messages to the Raft node and the broker, and the replies to clients. */
   private listen(): void {
     for (const heard of this.hear()) {
       const { who, message, args } = heard;
@@ -263,7 +263,9 @@ class Stage {
   }
 }
 
-/** `name:partitions:epoch`, and what Kafka's metadata says: `:key~value;key~value`, or nothing. */
+/**
+ * Parses `name:partitions:epoch`, optionally followed by Kafka's configs as `:key~value;key~value`.
+ */
 function foundTopic(text: string, topicId: string): FoundTopic {
   const [name = "", partitions = "1", epoch = "-1", configs] = text.split(":");
   return {
@@ -275,7 +277,10 @@ function foundTopic(text: string, topicId: string): FoundTopic {
   };
 }
 
-/** `level,nextProducerId,key~value;...,key~value;...`: its own configs and those of all brokers. */
+/**
+ * Parses `level,nextProducerId,key~value;...,key~value;...`. The lists are this broker's configs
+ * and the cluster defaults.
+ */
 function foundCluster([level = "", ids = "", own = "", all = ""]: readonly string[]): FoundCluster {
   return {
     metadataVersion: level === "" ? null : Number(level),

@@ -1,5 +1,5 @@
-// Two controllers and the messages between them, as the bytes that cross the stream. The first leads, on a
-// Raft node that commits at once; the second follows and is asked by clients.
+// Two controllers that exchange encoded messages. The first leads, on a Raft node that commits
+// immediately. The second follows and receives client requests.
 
 import { success } from "../../../protocol/src/base/outcome.ts";
 import { featureRecords } from "../../../src/actors/controller/bootstrap.ts";
@@ -13,16 +13,16 @@ import { settingsOf } from "./plan-context.ts";
 type Method = (args: unknown, replyTo?: ReplyTo<unknown>) => void;
 type AskOptions = { readonly context: unknown; readonly into: string };
 
-/** That earlier release has neither. */
+/** Features that the recorded release doesn't have. */
 const laterFeatures: ReadonlySet<string> = new Set(["gofka.version", "transaction.version"]);
 
 const methodOf = (message: string): string => `on${message[0]!.toUpperCase()}${message.slice(1)}`;
 
 class Node {
   readonly sent: Uint8Array[] = [];
-  /** Why it has ended itself. */
+  /** The reasons it gave for stopping the node. */
   readonly stops: string[] = [];
-  /** What its workers were told, in order. */
+  /** The messages sent to its workers, in order. */
   readonly published: string[] = [];
   readonly #controller: Readonly<Record<string, Method>>;
   readonly #due: (() => void)[] = [];
@@ -71,7 +71,9 @@ class Node {
     ) as unknown as Readonly<Record<string, Method>>;
   }
 
-  /** What was there before, as a snapshot: brokers then have the epochs that the recorded messages name. */
+  /**
+   * Loads the records as a snapshot, so that brokers get the epochs that the recorded messages use.
+   */
   begin(records: readonly MetadataRecord[]): void {
     const lastOffset = this.#lastOffset;
     const entries = records.map((record) => ({
@@ -107,7 +109,7 @@ class Node {
     this.#isRunning = false;
   }
 
-  /** The worker's broker follows at once. */
+  /** The worker's broker applies each image immediately. */
   #told(message: string, args: Readonly<Record<string, unknown>>): void {
     if (message !== "imageReplaced" && message !== "imageChanged") return;
     this.published.push(message);
@@ -153,10 +155,10 @@ type Registration = readonly [
 export class TwoControllers {
   readonly leader = new Node(1);
   readonly follower = new Node(2);
-  /** Of the follower. */
+  /** The follower's incarnation id. */
   readonly incarnationId: string;
 
-  /** They begin as in a cluster that an earlier release has made, whose nodes register as well. */
+  /** Starts from a cluster created by an earlier release. */
   constructor() {
     this.leader.tell("workerJoined", { workerIndex: 0 });
     const features = featureRecords(null, settingsOf().config).filter(
@@ -168,12 +170,12 @@ export class TwoControllers {
     this.follower.tell("leaderIs", { leaderId: 1 });
     const [, , , { broker }] = unpackWithBlobs(this.follower.sent[0]!, []) as Registration;
     this.incarnationId = broker.incarnationId;
-    // Its own registration is asked for as samples are.
+    // Discard the follower's own registration.
     this.follower.sent.length = 0;
     this.leader.sent.length = 0;
   }
 
-  /** What the follower sends on, and what the leader says to that. */
+  /** Returns the request that the follower forwards, and the leader's reply. */
   ask(message: string, args: unknown): { readonly asked: Uint8Array; readonly answer: Uint8Array } {
     this.follower.ask(message, args, () => {});
     const asked = this.follower.sent.pop()!;
@@ -181,7 +183,7 @@ export class TwoControllers {
     return { asked, answer: this.leader.sent.pop()! };
   }
 
-  /** What a client hears of a request that the other node says no to, or that is lost with it. */
+  /** Returns the client's reply if the leader rejects the request, and if the leader is lost. */
   refusals(message: string, args: unknown): { readonly refused: unknown; readonly lost: unknown } {
     let told: unknown;
     const ask = (): void => this.follower.ask(message, args, (value) => void (told = value));

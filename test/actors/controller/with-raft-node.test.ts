@@ -1,5 +1,5 @@
-// The controller on a real Raft node and a disk that outlives both: what was answered is there after
-// every crash, and nothing is given twice.
+// Runs the controller on a real Raft node, with a disk that outlives both. Acknowledged changes
+// survive every crash, and no id is allocated twice.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -35,7 +35,10 @@ const raftSettings = {
   electionTimeoutMs: 100,
 };
 
-/** A node's metadata plane; its broker is played by an image that follows at once. */
+/**
+ * One run of a node's controller and Raft node. An image that applies changes immediately replaces
+ * its broker.
+ */
 class Life {
   readonly harness: ActorHarness;
   readonly image = { current: new MetadataImage() };
@@ -87,10 +90,13 @@ class Life {
   }
 }
 
-/** `asked`: the value that was asked for last; `retentionMs`: what was answered, if nothing is under way. */
+/**
+ * `asked` is the last requested value. `retentionMs` is the acknowledged value, if no change is in
+ * flight.
+ */
 type Promised = { id: string; asked?: string; retentionMs: string | undefined };
 
-/** What clients were told, which no crash may take back. */
+/** The results acknowledged to clients, which must survive any crash. */
 class Promises {
   readonly topics = new Map<string, Promised>();
   readonly firstIds = new Set<number>();
@@ -144,7 +150,7 @@ class Client {
   private configure(life: Life, name: string): void {
     const value = String(1000 + this.prng.below(1_000_000));
     const promise = this.promises.topics.get(name)!;
-    // While it is under way, and if it is never answered, nobody knows.
+    // The value is unknown until the request is answered, which may be never.
     promise.retentionMs = undefined;
     promise.asked = value;
     const resource = { type: ResourceType.TOPIC, name };
@@ -177,7 +183,7 @@ class Client {
 }
 
 describe("controller and raft node", () => {
-  test("keep what they answered over kills and power cuts", () => {
+  test("keep acknowledged changes across kills and power failures", () => {
     for (let seed = 1; seed <= 10; seed++) {
       const prng = new Prng(seed, "clients");
       const disk = new SimDisk(new Prng(seed, "disk"));

@@ -3,7 +3,7 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import { createTopics } from "../../../src/actors/front-door/handlers/topics.ts";
-import { lostOverRequest } from "../../../src/actors/controller/operation.ts";
+import { outcomeUnknown } from "../../../src/actors/controller/operation.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   CreateTopicsRequest,
@@ -148,7 +148,7 @@ describe("when the controller was lost over a request", () => {
     const resources = [{ resourceType: 2, resourceName: "a", configs: [] }];
     client.send(AlterConfigsRequest, 2, { resources, validateOnly: false });
     const [first] = door.asked("replaceConfigs");
-    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: lostOverRequest };
+    const refused = { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: outcomeUnknown };
     door.answer("replaceConfigs", { results: [{ resource: { type: 2, name: "a" }, ...refused }] });
     door.advance(10);
     assert.deepEqual(door.asked("replaceConfigs")[0]!.args, first!.args);
@@ -159,7 +159,7 @@ describe("when the controller was lost over a request", () => {
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
     const [refused] = told(ErrorCode.NOT_CONTROLLER).results;
-    door.answer("createTopics", { results: [{ ...refused, errorMessage: lostOverRequest }] });
+    door.answer("createTopics", { results: [{ ...refused, errorMessage: outcomeUnknown }] });
     door.advance(10);
     assert.equal(typeof door.asked("createTopics")[0]!.args["unlessChangedSince"], "number");
   });

@@ -21,7 +21,7 @@ export const allocateProducerIds = planned({
   },
   refuse: (_, { errorCode }) => noProducerIds(errorCode),
   answeredWhen: "committed",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 function noProducerIds(errorCode: ErrorCode) {

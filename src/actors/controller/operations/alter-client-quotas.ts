@@ -24,7 +24,7 @@ export const alterClientQuotas = planned({
   plan: (context, { alterations }) => listed(planAlterClientQuotas(context, alterations)),
   refuse: ({ alterations }, why) => ({ results: alterations.map(() => why) }),
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 export function planAlterClientQuotas(

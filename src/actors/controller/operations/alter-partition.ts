@@ -39,7 +39,10 @@ type Altered = {
   readonly partitionEpoch: number;
   readonly isr: readonly number[];
 };
-type Answer = { readonly errorCode: ErrorCode; readonly partitions: readonly Altered[] };
+type AlterPartitionReply = {
+  readonly errorCode: ErrorCode;
+  readonly partitions: readonly Altered[];
+};
 
 export const alterPartition = planned({
   message,
@@ -47,10 +50,13 @@ export const alterPartition = planned({
   plan: planAlterPartition,
   refuse: refuseAll,
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
-export function planAlterPartition(context: PlanContext, alterations: Alterations): Plan<Answer> {
+export function planAlterPartition(
+  context: PlanContext,
+  alterations: Alterations,
+): Plan<AlterPartitionReply> {
   const { brokerId, brokerEpoch, partitions } = alterations;
   const errorCode = brokerEpochError(context.image, brokerId, brokerEpoch);
   if (errorCode !== ErrorCode.NONE) {
@@ -139,6 +145,6 @@ function refused({ topicId, index }: Alteration, errorCode: ErrorCode): Altered 
 function refuseAll(
   { partitions }: Alterations,
   { errorCode }: { readonly errorCode: ErrorCode },
-): Answer {
+): AlterPartitionReply {
   return { errorCode, partitions: partitions.map((each) => refused(each, errorCode)) };
 }

@@ -37,7 +37,7 @@ export const alterScramUsers = planned({
   plan: (context, change) => listed(planAlterScramUsers(context, change)),
   refuse: (change, why) => ({ results: usersOf(change).map((user) => ({ user, ...why })) }),
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
 const ITERATIONS_MIN = 4096;

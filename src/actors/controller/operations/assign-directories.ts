@@ -22,7 +22,7 @@ export const assignDirectories = planned({
   plan: planAssignDirectories,
   refuse: (_, { errorCode }) => ({ errorCode }),
   answeredWhen: "committed",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 function planAssignDirectories(

@@ -13,7 +13,7 @@ import { ResourceType } from "../../../metadata/image.ts";
 import { topicNameProblem } from "../../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
-import { eligibleForgotten } from "../eligible-leaders.ts";
+import { clearEligibleReplicas } from "../partition-planner.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext, Refusal } from "../plan.ts";
 import { accepted, duplicates, isRefusal, listed, recordsPerRequestMax, refusal } from "../plan.ts";
@@ -47,7 +47,7 @@ export const replaceConfigs = planned({
   plan: (context, { resources }) => listed(planReplaceConfigs(context, resources)),
   refuse: refuseEach,
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 /** IncrementalAlterConfigs. */
@@ -57,7 +57,7 @@ export const changeConfigs = planned({
   plan: (context, { resources }) => listed(planChangeConfigs(context, resources)),
   refuse: refuseEach,
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 function refuseEach(
@@ -130,7 +130,7 @@ function planEach<T extends { readonly resource: ConfigResource }>(
     records.push(...difference);
     return { resource, ...accepted };
   });
-  return { records: [...records, ...eligibleForgotten(context, records)], results };
+  return { records: [...records, ...clearEligibleReplicas(context, records)], results };
 }
 
 /** Config values are strings, so a numeric `errorCode` can't be a config. */

@@ -14,7 +14,7 @@ export const changeVoters = relayed({
   askedBy: "anyNode",
   call: "changeVoters",
   answerAtOnce: (change) => (isWritableVoter(change.voter) ? undefined : { result: "unknown" }),
-  nobodyLeads: { result: "notLeading" },
+  noLeader: { result: "notLeading" },
   lost: { result: "lost" },
-  isToBeAskedAgain: ({ result }) => result === "notLeading",
+  shouldRetry: ({ result }) => result === "notLeading",
 });

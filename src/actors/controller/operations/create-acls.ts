@@ -27,7 +27,7 @@ export const createAcls = planned({
   plan: (context, { acls }) => listed(planCreateAcls(context, acls)),
   refuse: ({ acls }, why) => ({ results: acls.map(() => why) }),
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 export function planCreateAcls(

@@ -34,7 +34,7 @@ export const createPartitions = planned({
   plan: (context, { topics }) => listed(planCreatePartitions(context, topics)),
   refuse: ({ topics }, why) => ({ results: topics.map(({ name }) => ({ name, ...why })) }),
   answeredWhen: "applied",
-  ifLost: "askAgainUnlessTopicsChanged",
+  ifLost: "retryUnlessTopicsChanged",
 });
 
 export function planCreatePartitions(

@@ -53,7 +53,7 @@ export const createTopics = planned({
     results: topics.map(({ name }) => ({ name, ...nothingCreated, ...why })),
   }),
   answeredWhen: "applied",
-  ifLost: "askAgainUnlessTopicsChanged",
+  ifLost: "retryUnlessTopicsChanged",
 });
 
 const nothingCreated = { topicId: ZERO_UUID, partitionCount: -1, replicationFactor: -1 };

@@ -51,7 +51,7 @@ export const createToken = planned({
   },
   refuse: (_, why): NewToken => ({ ...why, ...noToken }),
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
 const changing = { tokenId: "string", by: "string", periodMs: "number" } as const;
@@ -62,13 +62,13 @@ export const renewToken = planned({
   plan(context, { tokenId, by, periodMs }): Plan<ChangedToken> {
     const token = context.image.tokens.get(tokenId);
     const refused =
-      refusalOfAll(context) ?? refusalOf(token, context, [hasExpired, isAnothers(by)]);
+      refusalOfAll(context) ?? refusalOf(token, context, [hasExpired, isNotRenewableBy(by)]);
     if (token === undefined || refused !== undefined) return unchanged(refused!);
-    return lasting(token, context, atMost(periodMs, context.config.tokens.expiryMs));
+    return withExpiry(token, context, atMost(periodMs, context.config.tokens.expiryMs));
   },
   refuse: (_, why) => unchanged(why).results,
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 export const expireToken = planned({
@@ -77,36 +77,36 @@ export const expireToken = planned({
   plan(context, { tokenId, by, periodMs }): Plan<ChangedToken> {
     const token = context.image.tokens.get(tokenId);
     const isAtOnce = periodMs < 0;
-    const reasons = isAtOnce ? [isAnothers(by)] : [isAnothers(by), hasExpired];
+    const reasons = isAtOnce ? [isNotRenewableBy(by)] : [isNotRenewableBy(by), hasExpired];
     const refused = refusalOfAll(context) ?? refusalOf(token, context, reasons);
     if (token === undefined || refused !== undefined) return unchanged(refused!);
-    if (!isAtOnce) return lasting(token, context, periodMs);
+    if (!isAtOnce) return withExpiry(token, context, periodMs);
     const records = [{ kind: "RemoveDelegationTokenRecord", value: { tokenId } }] as const;
     return { records, results: { ...accepted, expiresMs: context.wallMs() } };
   },
   refuse: (_, why) => unchanged(why).results,
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
 function unchanged(why: Refusal): Plan<ChangedToken> {
   return { records: [], results: { ...why, expiresMs: 0 } };
 }
 
-function lasting(token: Token, { wallMs }: PlanContext, periodMs: number): Plan<ChangedToken> {
+function withExpiry(token: Token, { wallMs }: PlanContext, periodMs: number): Plan<ChangedToken> {
   const expiresMs = Math.min(token.maxTimestamp, wallMs() + periodMs);
   const value = { ...token, expirationTimestamp: expiresMs };
   const results = { ...accepted, expiresMs };
   return { records: [{ kind: "DelegationTokenRecord", value }], results };
 }
 
-type Reason = (token: Token, nowMs: number) => ErrorCode | undefined;
+type TokenCheck = (token: Token, nowMs: number) => ErrorCode | undefined;
 
-const hasExpired: Reason = (token, nowMs) =>
+const hasExpired: TokenCheck = (token, nowMs) =>
   endOf(token) < nowMs ? ErrorCode.DELEGATION_TOKEN_EXPIRED : undefined;
 
-const isAnothers =
-  (by: string): Reason =>
+const isNotRenewableBy =
+  (by: string): TokenCheck =>
   ({ owner, renewers }) =>
     owner === by || renewers.includes(by) ? undefined : ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH;
 
@@ -114,7 +114,7 @@ const isAnothers =
 function refusalOf(
   token: Token | undefined,
   { wallMs }: PlanContext,
-  reasons: readonly Reason[],
+  reasons: readonly TokenCheck[],
 ): Refusal | undefined {
   if (token === undefined) return refusal(ErrorCode.DELEGATION_TOKEN_NOT_FOUND, null);
   for (const reason of reasons) {

@@ -27,7 +27,7 @@ export const deleteAcls = planned({
   plan: (context, { filters }) => listed(planDeleteAcls(context, filters)),
   refuse: ({ filters }, why) => ({ results: filters.map(() => ({ ...why, acls: [] })) }),
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
 export function planDeleteAcls(

@@ -21,7 +21,7 @@ export const deleteTopics = planned({
     results: topics.map(({ name, topicId }) => ({ name, topicId, ...why })),
   }),
   answeredWhen: "applied",
-  ifLost: "askAgainUnlessTopicsChanged",
+  ifLost: "retryUnlessTopicsChanged",
 });
 
 export function planDeleteTopics(

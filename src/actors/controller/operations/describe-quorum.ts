@@ -3,7 +3,7 @@
 
 import { relayed } from "../operation.ts";
 
-const nobody = {
+const leaderless = {
   leaderId: -1,
   leaderSinceMs: -1,
   term: -1,
@@ -17,8 +17,8 @@ export const describeQuorum = relayed({
   askedBy: "anyNode",
   call: "describeQuorum",
   answerAtOnce: () => undefined,
-  nobodyLeads: nobody,
-  lost: nobody,
+  noLeader: leaderless,
+  lost: leaderless,
   /** "No leader" is a valid answer to this request. */
-  isToBeAskedAgain: () => false,
+  shouldRetry: () => false,
 });

@@ -42,7 +42,7 @@ export const electLeaders = planned({
     })),
   }),
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 /** Placeholder that carries the error if a request for all topics fails. */

@@ -15,7 +15,7 @@ export const failDirectory = planned({
   plan: planFailDirectory,
   refuse: (_, { errorCode }) => ({ errorCode }),
   answeredWhen: "committed",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 function planFailDirectory(

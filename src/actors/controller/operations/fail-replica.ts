@@ -21,7 +21,7 @@ export const failReplica = planned({
   plan: planFailReplica,
   refuse: (_, { errorCode }) => ({ errorCode }),
   answeredWhen: "committed",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 export function planFailReplica(

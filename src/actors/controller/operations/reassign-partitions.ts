@@ -48,7 +48,7 @@ export const reassignPartitions = planned({
     })),
   }),
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 export function planReassignPartitions(
@@ -84,9 +84,9 @@ export function planReassignPartitions(
   return { records: [...records, ...wishes], results };
 }
 
-type Found = { readonly topic: TopicState; readonly partition: PartitionRegistration };
+type LocatedPartition = { readonly topic: TopicState; readonly partition: PartitionRegistration };
 
-function find({ image }: PlanContext, name: string, index: number): Found | Refusal {
+function find({ image }: PlanContext, name: string, index: number): LocatedPartition | Refusal {
   const unknown = (what: string): Refusal =>
     refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Unable to find ${what}.`);
   const topic = image.topicByName(name);
@@ -98,11 +98,11 @@ function find({ image }: PlanContext, name: string, index: number): Found | Refu
 function reassign(
   context: PlanContext,
   planner: PartitionPlanner,
-  { topic, partition }: Found,
+  { topic, partition }: LocatedPartition,
   { replicas }: Target,
   mayChangeFactor: boolean,
 ): PartitionChange | Refusal | undefined {
-  if (replicas === null) return callOff(planner, { topic, partition });
+  if (replicas === null) return cancel(planner, { topic, partition });
   const problem = assignmentProblem(context, replicas, undefined);
   if (problem !== undefined) return problem;
   const before = reverted(partition).replicas.length;
@@ -115,9 +115,9 @@ function reassign(
   return planner.change(topic, partition, { assignment: towards(partition, replicas) });
 }
 
-function callOff(
+function cancel(
   planner: PartitionPlanner,
-  { topic, partition }: Found,
+  { topic, partition }: LocatedPartition,
 ): PartitionChange | Refusal | undefined {
   if (!isReassigned(partition)) {
     return refusal(
@@ -129,7 +129,8 @@ function callOff(
   const next = change === undefined ? partition : changedPartition(partition, change.value);
   if (next.leader !== NO_LEADER) return change;
   // Without a leader, the replicas being removed may be offline and hold the only copy.
-  if (partition.leader === NO_LEADER && hopeOf(next) >= hopeOf(partition)) return change;
+  if (partition.leader === NO_LEADER && bestCandidateRank(next) >= bestCandidateRank(partition))
+    return change;
   return refusal(
     ErrorCode.INVALID_REPLICA_ASSIGNMENT,
     `Unable to revert partition assignment for ${topic.name}:${partition.partitionId} because it ` +
@@ -141,7 +142,11 @@ function callOff(
  * Ranks the best replica that could come back: 2 has all acknowledged records, 1 was the last
  * leader, 0 means there's no candidate.
  */
-function hopeOf({ isr, eligibleLeaderReplicas, lastKnownElr }: PartitionRegistration): number {
+function bestCandidateRank({
+  isr,
+  eligibleLeaderReplicas,
+  lastKnownElr,
+}: PartitionRegistration): number {
   if (isr.length + (eligibleLeaderReplicas?.length ?? 0) > 0) return 2;
   return lastKnownElr?.length ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 // Registers a broker that has started. Its epoch is the offset of the registration.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { registrationRecords } from "../brokers.ts";
+import { registerOnce } from "../brokers.ts";
 import type { Registrar } from "../operation.ts";
 import { planned } from "../operation.ts";
 import type { Plan, PlanContext } from "../plan.ts";
@@ -50,7 +50,7 @@ export const registerBroker = planned({
   plan: planRegisterBroker,
   refuse: (_, { errorCode }) => ({ errorCode }),
   answeredWhen: "committed",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 function planRegisterBroker(
@@ -65,11 +65,9 @@ function planRegisterBroker(
       ? ErrorCode.DUPLICATE_BROKER_REGISTRATION
       : undefined;
   if (refused !== undefined) return { records: [], results: { errorCode: refused } };
-  brokers.isThere(broker.brokerId);
-  // A broker retries if the reply was lost. Its directories still carry the previous epoch, so they
-  // would look like older copies.
-  const isRepeated = image.brokers().get(broker.brokerId)?.incarnationId === broker.incarnationId;
+  brokers.startSession(broker.brokerId);
+
   const start = { cleanStart, hasAllWritten, directories };
-  const records = isRepeated ? [] : registrationRecords(context, broker, start);
+  const records = registerOnce(context, broker, start);
   return { records, results: { errorCode: ErrorCode.NONE }, inParts: true };
 }

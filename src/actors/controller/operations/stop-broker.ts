@@ -14,7 +14,7 @@ export const stopBroker = planned({
   plan: planStopBroker,
   refuse: (_, { errorCode }) => ({ errorCode }),
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 /** The broker is fenced immediately, and this incarnation is never unfenced again. */

@@ -13,7 +13,7 @@ export const unregisterBroker = planned({
   plan: (context, { brokerId }) => planUnregisterBroker(context, brokerId),
   refuse: (_, why) => why,
   answeredWhen: "applied",
-  ifLost: "tell",
+  ifLost: "report",
 });
 
 /** The broker keeps its replica assignments. Other replicas take over leadership where possible. */

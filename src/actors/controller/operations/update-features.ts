@@ -26,7 +26,7 @@ export const updateFeatures = planned({
   plan: (context, { updates }) => planUpdateFeatures(context, updates),
   refuse: (_, why) => why,
   answeredWhen: "applied",
-  ifLost: "askAgain",
+  ifLost: "retry",
 });
 
 const METADATA_VERSION = "metadata.version";

@@ -3,36 +3,34 @@
 // active controller also serves forwarded requests, unfences brokers that are ready, and fences
 // those that go silent.
 
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf, rangeOf } from "../../metadata/features.ts";
 import type { BrokerRegistration, MetadataImage } from "../../metadata/image.ts";
 import type { ArgsOf, Outbox, ReplyTo } from "../../runtime/actor.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
-import type { BlockedDirectories } from "./blocked-directories.ts";
-import { withoutBlocked } from "./blocked-directories.ts";
+import type { BlockedDirectories } from "./directory-health.ts";
+import { movesFromBlocked } from "./directory-health.ts";
 import { brokerOf, startOf } from "./bootstrap.ts";
 import type { Heartbeat } from "./broker-sessions.ts";
-import { BrokerSessions } from "./broker-sessions.ts";
+import { BrokerSessions, LostStreams } from "./broker-sessions.ts";
 import { fencing, unfencing } from "./brokers.ts";
 import type { CommittedImage } from "./committed-image.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf, ControllerSettings } from "./messages.ts";
+import { controllerRef } from "./messages.ts";
 import type { Forwarding } from "./forwarding.ts";
 import { CHANNEL } from "./forwarding.ts";
-import { LostStreams } from "./lost-streams.ts";
-import type { ControllerSettings } from "./messages.ts";
-import { controllerRef } from "./messages.ts";
 import type { PlanContext } from "./plan.ts";
 import type { Proposer } from "./proposer.ts";
 
-const ASK_AGAIN_MS = 100;
+const RETRY_MS = 100;
 
-type NodesOutbox = Pick<
+type LifecycleOutbox = Pick<
   Outbox<ControllerSelf>,
   "ask" | "log" | "peer" | "reply" | "startTimer" | "stopNode" | "stopTimer" | "tell"
 >;
 
-type NodesContext = {
+type LifecycleContext = {
   readonly settings: ControllerSettings;
   /** Distinguishes this run of the node from earlier ones. */
   readonly incarnationId: string;
@@ -49,9 +47,9 @@ type NodesContext = {
   readonly ownBlocked: () => readonly string[];
 };
 
-export class OtherNodes {
-  readonly #out: NodesOutbox;
-  readonly #context: NodesContext;
+export class BrokerLifecycle {
+  readonly #out: LifecycleOutbox;
+  readonly #context: LifecycleContext;
   readonly #sessions: BrokerSessions;
   #isRegistering = false;
   /**
@@ -69,7 +67,7 @@ export class OtherNodes {
   /** Number of brokers fenced because their sessions expired. */
   heartbeatsMissed = 0;
 
-  constructor(out: NodesOutbox, context: NodesContext) {
+  constructor(out: LifecycleOutbox, context: LifecycleContext) {
     this.#out = out;
     this.#context = context;
     this.#sessions = new BrokerSessions(context.settings.config.brokerSessionTimeoutMs);
@@ -84,19 +82,19 @@ export class OtherNodes {
   // ------------------------------------------------------------ this node's broker
 
   /** This incarnation's committed registration. */
-  get #self(): BrokerRegistration | undefined {
+  get registration(): BrokerRegistration | undefined {
     const { committed, settings, incarnationId } = this.#context;
     const broker = committed.image.brokers().get(settings.nodeId);
     return broker?.incarnationId === incarnationId ? broker : undefined;
   }
 
   get isRegistered(): boolean {
-    return this.#self !== undefined;
+    return this.registration !== undefined;
   }
 
   /** Whether the cluster sends clients to this broker. */
   get isUnfenced(): boolean {
-    return this.#self?.fenced === false;
+    return this.registration?.fenced === false;
   }
 
   /** Time since each broker's last heartbeat. Meaningful only on the active controller. */
@@ -123,8 +121,8 @@ export class OtherNodes {
 
   leaderIs(leaderId: number | null): void {
     const { forwarding, settings } = this.#context;
-    forwarding.leaderId = leaderId === settings.nodeId ? null : leaderId;
-    if (leaderId !== null) forwarding.ledBy(leaderId);
+    forwarding.setLeader(leaderId === settings.nodeId ? null : leaderId);
+    if (leaderId !== null) forwarding.failPendingExcept(leaderId);
     this.register();
   }
 
@@ -134,7 +132,7 @@ export class OtherNodes {
   register(): void {
     const { forwarding, settings, incarnationId } = this.#context;
     if (this.#isRegistering || this.#registeredAt !== undefined) return;
-    if (forwarding.leaderId === null) return;
+    if (!forwarding.hasLeader) return;
     this.#isRegistering = true;
     const broker = brokerOf(settings, incarnationId);
     const args = { broker, ...startOf(settings) };
@@ -153,7 +151,7 @@ export class OtherNodes {
       );
     }
     if (errorCode === ErrorCode.UNSUPPORTED_VERSION) this.#stopAsTooOld();
-    this.#out.startTimer("register", ASK_AGAIN_MS, "registerDue", {});
+    this.#out.startTimer("register", RETRY_MS, "registerDue", {});
   }
 
   #stopAsTooOld(): void {
@@ -164,11 +162,11 @@ export class OtherNodes {
   }
 
   /** Called when the committed image advances, and when a worker applies it. */
-  moved(): void {
+  metadataChanged(): void {
     const { committed, settings } = this.#context;
     const level = levelOf(committed.image, GOFKA_VERSION);
     if (level > latestGofkaVersionOf(settings.config)) return this.#stopAsTooOld();
-    const self = this.#self;
+    const self = this.registration;
     if (self === undefined) {
       if (this.#registeredAt !== undefined && !this.#hasLeft) {
         this.#hasLeft = true;
@@ -182,18 +180,18 @@ export class OtherNodes {
     }
     if (this.#registeredAt === undefined) {
       this.#registeredAt = committed.image.lastOffset;
-      this.tellDirectories();
+      this.publishBrokerEpoch();
     }
     // Send a heartbeat right away, so that the broker is unfenced sooner.
-    if (self.fenced && !this.#hasLeft && this.#isReady) this.#sayAlive();
+    if (self.fenced && !this.#hasLeft && this.#isReady) this.#sendHeartbeat();
   }
 
   /**
    * Sends the broker epoch to the log directory actor, which writes it to disk. Repeated if that
    * actor's worker restarts.
    */
-  tellDirectories(): void {
-    const self = this.#self;
+  publishBrokerEpoch(): void {
+    const self = this.registration;
     if (self === undefined) return;
     const hasOthers = this.#context.settings.config.quorum.listen !== null;
     const { brokerEpoch } = self;
@@ -208,7 +206,7 @@ export class OtherNodes {
   beat(): void {
     const { settings, proposer, monotonicMs } = this.#context;
     this.#out.startTimer("brokers", settings.config.brokerHeartbeatIntervalMs, "brokersDue", {});
-    this.#sayAlive();
+    this.#sendHeartbeat();
     const { image } = proposer;
     if (image === undefined) return;
     for (const broker of this.#sessions.overdue(image, settings.nodeId, monotonicMs())) {
@@ -226,11 +224,7 @@ export class OtherNodes {
     const broker = this.#context.proposer.image?.brokers().get(nodeId);
     if (broker === undefined || broker.fenced) return;
     const because = `the connection to node ${nodeId} broke and wasn't restored: the node or the network is down`;
-    this.#fence(
-      broker,
-      because,
-      "fencing a broker: its connection broke and wasn't restored",
-    );
+    this.#fence(broker, because, "fencing a broker: its connection broke and wasn't restored");
   }
 
   #fence(broker: BrokerRegistration, because: string, event: string): void {
@@ -241,12 +235,13 @@ export class OtherNodes {
     proposer.proposeInParts(fencing(contextOf(image), broker), { because });
   }
 
-  #sayAlive(to?: Iterable<number>): void {
+  #sendHeartbeat(to?: Iterable<number>): void {
     if (this.#hasLeft) return;
     const { settings, incarnationId, proposer, forwarding, ownBlocked } = this.#context;
     const heartbeat = { incarnationId, isReady: this.#isReady, blocked: ownBlocked() };
-    if (proposer.image === undefined || to !== undefined) forwarding.sayAlive(heartbeat, to);
-    if (proposer.image !== undefined) this.#heard({ brokerId: settings.nodeId, ...heartbeat });
+    if (proposer.image === undefined || to !== undefined) forwarding.sendHeartbeat(heartbeat, to);
+    if (proposer.image !== undefined)
+      this.#onHeartbeat({ brokerId: settings.nodeId, ...heartbeat });
   }
 
   /**
@@ -254,7 +249,7 @@ export class OtherNodes {
    * the same disk.
    */
   directoriesChanged(): void {
-    this.#sayAlive(this.#connected);
+    this.#sendHeartbeat(this.#connected);
   }
 
   // ------------------------------------------------------------ shutdown
@@ -276,7 +271,7 @@ export class OtherNodes {
   }
 
   askToLeave(): void {
-    const self = this.#self;
+    const self = this.registration;
     if (this.#leaving === undefined || self === undefined) return;
     const { brokerId, brokerEpoch } = self;
     this.#hasLeft = true;
@@ -294,8 +289,8 @@ export class OtherNodes {
         { errorCode },
       );
     }
-    const mayHelp = errorCode === ErrorCode.NOT_CONTROLLER && this.#connected.size > 0;
-    if (mayHelp) this.#out.startTimer("leaveAgain", ASK_AGAIN_MS, "leaveAgainDue", {});
+    const shouldRetry = errorCode === ErrorCode.NOT_CONTROLLER && this.#connected.size > 0;
+    if (shouldRetry) this.#out.startTimer("leaveAgain", RETRY_MS, "leaveAgainDue", {});
     else this.left();
   }
 
@@ -336,7 +331,7 @@ export class OtherNodes {
     return true;
   }
 
-  isThere(brokerId: number): void {
+  startSession(brokerId: number): void {
     this.#sessions.registered(brokerId, this.#context.monotonicMs());
   }
 
@@ -358,33 +353,37 @@ export class OtherNodes {
   #moveFromBlocked(image: MetadataImage): void {
     const { proposer, contextOf } = this.#context;
     const because = "a disk filled up, hung or recovered";
-    proposer.proposeInParts(withoutBlocked(contextOf(image)), { because });
+    proposer.proposeInParts(movesFromBlocked(contextOf(image)), { because });
   }
 
-  #heard(heartbeat: Heartbeat): void {
+  #onHeartbeat(heartbeat: Heartbeat): void {
     const { proposer, monotonicMs, contextOf, blocked } = this.#context;
-    const isNews = blocked.heard(heartbeat.brokerId, heartbeat.blocked);
+    const hasChanged = blocked.update(heartbeat.brokerId, heartbeat.blocked);
     const { image } = proposer;
     if (image === undefined) return;
-    if (isNews) this.#moveFromBlocked(image);
-    const broker = this.#sessions.heard(image, heartbeat, monotonicMs());
+    if (hasChanged) this.#moveFromBlocked(image);
+    const broker = this.#sessions.heartbeat(image, heartbeat, monotonicMs());
     if (broker === undefined) return;
     const because = `node ${broker.brokerId} is ready`;
     proposer.proposeInParts(unfencing(contextOf(image), broker), { because });
   }
 
-  hear(nodeId: number, message: unknown): void {
+  receive(nodeId: number, message: unknown): void {
     const { forwarding, proposer } = this.#context;
-    const said = forwarding.hear(nodeId, message);
-    if (said === undefined) return;
-    if (said.say === "alive") return this.#heard({ brokerId: nodeId, ...said });
-    const { id, name, args } = said;
+    const request = forwarding.receive(nodeId, message);
+    if (request === undefined) return;
+    if (request.say === "alive") return this.#onHeartbeat({ brokerId: nodeId, ...request });
+    const { id, name, args } = request;
     if (proposer.image === undefined) return forwarding.refuse(nodeId, id);
-    const options = { timeoutMs: Infinity, context: { nodeId, id }, into: "askedFor" } as const;
+    const options = {
+      timeoutMs: Infinity,
+      context: { nodeId, id },
+      into: "forwardedDone",
+    } as const;
     this.#out.ask(controllerRef(), name, args as never, options);
   }
 
-  answer({ outcome, context: { nodeId, id } }: ArgsOf<ControllerSelf, "askedFor">): void {
+  answer({ outcome, context: { nodeId, id } }: ArgsOf<ControllerSelf, "forwardedDone">): void {
     const { forwarding, committed } = this.#context;
     if (outcome.ok) forwarding.answer(nodeId, id, outcome.value, committed.image.lastOffset);
     else forwarding.refuse(nodeId, id);

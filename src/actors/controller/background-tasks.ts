@@ -2,12 +2,13 @@
 // leaders for leaderless partitions once their topic allows it, adds missing replicas, and removes
 // expired delegation tokens (`QuorumController.registerElectPreferred`, `registerElectUnclean`).
 
-import type { MetadataDelta } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
+import { endOf } from "../../metadata/token-book.ts";
 import type { Outbox } from "../../runtime/actor.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 import { missingReplicas } from "./missing-replicas.ts";
-import type { Wish } from "./partition-change.ts";
+import type { PartitionUpdate } from "./partition-change.ts";
 import { NO_LEADER } from "./partition-change.ts";
 import { PartitionPlanner } from "./partition-planner.ts";
 import type { PlanContext } from "./plan.ts";
@@ -17,7 +18,7 @@ import type { Proposer } from "./proposer.ts";
 const ELECTIONS_MAX = 1000;
 const NEXT_ROUND_MS = 100;
 
-export class Upkeep {
+export class BackgroundTasks {
   readonly #out: Pick<Outbox<ControllerSelf>, "startTimer">;
   readonly #proposer: Proposer;
   /** Returns undefined unless this controller is active. */
@@ -71,7 +72,7 @@ export class Upkeep {
     this.#out.startTimer("elections", intervalMs, "electionsDue", {});
   }
 
-  moved({ records }: MetadataDelta): void {
+  metadataChanged({ records }: MetadataDelta): void {
     if (records.some(allowsElections)) this.electLeaders();
     if (records.some(makesRoom)) this.#replicate();
   }
@@ -104,20 +105,51 @@ export function missingElections(context: PlanContext): readonly MetadataRecord[
 
 function elections(
   context: PlanContext,
-  wishFor: (partition: {
+  updateFor: (partition: {
     readonly leader: number;
     readonly replicas: readonly number[];
-  }) => Wish | undefined,
+  }) => PartitionUpdate | undefined,
 ): readonly MetadataRecord[] {
   const planner = new PartitionPlanner(context);
   const records: MetadataRecord[] = [];
   for (const topic of context.image.topics()) {
     for (const partition of topic.partitions) {
       if (records.length >= ELECTIONS_MAX) return records;
-      const wish = wishFor(partition);
-      const record = wish && planner.change(topic, partition, wish);
+      const update = updateFor(partition);
+      const record = update && planner.change(topic, partition, update);
       if (record !== undefined && record.value.leader >= 0) records.push(record);
     }
   }
   return records;
+}
+
+// Periodically removes expired delegation tokens while this controller is active.
+
+export class ExpiredTokens {
+  readonly #out: Pick<Outbox<ControllerSelf>, "startTimer">;
+  readonly #proposer: Proposer;
+  readonly #contextOf: (image: MetadataImage) => PlanContext;
+
+  constructor(
+    out: Pick<Outbox<ControllerSelf>, "startTimer">,
+    proposer: Proposer,
+    contextOf: (image: MetadataImage) => PlanContext,
+  ) {
+    this.#out = out;
+    this.#proposer = proposer;
+    this.#contextOf = contextOf;
+  }
+
+  removeExpired(): void {
+    const { image } = this.#proposer;
+    if (image === undefined) return;
+    const { config, wallMs } = this.#contextOf(image);
+    const { secretKey, expiryCheckIntervalMs } = config.tokens;
+    if (secretKey === null) return;
+    const expired = [...image.tokens.values()].filter((token) => endOf(token) < wallMs());
+    this.#proposer.proposeInParts(
+      expired.map(({ tokenId }) => ({ kind: "RemoveDelegationTokenRecord", value: { tokenId } })),
+    );
+    this.#out.startTimer("tokens", expiryCheckIntervalMs, "tokensDue", {});
+  }
 }

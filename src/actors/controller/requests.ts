@@ -7,18 +7,16 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
 import type { ArgsOf, Outbox, ReplyTo } from "../../runtime/actor.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
-import type { ControllerSelf } from "./events.ts";
+import type { ControllerSelf } from "./messages.ts";
 import type { Forwarding } from "./forwarding.ts";
 import { MutationQuotas } from "./mutation-quotas.ts";
-import type { Planned, Registrar, Relayed } from "./operation.ts";
-import { lostOverRequest } from "./operation.ts";
 import type { OperationName } from "./operation-protocol.ts";
 import { operationOf } from "./operation-protocol.ts";
+import type { Planned, Registrar, Relayed } from "./operation.ts";
+import { outcomeUnknown } from "./operation.ts";
 import type { PlanContext, Refusal } from "./plan.ts";
 import { refusal } from "./plan.ts";
-import type { Proposer } from "./proposer.ts";
-import { whyOf } from "./reasons.ts";
-import { Waiters } from "./waiters.ts";
+import type { ChangeReason, Proposer } from "./proposer.ts";
 
 const EXPIRE_EVERY_MS = 1000;
 /** Maximum number of pending replies. Further requests are rejected with a retriable error. */
@@ -28,18 +26,18 @@ const notController = refusal(ErrorCode.NOT_CONTROLLER, null);
 /**
  * The message warns a caller that retries (`askController`) that the request may have succeeded.
  */
-const lost = refusal(ErrorCode.NOT_CONTROLLER, lostOverRequest);
+const lost = refusal(ErrorCode.NOT_CONTROLLER, outcomeUnknown);
 const mayBeDone = refusal(
   ErrorCode.NOT_CONTROLLER,
   "The controller changed during the request, and topics have changed since: the request may have been carried out.",
 );
-const tooLate = refusal(ErrorCode.REQUEST_TIMED_OUT, null);
+const timedOut = refusal(ErrorCode.REQUEST_TIMED_OUT, null);
 const tooBusy = refusal(
   ErrorCode.REQUEST_TIMED_OUT,
   "Too many requests are waiting for the controller. Try again later.",
 );
 
-const failures = { nobodyLeads: notController, lost, timeout: tooLate } as const;
+const failures = { noLeader: notController, lost, timeout: timedOut } as const;
 
 /** A request for a planned operation, and where to send the reply. */
 type Request = {
@@ -50,15 +48,15 @@ type Request = {
 };
 
 /** A reply that has been planned but not sent yet. */
-type Ending = {
+type PendingReply = {
   readonly answer: () => void;
   readonly refuse: (why: Refusal) => void;
   readonly waiters: Waiters;
   readonly timeoutMs: number;
 };
-type AnswersOutbox = Pick<Outbox<ControllerSelf>, "ask" | "pass" | "reply" | "startTimer">;
+type RequestsOutbox = Pick<Outbox<ControllerSelf>, "ask" | "pass" | "reply" | "startTimer">;
 
-type AnswerContext = {
+type RequestContext = {
   readonly timeoutMs: number;
   readonly mutationBurstMs: number;
   readonly proposer: Proposer;
@@ -73,27 +71,27 @@ type AnswerContext = {
   readonly topicsChangedAt: () => number;
 };
 
-export class Answers {
-  readonly #out: AnswersOutbox;
-  readonly #context: AnswerContext;
+export class Requests {
+  readonly #out: RequestsOutbox;
+  readonly #context: RequestContext;
   readonly #mutationQuotas: MutationQuotas;
   /** Replies that wait for the commit only, and replies that also wait for every worker. */
   readonly #forCommit = new Waiters();
   readonly #forWorkers = new Waiters();
   /** Replies that change nothing and wait for confirmation that this node still leads. */
-  readonly #toConfirm = new Map<number, Ending>();
+  readonly #toConfirm = new Map<number, PendingReply>();
   #nextConfirm = 1;
   /** Replies that wait for the outcome of a proposal, in order. */
-  #uncommitted: (Ending & { readonly proposal: number; readonly deadlineMs: number })[] = [];
+  #uncommitted: (PendingReply & { readonly proposal: number; readonly deadlineMs: number })[] = [];
   #isExpiring = false;
 
-  constructor(out: AnswersOutbox, context: AnswerContext) {
+  constructor(out: RequestsOutbox, context: RequestContext) {
     this.#out = out;
     this.#context = context;
     this.#mutationQuotas = new MutationQuotas(context.mutationBurstMs, context.monotonicMs);
   }
 
-  carryOut(name: OperationName, args: unknown, to: ReplyTo<unknown>): void {
+  execute(name: OperationName, args: unknown, to: ReplyTo<unknown>): void {
     const operation = operationOf(name);
     if (operation.by === "raftNode") return this.#relay(name, operation, args, to);
     const request = { name, operation, args, to };
@@ -101,7 +99,7 @@ export class Answers {
     if (image === undefined) return this.#forward(request);
     const { unlessChangedSince = Infinity } = args as { readonly unlessChangedSince?: number };
     const hasChanged = this.#context.topicsChangedAt() > unlessChangedSince;
-    const isDoneOnce = operation.ifLost === "askAgainUnlessTopicsChanged";
+    const isDoneOnce = operation.ifLost === "retryUnlessTopicsChanged";
     if (isDoneOnce && hasChanged) this.#refuse(request, mayBeDone);
     else this.#plan(request, image);
   }
@@ -140,7 +138,7 @@ export class Answers {
     const { records, results, inParts } = operation.plan(context, args, brokers);
     const pauseMs = mutations?.pauseMs() ?? 0;
     const answer = pauseMs === 0 ? results : { ...(results as object), pauseMs };
-    const ending: Ending = {
+    const pending: PendingReply = {
       answer: () => this.#out.reply(to, answer),
       refuse: (why) => this.#refuse(request, why),
       waiters: this.#waitersFor(operation),
@@ -148,23 +146,23 @@ export class Answers {
     };
     // Confirm leadership before answering a read: a deposed leader could answer it too (Raft 6.4).
     const { validateOnly = false } = args as { readonly validateOnly?: boolean };
-    if (validateOnly || records.length === 0) return this.#confirm(ending);
-    const why = whyOf(request.name, args);
+    if (validateOnly || records.length === 0) return this.#confirm(pending);
+    const why = reasonFor(request.name, args);
     const refused =
       inParts === true ? proposer.proposeInParts(records, why) : proposer.propose(records, why);
-    if (refused !== undefined) return ending.refuse(refused);
-    this.#answerAfterProposals(ending);
+    if (refused !== undefined) return pending.refuse(refused);
+    this.#answerAfterProposals(pending);
   }
 
   /** Replies once everything proposed so far is committed. */
-  #answerAfterProposals(ending: Ending): void {
+  #answerAfterProposals(pending: PendingReply): void {
     const { proposer, committed, monotonicMs } = this.#context;
     const { proposed, answered } = proposer;
-    if (proposed === answered) return this.#answerAt(committed(), ending);
+    if (proposed === answered) return this.#answerAt(committed(), pending);
     this.#uncommitted.push({
-      ...ending,
+      ...pending,
       proposal: proposed,
-      deadlineMs: monotonicMs() + ending.timeoutMs,
+      deadlineMs: monotonicMs() + pending.timeoutMs,
     });
     this.#expireLater();
   }
@@ -176,9 +174,9 @@ export class Answers {
     const { answered } = this.#context.proposer;
     const due = this.#uncommitted.filter(({ proposal }) => proposal <= answered);
     this.#uncommitted = this.#uncommitted.filter(({ proposal }) => proposal > answered);
-    for (const ending of due) {
-      if (lastOffset === null) ending.refuse(lost);
-      else this.#answerAt(lastOffset, ending);
+    for (const pending of due) {
+      if (lastOffset === null) pending.refuse(lost);
+      else this.#answerAt(lastOffset, pending);
     }
   }
 
@@ -189,7 +187,7 @@ export class Answers {
     args: unknown,
     to: ReplyTo<unknown>,
   ): void {
-    const { call, answerAtOnce, nobodyLeads, lost: unanswered } = operation;
+    const { call, answerAtOnce, noLeader, lost: unanswered } = operation;
     const atOnce = answerAtOnce(args);
     if (atOnce !== undefined) return this.#out.reply(to, atOnce);
     const { proposer, forwarding, monotonicMs } = this.#context;
@@ -201,7 +199,7 @@ export class Answers {
       args,
       deadlineMs: monotonicMs() + this.#timeoutOf(args),
       answered: (value) => this.#out.reply(to, value),
-      failed: (why) => this.#out.reply(to, why === "nobodyLeads" ? nobodyLeads : unanswered),
+      failed: (why) => this.#out.reply(to, why === "noLeader" ? noLeader : unanswered),
     });
     this.#expireLater();
   }
@@ -225,24 +223,24 @@ export class Answers {
     this.#expireLater();
   }
 
-  #confirm(ending: Ending): void {
+  #confirm(pending: PendingReply): void {
     const id = this.#nextConfirm++;
-    this.#toConfirm.set(id, ending);
+    this.#toConfirm.set(id, pending);
     const options = { timeoutMs: Infinity, context: { id }, into: "confirmed" } as const;
     this.#out.ask(raftNodeRef(), "confirm", { term: this.#context.proposer.term }, options);
   }
 
   confirmed({ outcome, context: { id } }: ArgsOf<ControllerSelf, "confirmed">): void {
-    const ending = this.#toConfirm.get(id);
+    const pending = this.#toConfirm.get(id);
     this.#toConfirm.delete(id);
     const { image } = this.#context.proposer;
     const leads = outcome.ok && outcome.value.ok && image !== undefined;
-    if (ending === undefined) return;
-    if (leads) this.#answerAfterProposals(ending);
-    else ending.refuse(notController);
+    if (pending === undefined) return;
+    if (leads) this.#answerAfterProposals(pending);
+    else pending.refuse(notController);
   }
 
-  #answerAt(offset: number, { answer, refuse, waiters, timeoutMs }: Ending): void {
+  #answerAt(offset: number, { answer, refuse, waiters, timeoutMs }: PendingReply): void {
     waiters.add({
       offset,
       deadlineMs: this.#context.monotonicMs() + timeoutMs,
@@ -282,10 +280,85 @@ export class Answers {
     const nowMs = this.#context.monotonicMs();
     const late = this.#uncommitted.filter(({ deadlineMs }) => deadlineMs <= nowMs);
     this.#uncommitted = this.#uncommitted.filter(({ deadlineMs }) => deadlineMs > nowMs);
-    for (const { refuse } of late) refuse(tooLate);
+    for (const { refuse } of late) refuse(timedOut);
     this.#context.forwarding.expire(nowMs);
     this.#forCommit.expire(nowMs, ErrorCode.REQUEST_TIMED_OUT);
     this.#forWorkers.expire(nowMs, ErrorCode.REQUEST_TIMED_OUT);
     this.answerDue();
   }
+}
+
+type Waiter = {
+  readonly offset: number;
+  readonly deadlineMs: number;
+  readonly answer: () => void;
+  readonly fail: (errorCode: ErrorCode) => void;
+};
+
+export class Waiters {
+  /** In arrival order, which is also offset order. */
+  #queue: Waiter[] = [];
+
+  get size(): number {
+    return this.#queue.length;
+  }
+
+  add(waiter: Waiter): void {
+    this.#queue.push(waiter);
+  }
+
+  /** Sends the replies that wait for `offset` or less. */
+  reached(offset: number): void {
+    const first = this.#queue.findIndex((waiter) => waiter.offset > offset);
+    const due = this.#queue.splice(0, first < 0 ? this.#queue.length : first);
+    for (const { answer } of due) answer();
+  }
+
+  /** Fails the replies that wait for more than `offset`, which may never be committed. */
+  failBeyond(offset: number, errorCode: ErrorCode): void {
+    this.#fail((waiter) => waiter.offset > offset, errorCode);
+  }
+
+  expire(nowMs: number, errorCode: ErrorCode): void {
+    this.#fail(({ deadlineMs }) => deadlineMs <= nowMs, errorCode);
+  }
+
+  #fail(isFailed: (waiter: Waiter) => boolean, errorCode: ErrorCode): void {
+    const failed = this.#queue.filter(isFailed);
+    this.#queue = this.#queue.filter((waiter) => !isFailed(waiter));
+    for (const { fail } of failed) fail(errorCode);
+  }
+}
+
+// Each operation's reason, as shown in the history. ISR changes need none: a replica leaves when it
+// lags and joins when it has caught up.
+
+type ReasonArgs = {
+  readonly brokerId?: unknown;
+  readonly broker?: { readonly brokerId?: unknown };
+  /** Set by the front door that received the request. Another node may send any value. */
+  readonly askedBy?: unknown;
+};
+
+const reasons: { readonly [Name in OperationName]?: (node: string) => string } = {
+  changeConfigs: () => "settings were changed",
+  createPartitions: () => "partitions were added",
+  createTopics: () => "the topic was created",
+  deleteTopics: () => "the topic was deleted",
+  electLeaders: () => "an election was requested",
+  failDirectory: (node) => `a data directory of ${node} failed`,
+  failReplica: (node) => `${node} can no longer write to its replica`,
+  reassignPartitions: () => "replicas were reassigned",
+  registerBroker: (node) => `${node} started`,
+  replaceConfigs: () => "settings were changed",
+  stopBroker: (node) => `${node} shut down cleanly`,
+  unregisterBroker: (node) => `${node} was unregistered`,
+};
+
+function reasonFor(name: OperationName, args: unknown): ChangeReason {
+  const { brokerId, broker, askedBy } = args as ReasonArgs;
+  const id = brokerId ?? broker?.brokerId;
+  const node = typeof id === "number" ? `node ${id}` : "a node";
+  const because = reasons[name]?.(node) ?? "";
+  return typeof askedBy === "string" ? { because, askedBy } : { because };
 }
