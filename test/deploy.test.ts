@@ -15,7 +15,7 @@ import type { BrokerSettings } from "../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../src/config/broker-config.ts";
 import type { ListenerSettings } from "../src/config/listeners.ts";
 import { parseProperties } from "../protocol/src/properties/server-properties.ts";
-import { isOwnName } from "../src/http/host-names.ts";
+import { isOwnName } from "../src/http/server.ts";
 import { Routes } from "../src/http/route.ts";
 import { healthRoutes } from "../src/http/routes/health.ts";
 import { scratchDirectory } from "./support/scratch.ts";

@@ -4,8 +4,8 @@
 import { Journal } from "../../src/actors/coordinator/journal.ts";
 import type { CoordinatorRecord } from "../../src/actors/coordinator/records.ts";
 import { OffsetStore } from "../../src/actors/group/offsets/offset-store.ts";
-import { stateOf } from "../../src/actors/transaction/coordinator/records.ts";
-import { Ending } from "../../src/actors/transaction/ending.ts";
+import { stateOf } from "../../src/actors/transaction/records.ts";
+import { MarkerWriter } from "../../src/actors/transaction/marker-writer.ts";
 import type {
   TransactionSettings,
   TransactionState,
@@ -47,10 +47,10 @@ export const transactionBugs: readonly PlantedBug[] = [
     provoke: { faults: {}, transactions: busy },
     plant: () =>
       replaceMethod(
-        Ending.prototype,
+        MarkerWriter.prototype,
         "begin",
-        (kept: Ending["begin"]) =>
-          function begin(this: Ending, state: TransactionState): void {
+        (kept: MarkerWriter["begin"]) =>
+          function begin(this: MarkerWriter, state: TransactionState): void {
             const topics = state.topics.map(({ topic, partitionIds }) => {
               return { topic, partitionIds: partitionIds.filter((_, at) => at % 2 === 0) };
             });

@@ -12,7 +12,7 @@ const options = { level: 1, finishFlush: constants.Z_SYNC_FLUSH };
 /** To begin takes as long as so many bytes: smaller parts are compressed together. */
 const ALONE_FROM_BYTES = 64 * 1024;
 
-export function takesGzip(acceptEncoding: string | undefined): boolean {
+export function acceptsGzip(acceptEncoding: string | undefined): boolean {
   return (acceptEncoding ?? "").split(",").some((each) => {
     const [name, ...parameters] = each.split(";").map((part) => part.trim().toLowerCase());
     return name === "gzip" && !parameters.some((part) => /^q=0(?:\.0*)?$/.test(part));

@@ -5,7 +5,33 @@ import type { MessagePort } from "node:worker_threads";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
-import type { NodeQuestions, QuestionName } from "./questions.ts";
+import type { HistoryFound, HistoryQuery } from "../../protocol/src/kafka/history-query.ts";
+import type { CertificateFacts } from "../metrics/facts.ts";
+import type { Readiness } from "../node/health.ts";
+import type { NodePhase, NodeReport } from "../node/node-report.ts";
+import type { Call } from "../runtime/actor.ts";
+
+type NodeQuestions = {
+  /** Answered when all threads have answered. */
+  alive: Call<Record<string, never>, { phase: NodePhase }>;
+  readiness: Call<Record<string, never>, Readiness>;
+  report: Call<Record<string, never>, NodeReport>;
+  /** Of listeners with TLS. */
+  certificates: Call<Record<string, never>, readonly CertificateFacts[]>;
+  /** Of this node. Where there is an authorizer it tells neither settings nor who asked for a change. */
+  history: Call<HistoryQuery, HistoryFound>;
+};
+
+type QuestionName = keyof NodeQuestions;
+
+/** `moves`: buffers in it that nobody but the asker needs, so that they need not be copied. */
+export type NodeReply<T> = Outcome<T> & { readonly moves?: readonly ArrayBuffer[] };
+
+export type NodeAnswers = {
+  readonly [K in QuestionName]: (
+    args: NodeQuestions[K]["args"],
+  ) => Promise<NodeReply<NodeQuestions[K]["reply"]>>;
+};
 
 export type AskNode = <K extends QuestionName>(
   name: K,

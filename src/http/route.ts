@@ -13,7 +13,7 @@ export type HttpRequest = {
   readonly body: Uint8Array;
 };
 
-export type HttpAnswer = {
+export type HttpResponse = {
   readonly status: number;
   /** Beside those that every answer has. */
   readonly headers: Readonly<Record<string, string>>;
@@ -27,20 +27,20 @@ export type Route = {
   readonly path: string;
   /** Left out: it takes no body. */
   readonly bodyBytesMax?: number;
-  readonly answer: (request: HttpRequest, node: AskNode) => HttpAnswer | Promise<HttpAnswer>;
+  readonly answer: (request: HttpRequest, node: AskNode) => HttpResponse | Promise<HttpResponse>;
 };
 
-export function json(status: number, value: unknown): HttpAnswer {
+export function json(status: number, value: unknown): HttpResponse {
   const headers = { "content-type": "application/json; charset=utf-8" };
   return { status, headers, body: `${JSON.stringify(value)}\n` };
 }
 
 /** Every refusal looks alike. */
-export function refusal(status: number, error: string): HttpAnswer {
+export function refusal(status: number, error: string): HttpResponse {
   return json(status, { error });
 }
 
-export type Found =
+export type RouteMatch =
   | { readonly route: Route; readonly parts: Readonly<Record<string, string>> }
   /** By which methods there is something under this path; none: there is nothing. */
   | { readonly methods: readonly string[] };
@@ -55,7 +55,7 @@ export class Routes {
   }
 
   /** HEAD is asked as GET is. */
-  find(method: string, path: string): Found {
+  find(method: string, path: string): RouteMatch {
     const segments = path.split("/");
     const methods: string[] = [];
     for (const { route, segments: wanted } of this.#patterns) {

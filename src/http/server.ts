@@ -1,14 +1,49 @@
-// The HTTP server: what it takes is bounded in number, size and time, and what is not meant for this node is
-// refused before anything else is looked at.
+// Listens, and tells the main thread where, or why not.
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { isIP } from "node:net";
+import { hostname } from "node:os";
+import type { MessagePort } from "node:worker_threads";
 import { lengthOf } from "../../protocol/src/base/bytes.ts";
+import { errorText } from "../../protocol/src/base/error-text.ts";
 import type { HttpSettings } from "../config/http-config.ts";
-import { isOwnName } from "./host-names.ts";
 import type { AskNode } from "./node-link.ts";
-import type { HttpAnswer, Route } from "./route.ts";
+import { linkToNode } from "./node-link.ts";
+import type { HttpResponse, Route } from "./route.ts";
 import { refusal, Routes } from "./route.ts";
+
+export type HttpThreadData = {
+  readonly settings: HttpSettings;
+  readonly node: MessagePort;
+  readonly news: MessagePort;
+};
+
+/** What the thread tells by itself. */
+export type HttpStatus =
+  | { readonly news: "listening"; readonly port: number }
+  | { readonly news: "cannotListen"; readonly reason: string }
+  | { readonly news: "failed"; readonly error: string };
+
+export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void {
+  const { settings, node, news } = data;
+  const notify = (what: HttpStatus): void => news.postMessage(what);
+  const server = httpServer(settings, routes, linkToNode(node), (error) => {
+    const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    notify({ news: "failed", error: text });
+  });
+  server.on("error", (error) => notify({ news: "cannotListen", reason: errorText(error) }));
+  // Without a host Node takes all addresses, those of IPv6 too where there are any.
+  const host = settings.host === "::" ? undefined : settings.host;
+  server.listen(settings.port, host, () => {
+    const { port } = server.address() as AddressInfo;
+    notify({ news: "listening", port });
+  });
+}
+
+// The HTTP server: what it takes is bounded in number, size and time, and what is not meant for this node is
+// refused before anything else is looked at.
 
 const CONNECTIONS_MAX = 256;
 /** Requests that are being answered at once. */
@@ -60,15 +95,19 @@ export function httpServer(
   return server;
 }
 
-const busy: HttpAnswer = refusal(503, `${RUNNING_MAX} requests are being answered: try again`);
+const busy: HttpResponse = refusal(503, `${RUNNING_MAX} requests are being answered: try again`);
 
-function misdirected({ headers }: IncomingMessage): HttpAnswer {
+function misdirected({ headers }: IncomingMessage): HttpResponse {
   const host = JSON.stringify((headers.host ?? "").slice(0, 255));
   const advice = "ask by address, or add the name to gofka.http.names";
   return refusal(421, `this node does not go by the name ${host}: ${advice}`);
 }
 
-async function answer(table: Routes, request: IncomingMessage, node: AskNode): Promise<HttpAnswer> {
+async function answer(
+  table: Routes,
+  request: IncomingMessage,
+  node: AskNode,
+): Promise<HttpResponse> {
   const url = URL.parse(request.url ?? "", "http://node");
   if (url === null) return refusal(400, "the path cannot be read");
   const found = table.find(request.method ?? "", url.pathname);
@@ -101,7 +140,7 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffe
   return Buffer.concat(chunks);
 }
 
-function send(response: ServerResponse, { status, headers, body }: HttpAnswer): void {
+function send(response: ServerResponse, { status, headers, body }: HttpResponse): void {
   const parts = typeof body === "string" ? [Buffer.from(body)] : body;
   const length = { "content-length": lengthOf(parts) };
   // What is left of a request that was refused is not read.
@@ -109,4 +148,37 @@ function send(response: ServerResponse, { status, headers, body }: HttpAnswer): 
   response.writeHead(status, { ...common, ...headers, ...length, ...isOver });
   for (const part of parts) response.write(part);
   response.end();
+}
+
+// Whether a request is meant for this node, by its header `Host`. A page of a foreign site may have its name
+// resolved to this machine's address, and then ask as if the answers were its own; the name gives it away.
+
+function isLoopback(host: string): boolean {
+  return /^(localhost|127(\.\d+){3}|::1)$/i.test(host);
+}
+
+/**
+ * No site has an address for its name, so those are believed wherever others may reach the node at all. Who names nobody is no
+ * browser: load balancers ask so, by HTTP/1.0.
+ */
+export function isOwnName(
+  header: string | undefined,
+  { host: bound, names }: Pick<HttpSettings, "host" | "names">,
+): boolean {
+  if (header === undefined) return true;
+  const host = hostOf(header);
+  if (host === undefined) return false;
+  if (isLoopback(host) || sameName(host, bound)) return true;
+  if (isIP(host) !== 0) return !isLoopback(bound);
+  return [hostname(), ...names].some((name) => sameName(host, name));
+}
+
+/** Without port and brackets. The port may be another one, where somebody forwards it. */
+function hostOf(header: string): string | undefined {
+  const found = /^(?:\[([\da-f:.]+)\]|([^:[\]]+))(?::\d{1,5})?$/i.exec(header);
+  return found?.[1] ?? found?.[2];
+}
+
+function sameName(one: string, other: string): boolean {
+  return one.replace(/\.$/, "").toLowerCase() === other.toLowerCase();
 }

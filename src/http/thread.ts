@@ -7,9 +7,8 @@ import { StartRefused } from "../base/start-refused.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { HttpSettings } from "../config/http-config.ts";
 import type { Logger, SocketAddress } from "../runtime/ports.ts";
-import type { Question, Reply } from "./node-link.ts";
-import type { Answered, NodeAnswers } from "./questions.ts";
-import type { HttpNews, HttpThreadData } from "./serve.ts";
+import type { NodeReply, NodeAnswers, Question, Reply } from "./node-link.ts";
+import type { HttpStatus, HttpThreadData } from "./server.ts";
 
 /** Far above what it needs. Beyond it only this thread dies, and not the process. */
 const MEMORY_MIB = 512;
@@ -28,7 +27,7 @@ export type HttpThreadOptions = {
 };
 
 /** Resolves when it listens; throws when it cannot. */
-export async function beginHttp(options: HttpThreadOptions): Promise<HttpThread> {
+export async function startHttp(options: HttpThreadOptions): Promise<HttpThread> {
   const { settings, log } = options;
   let thread = await begin(options);
   const { port } = thread;
@@ -67,9 +66,9 @@ export async function beginHttp(options: HttpThreadOptions): Promise<HttpThread>
   };
 }
 
-type Begun = { readonly worker: Worker; readonly port: number };
+type StartedThread = { readonly worker: Worker; readonly port: number };
 
-async function begin(options: HttpThreadOptions): Promise<Begun> {
+async function begin(options: HttpThreadOptions): Promise<StartedThread> {
   const { module, settings, answers, log } = options;
   const node = new MessageChannel();
   const news = new MessageChannel();
@@ -86,10 +85,10 @@ async function begin(options: HttpThreadOptions): Promise<Begun> {
       const where = `gofka.http.host ${settings.host}, gofka.http.port ${settings.port}`;
       reject(new StartRefused(`cannot answer HTTP (${where}): ${reason}`));
     };
-    news.port1.on("message", (heard: HttpNews) => {
-      if (heard.news === "listening") resolve(heard.port);
-      else if (heard.news === "cannotListen") refuse(heard.reason);
-      else log.write("error", "a request by HTTP has failed", { error: heard.error });
+    news.port1.on("message", (message: HttpStatus) => {
+      if (message.news === "listening") resolve(message.port);
+      else if (message.news === "cannotListen") refuse(message.reason);
+      else log.write("error", "a request by HTTP has failed", { error: message.error });
     });
     worker.on("error", (error) => {
       log.write("error", "unexpected exception in the HTTP thread", { error: error.stack });
@@ -109,7 +108,7 @@ async function begin(options: HttpThreadOptions): Promise<Begun> {
 
 function serve(port: MessagePort, answers: NodeAnswers): void {
   port.on("message", ({ id, name, args }: Question) => {
-    const answer = answers[name] as (args: unknown) => Promise<Answered<unknown>>;
+    const answer = answers[name] as (args: unknown) => Promise<NodeReply<unknown>>;
     void answer(args).then(({ moves = [], ...outcome }) =>
       port.postMessage({ id, outcome } satisfies Reply, moves),
     );

@@ -7,8 +7,7 @@ import type { RaftReading } from "../actors/raft-node/messages.ts";
 import type { GroupRow } from "../actors/meter/rows.ts";
 import { groupRows } from "../actors/meter/rows.ts";
 import type { NodeReport, RuntimeReport, WorkerReport } from "../node/node-report.ts";
-import { BoundedNames, OTHERS } from "./bounded-names.ts";
-import { GrowingCounts } from "./growing-counts.ts";
+import { BoundedNames, GrowingCounts, OTHERS } from "./cardinality.ts";
 import { labels } from "./metric.ts";
 import { Partitions } from "./partitions.ts";
 import { Recent } from "./recent.ts";
@@ -122,13 +121,13 @@ export class Facts {
   /** Counters outlive their topics: of those that are gone nothing is told. */
   #topicCounts(): ReadonlyMap<string, TopicCounts> {
     const { topics: names, topicCounts } = this.memory;
-    const told = new Map<string, TopicCounts>();
+    const exported = new Map<string, TopicCounts>();
     for (const [topic, counts] of this.counts.topics) {
-      if (names.has(topic)) told.set(labels({ topic }), counts);
+      if (names.has(topic)) exported.set(labels({ topic }), counts);
     }
     topicCounts.follow(this.counts.topics, this.around.process.uptimeMs);
     const others = topicCounts.sumOfOthers((name) => name === OTHERS || names.isSummed(name));
-    return others === undefined ? told : told.set(labels({ topic: OTHERS }), others);
+    return others === undefined ? exported : exported.set(labels({ topic: OTHERS }), others);
   }
 
   #clientBytes(): readonly Client[] {
@@ -144,13 +143,15 @@ export class Facts {
     clientCounts.follow(counted, uptimeMs);
     const there = clientCounts.since(uptimeMs - CLIENT_GONE_AFTER_MS);
     names.follow(there.filter((name) => name !== OTHERS));
-    const told = [...counted].flatMap(([name, bytes]): Client[] => {
+    const exported = [...counted].flatMap(([name, bytes]): Client[] => {
       if (!names.has(name)) return [];
       const [user, clientId] = JSON.parse(name) as [string, string];
       return [{ user, clientId, ...bytes }];
     });
     const others = clientCounts.sumOfOthers((name) => name === OTHERS || names.isSummed(name));
-    return others === undefined ? told : [...told, { user: OTHERS, clientId: OTHERS, ...others }];
+    return others === undefined
+      ? exported
+      : [...exported, { user: OTHERS, clientId: OTHERS, ...others }];
   }
 
   /** By group and topic, whichever partitions. */

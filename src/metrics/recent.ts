@@ -5,8 +5,8 @@ import type { Histogram } from "../base/histogram.ts";
 
 const WINDOW_MS = 60_000;
 
-type Told<T> = { readonly atMs: number; readonly value: T };
-type Kept<T> = { older: Told<T> | undefined; newer: Told<T> };
+type Sample<T> = { readonly atMs: number; readonly value: T };
+type Kept<T> = { older: Sample<T> | undefined; newer: Sample<T> };
 
 export class Recent {
   readonly #numbers = new Map<string, Kept<number>>();
@@ -48,21 +48,21 @@ export class Recent {
     all: Map<string, Kept<T>>,
     key: string,
     value: T,
-  ): Told<T> | undefined {
-    const told = { atMs: this.#nowMs, value };
+  ): Sample<T> | undefined {
+    const sample = { atMs: this.#nowMs, value };
     const kept = all.get(key);
     if (kept === undefined) {
-      all.set(key, { older: undefined, newer: told });
+      all.set(key, { older: undefined, newer: sample });
       return undefined;
     }
     // A worker that was started anew begins to count anew.
     if (countOf(value) < countOf(kept.newer.value)) {
-      all.set(key, { older: undefined, newer: told });
+      all.set(key, { older: undefined, newer: sample });
       return undefined;
     }
-    if (told.atMs - kept.newer.atMs >= WINDOW_MS) {
+    if (sample.atMs - kept.newer.atMs >= WINDOW_MS) {
       kept.older = kept.newer;
-      kept.newer = told;
+      kept.newer = sample;
     }
     return kept.older;
   }

@@ -3,7 +3,7 @@
 
 import type { Facts } from "./facts.ts";
 import type { Metric } from "./metric.ts";
-import type { PartitionLines } from "./partition-lines.ts";
+import type { PartitionLines } from "./partitions.ts";
 
 export type Format = "prometheus" | "openmetrics";
 
@@ -58,7 +58,7 @@ export function writeMetrics(
       text = "";
     });
     if (ofPartition === undefined) continue;
-    const ofPartitions = lines.of(name, facts.partitions.told(ofPartition));
+    const ofPartitions = lines.of(name, facts.partitions.exported(ofPartition));
     if (ofPartitions.length === 0) continue;
     chunks.push(utf8.encode(text + head), ofPartitions);
     text = "";

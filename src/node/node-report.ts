@@ -5,20 +5,20 @@
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
-import type { Step, Steps } from "../base/steps.ts";
-import { take, takeAll } from "../base/steps.ts";
-import type { BrokerProtocol, BrokerStanding } from "../actors/broker/messages.ts";
-import { brokerRef } from "../actors/broker/messages.ts";
 import type { ControllerReading } from "../actors/controller/messages.ts";
 import { controllerRef } from "../actors/controller/messages.ts";
 import type { GroupsReading, MeterProtocol, WorkerReading } from "../actors/meter/messages.ts";
 import { meterRef } from "../actors/meter/messages.ts";
 import type { RaftReading } from "../actors/raft-node/messages.ts";
 import { raftNodeRef } from "../actors/raft-node/messages.ts";
+import type { Step, Steps } from "../base/steps.ts";
+import { take, takeAll } from "../base/steps.ts";
 import type { Call } from "../runtime/actor.ts";
 import type { AnswerOfWorker, WorkerPorts, WorkerStats } from "../runtime/ports.ts";
 import type { ThreadVitals, WorkerTraffic } from "../runtime/vitals.ts";
 import type { Worker } from "../runtime/worker.ts";
+import type { HealthRequests } from "./health.ts";
+import { healthRequests } from "./health.ts";
 
 export type RuntimeReport = {
   readonly stats: WorkerStats;
@@ -46,35 +46,11 @@ export type NodeReport = {
   readonly metadata: MetadataReport | null;
 };
 
-export type MetadataStanding = {
-  /** Leader of the metadata; -1: none is known. */
-  readonly leaderId: number;
-  readonly lacksVote: boolean;
-  /** Paths of the data directories whose disks are full or hang. */
-  readonly blockedDirectories: readonly string[];
-};
-
-const unknownStanding: MetadataStanding = {
-  leaderId: -1,
-  lacksVote: false,
-  blockedDirectories: [],
-};
-
-export type NodeStanding = MetadataStanding & {
-  readonly nodeId: number;
-  readonly phase: NodePhase;
-  /** While it runs; null: it has not answered. */
-  readonly workers: readonly (BrokerStanding | null)[];
-};
-
 type Nothing = Record<string, never>;
-export type ReportRequests = {
+export type ReportRequests = HealthRequests & {
   read: Call<Nothing, WorkerReport>;
   readGroups: MeterProtocol["readGroups"];
   readMetadata: Call<Nothing, MetadataReport>;
-  ping: Call<Nothing, null>;
-  standing: BrokerProtocol["standing"];
-  quorum: Call<Nothing, MetadataStanding>;
 };
 
 const WITHIN_MS = 30_000;
@@ -95,30 +71,20 @@ export function reportRequests(
   });
   const meter = meterRef(worker.index);
   return {
+    ...healthRequests(worker),
     read: (_, done) =>
       worker.askFromOutside<WorkerReading>(meter, "read", {}, WITHIN_MS, (read) =>
         read.ok
           ? done(success({ ...read.value, ...runtime() }), [bufferOf(read.value)])
           : done(read),
       ),
-    ping: (_, done) => done(success(null)),
-    standing: (_, done) =>
-      worker.askFromOutside(brokerRef(worker.index), "standing", {}, WITHIN_MS, done),
-    quorum: (_, done) =>
-      worker.askFromOutside<RaftReading | null>(raftNodeRef(), "read", {}, WITHIN_MS, (raft) =>
-        worker.askFromOutside(controllerRef(), "blockedDirectories", {}, WITHIN_MS, (blocked) => {
-          if (!raft.ok || !blocked.ok) return done(raft.ok ? blocked : raft);
-          const { leaderId, lacksVote } = raft.value ?? unknownStanding;
-          done(success({ leaderId, lacksVote, blockedDirectories: blocked.value }));
-        }),
-      ),
     readGroups: (_, done) => worker.askFromOutside(meter, "readGroups", {}, WITHIN_MS, done),
     readMetadata: (_, done) =>
       worker.askFromOutside(controllerRef(), "read", {}, WITHIN_MS, (controller) =>
         worker.askFromOutside(raftNodeRef(), "read", {}, WITHIN_MS, (raft) => {
           if (!controller.ok || !raft.ok) return done(controller.ok ? raft : controller);
-          const told = { controller: controller.value, raft: raft.value };
-          done(success({ isAside, ...told, ...runtime() }));
+          const readings = { controller: controller.value, raft: raft.value };
+          done(success({ isAside, ...readings, ...runtime() }));
         }),
       ),
   };
@@ -157,24 +123,5 @@ export function* readNode({ nodeId, phase, all, aside }: AskWorkers): Steps<Node
     workers: workers.map((each) => (each.ok ? each.value : null)),
     groups: groups.flatMap((each) => (each.ok ? [each.value] : [])),
     metadata: metadata.ok ? metadata.value : null,
-  };
-}
-
-/** Comes to an end when every thread has had a turn. One that has died is started anew, or ends the node. */
-export function* isAlive({ phase, all, aside }: AskWorkers): Steps<{ phase: NodePhase }> {
-  yield* takeAll([...all("ping"), aside("ping")]);
-  return { phase };
-}
-
-/** Whether clients should come. Asked often, so it costs next to nothing. */
-export function* standingOf({ nodeId, phase, all, aside }: AskWorkers): Steps<NodeStanding> {
-  if (phase !== "running") return { nodeId, phase, workers: [], ...unknownStanding };
-  const workers = yield* takeAll(all("standing"));
-  const quorum = yield* take(aside("quorum"));
-  return {
-    nodeId,
-    phase,
-    workers: workers.map((each) => (each.ok ? each.value : null)),
-    ...(quorum.ok ? quorum.value : unknownStanding),
   };
 }

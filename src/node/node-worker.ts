@@ -31,7 +31,7 @@ import type { QuorumDescription } from "../actors/raft-node/messages.ts";
 import { raftNodeRef } from "../actors/raft-node/messages.ts";
 import { replicatorActor } from "../actors/replication/replicator.ts";
 import { seriesActor } from "../actors/series/series.ts";
-import { transactionCoordinatorActor } from "../actors/transaction/coordinator/coordinator.ts";
+import { transactionCoordinatorActor } from "../actors/transaction/coordinator.ts";
 import { transactionActor } from "../actors/transaction/transaction.ts";
 import { transactionLinkActor } from "../actors/transaction-link/transaction-link.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";

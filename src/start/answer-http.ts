@@ -8,11 +8,12 @@ import type { Steps } from "../base/steps.ts";
 import { runSteps } from "../base/steps.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
 import type { HttpSettings } from "../config/http-config.ts";
-import type { NodeAnswers } from "../http/questions.ts";
+import type { NodeAnswers } from "../http/node-link.ts";
 import type { HttpThread } from "../http/thread.ts";
-import { beginHttp } from "../http/thread.ts";
+import { startHttp } from "../http/thread.ts";
 import type { Node } from "../node/node.ts";
-import { buffersOf, isAlive, readNode, standingOf } from "../node/node-report.ts";
+import { checkLiveness, checkReadiness } from "../node/health.ts";
+import { buffersOf, readNode } from "../node/node-report.ts";
 import type { HistoryEvent } from "../../protocol/src/kafka/history-event.ts";
 import type { HistoryFound } from "../../protocol/src/kafka/history-query.ts";
 import type { Logger } from "../runtime/ports.ts";
@@ -29,10 +30,10 @@ export async function answerHttp(
   const module = siblingUrl(import.meta.url, "http-main");
   const certificates = await shownCertificates(config);
   const answers: NodeAnswers = {
-    alive: () => asked(isAlive(node.asking)),
-    standing: () => asked(standingOf(node.asking)),
+    alive: () => runToPromise(checkLiveness(node.asking)),
+    readiness: () => runToPromise(checkReadiness(node.asking)),
     report: async () => {
-      const report = await asked(readNode(node.asking));
+      const report = await runToPromise(readNode(node.asking));
       return report.ok ? { ...report, moves: buffersOf(report.value) } : report;
     },
     certificates: async () => success(certificates?.ends(realClock.wallMs()) ?? []),
@@ -42,17 +43,17 @@ export async function answerHttp(
       );
       // Nobody logs in here, so what takes rights over Kafka's protocol is left out.
       if (!found.ok || config.authorizer === null) return found;
-      return success({ ...found.value, events: found.value.events.flatMap(forEverybody) });
+      return success({ ...found.value, events: found.value.events.flatMap(withoutRestrictedData) });
     },
   };
-  return await beginHttp({ module, settings, answers, log, isBackground });
+  return await startHttp({ module, settings, answers, log, isBackground });
 }
 
-function asked<T>(steps: Steps<T>): Promise<Outcome<T>> {
+function runToPromise<T>(steps: Steps<T>): Promise<Outcome<T>> {
   return new Promise((resolve) => runSteps(steps, (value) => resolve(success(value))));
 }
 
-function forEverybody(event: HistoryEvent): readonly HistoryEvent[] {
+function withoutRestrictedData(event: HistoryEvent): readonly HistoryEvent[] {
   if (event.what === "setting") return [];
   const { by: _, ...rest } = event;
   return [rest as HistoryEvent];

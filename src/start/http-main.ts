@@ -3,8 +3,8 @@
 // Runs on: HTTP thread.
 
 import { workerData } from "node:worker_threads";
-import { serveHttp } from "../http/serve.ts";
-import type { HttpThreadData } from "../http/serve.ts";
+import type { HttpThreadData } from "../http/server.ts";
+import { serveHttp } from "../http/server.ts";
 import { healthRoutes } from "../http/routes/health.ts";
 import { historyRoutes } from "../http/routes/history.ts";
 import { routesOfMetrics } from "../http/routes/metrics.ts";

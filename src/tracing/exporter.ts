@@ -10,8 +10,7 @@ import { errorText } from "../../protocol/src/base/error-text.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { TracingSettings } from "../config/tracing-config.ts";
 import type { Logger } from "../runtime/ports.ts";
-import type { Span, Spans } from "../runtime/spans.ts";
-import { otlpOf } from "./otlp.ts";
+import type { Span, SpanPlace, Spans } from "../runtime/spans.ts";
 
 export const exportBounds = {
   waitingMax: 2_048,
@@ -67,7 +66,7 @@ export class Exporter implements Spans {
     this.#isSending = true;
     this.#post(otlpOf(spans, this.#nodeId), (problem) => {
       this.#isSending = false;
-      this.#told(problem, spans.length);
+      this.#logResult(problem, spans.length);
       if (this.#waiting.length === 0) return;
       this.#isDue = true;
       const isFull = problem === undefined && this.#waiting.length >= this.#bounds.batchMax;
@@ -75,12 +74,12 @@ export class Exporter implements Spans {
     });
   }
 
-  #told(problem: string | undefined, count: number): void {
+  #logResult(problem: string | undefined, count: number): void {
     if (problem !== undefined) this.#lost += count;
-    const isNews = problem !== undefined && !this.#isFailing;
+    const isFirstFailure = problem !== undefined && !this.#isFailing;
     this.#isFailing = problem !== undefined;
     const endpoint = this.#url.origin;
-    if (isNews) {
+    if (isFirstFailure) {
       const event = "spans are lost: the collector of gofka.tracing.endpoint does not take them";
       this.#log.write("warn", event, { endpoint, problem });
     } else if (problem === undefined && this.#lost > 0) {
@@ -116,4 +115,59 @@ export class Exporter implements Spans {
     });
     sending.end(body);
   }
+}
+
+// Spans in the form that OpenTelemetry's collectors take over HTTP (OTLP/JSON).
+//
+// Runs on: anywhere (pure).
+
+const SERVER = 2;
+const FAILED = 2;
+
+/** The body of one request to `/v1/traces`. */
+export function otlpOf(spans: readonly Span[], nodeId: number): string {
+  const resource = {
+    "service.name": "gofka",
+    "service.instance.id": String(nodeId),
+  };
+  return JSON.stringify({
+    resourceSpans: [
+      {
+        resource: { attributes: attributesOf(resource) },
+        scopeSpans: [{ scope: { name: "gofka" }, spans: spans.map(spanOf) }],
+      },
+    ],
+  });
+}
+
+function spanOf(span: Span) {
+  const { traceId, spanId, parentId, name, startMs, durationMs, attributes, links, error } = span;
+  return {
+    ...{ traceId, spanId, name, kind: SERVER },
+    ...(parentId !== null && { parentSpanId: parentId }),
+    startTimeUnixNano: nanoseconds(startMs),
+    endTimeUnixNano: nanoseconds(startMs + durationMs),
+    attributes: attributesOf(attributes),
+    links: links.map(({ traceId: trace, spanId: id }: SpanPlace) => ({
+      traceId: trace,
+      spanId: id,
+    })),
+    status: error === null ? {} : { code: FAILED, message: error },
+  };
+}
+
+/** More digits than a number has. */
+function nanoseconds(ms: number): string {
+  const whole = Math.floor(ms);
+  return String(BigInt(whole) * 1_000_000n + BigInt(Math.round((ms - whole) * 1e6)));
+}
+
+function attributesOf(attributes: Span["attributes"]) {
+  return Object.entries(attributes).map(([key, value]) => ({ key, value: valueOf(value) }));
+}
+
+function valueOf(value: string | number | boolean) {
+  if (typeof value === "string") return { stringValue: value };
+  if (typeof value === "boolean") return { boolValue: value };
+  return Number.isSafeInteger(value) ? { intValue: String(value) } : { doubleValue: value };
 }

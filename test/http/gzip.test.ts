@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
-import { Gzip, takesGzip } from "../../src/http/gzip.ts";
+import { Gzip, acceptsGzip } from "../../src/http/gzip.ts";
 
 const text = (word: string, bytes: number) => Buffer.from(word.repeat(bytes / word.length));
 
@@ -27,8 +27,8 @@ test("parts of any size make up one file", () => {
 
 test("only who asks for it gets it", () => {
   for (const header of ["gzip", "deflate, GZIP;q=0.5", "br,gzip"])
-    assert.ok(takesGzip(header), header);
+    assert.ok(acceptsGzip(header), header);
   for (const header of [undefined, "", "identity", "gzip;q=0", "gzip; q=0.00, br", "x-gzip-like"]) {
-    assert.ok(!takesGzip(header), header);
+    assert.ok(!acceptsGzip(header), header);
   }
 });

@@ -5,7 +5,7 @@ import { describe, it } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { Kafka, logLevel } from "kafkajs";
 import { Gofka } from "../../src/library/index.ts";
-import { processFacts } from "../../src/http/process-facts.ts";
+import { processFacts } from "../../src/http/routes/metrics.ts";
 import { metrics } from "../../src/metrics/index.ts";
 import { certificateFile } from "../support/certificates.ts";
 import { TestClient } from "../support/kafka-client.ts";

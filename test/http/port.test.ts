@@ -7,12 +7,11 @@ import type { AddressInfo } from "node:net";
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
 import { describe, it } from "node:test";
-import { isOwnName } from "../../src/http/host-names.ts";
+import { httpServer, isOwnName } from "../../src/http/server.ts";
 import { json, Routes } from "../../src/http/route.ts";
-import { httpServer } from "../../src/http/server.ts";
-import { reasonsAgainst } from "../../src/http/routes/health.ts";
+import { reasonsAgainst } from "../../src/node/health.ts";
 import { Gofka } from "../../src/library/index.ts";
-import type { NodeStanding } from "../../src/node/node-report.ts";
+import type { NodeHealth } from "../../src/node/health.ts";
 
 async function startNode(config = {}) {
   const node = await Gofka.start({ config: { "gofka.http.port": "0", ...config } });
@@ -113,28 +112,28 @@ describe("the HTTP port", () => {
 describe("a node that is not ready", () => {
   const worker = { isFenced: false, replicas: 7, behind: 0, offline: 0, failedDirectories: [] };
   const quorum = { nodeId: 2, leaderId: 1, lacksVote: false, blockedDirectories: [] };
-  const well = { ...quorum, phase: "running", workers: [worker, worker] } as const;
-  const reasons: [NodeStanding, RegExp][] = [
-    [{ ...well, phase: "starting", workers: [], leaderId: -1 }, /^the node is starting$/],
-    [{ ...well, workers: [worker, null] }, /^worker 1 does not answer$/],
-    [{ ...well, leaderId: -1 }, /controller\.quorum\.voters/],
-    [{ ...well, lacksVote: true }, /no vote yet.* gofka cluster quorum add 2$/],
-    [{ ...well, workers: [{ ...worker, offline: 2 }] }, /^2 of its 7 replicas are offline/],
-    [{ ...well, workers: [{ ...worker, isFenced: true }] }, /fenced/],
+  const healthy = { ...quorum, phase: "running", workers: [worker, worker] } as const;
+  const reasons: [NodeHealth, RegExp][] = [
+    [{ ...healthy, phase: "starting", workers: [], leaderId: -1 }, /^the node is starting$/],
+    [{ ...healthy, workers: [worker, null] }, /^worker 1 does not answer$/],
+    [{ ...healthy, leaderId: -1 }, /controller\.quorum\.voters/],
+    [{ ...healthy, lacksVote: true }, /no vote yet.* gofka cluster quorum add 2$/],
+    [{ ...healthy, workers: [{ ...worker, offline: 2 }] }, /^2 of its 7 replicas are offline/],
+    [{ ...healthy, workers: [{ ...worker, isFenced: true }] }, /fenced/],
     [
-      { ...well, workers: [worker, { ...worker, behind: 3 }] },
+      { ...healthy, workers: [worker, { ...worker, behind: 3 }] },
       /^3 of its 14 replicas are not in sync$/,
     ],
-    [{ ...well, workers: [{ ...worker, failedDirectories: ["/a"] }] }, /\/a is offline/],
+    [{ ...healthy, workers: [{ ...worker, failedDirectories: ["/a"] }] }, /\/a is offline/],
   ];
 
   it("says why, one reason at a time", () => {
-    assert.deepEqual(reasonsAgainst(well), []);
-    assert.deepEqual(reasonsAgainst({ ...well, blockedDirectories: ["/a"] }), []);
-    for (const [standing, reason] of reasons) {
-      const told = reasonsAgainst(standing);
-      assert.equal(told.length, 1);
-      assert.match(told[0]!, reason);
+    assert.deepEqual(reasonsAgainst(healthy), []);
+    assert.deepEqual(reasonsAgainst({ ...healthy, blockedDirectories: ["/a"] }), []);
+    for (const [health, reason] of reasons) {
+      const found = reasonsAgainst(health);
+      assert.equal(found.length, 1);
+      assert.match(found[0]!, reason);
     }
   });
 });

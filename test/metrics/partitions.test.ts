@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { PartitionsReading } from "../../src/actors/meter/messages.ts";
 import { PARTITION_CELLS, partitionCell } from "../../src/actors/meter/messages.ts";
-import { BoundedNames } from "../../src/metrics/bounded-names.ts";
-import { PartitionLines } from "../../src/metrics/partition-lines.ts";
-import { Partitions } from "../../src/metrics/partitions.ts";
+import { BoundedNames } from "../../src/metrics/cardinality.ts";
+import { PartitionLines, Partitions } from "../../src/metrics/partitions.ts";
 
 type Row = readonly [topic: string, partition: number, sizeBytes: number];
 
@@ -30,7 +29,7 @@ function partitionsOf(workers: readonly (readonly Row[])[], topicsMax = 100): Pa
   return partitions;
 }
 
-const sizes = (partitions: Partitions) => partitions.told(({ sizeBytes }) => sizeBytes);
+const sizes = (partitions: Partitions) => partitions.exported(({ sizeBytes }) => sizeBytes);
 
 const two = [
   [
@@ -48,7 +47,7 @@ describe("partitions of a node", () => {
     const partitions = partitionsOf(two);
     assert.deepEqual(partitions.topics, ["orders", "refunds"]);
     const seen: string[] = [];
-    partitions.eachTold(({ topic, partition }) => seen.push(`${topic}-${partition}`));
+    partitions.eachExported(({ topic, partition }) => seen.push(`${topic}-${partition}`));
     assert.deepEqual(seen, ["orders-0", "orders-2", "refunds-0", "orders-1"]);
     assert.equal(
       partitions.count(({ topic }) => topic === "orders"),

@@ -24,7 +24,7 @@ function table(counts: ReadonlyMap<string, number>, width: number): TableReading
   return { names: [...counts.keys()], cells: bytesOf(cells) };
 }
 
-type Told = {
+type ReportInput = {
   /** With a partition here. */
   topics?: readonly string[];
   topicCounts?: Record<string, number>;
@@ -33,8 +33,8 @@ type Told = {
   groupTopics?: readonly string[];
 };
 
-function factsOf(told: Told, memory: Memory, uptimeMs = 0, nowMs = uptimeMs): Facts {
-  const { topics = [], topicCounts = {}, clientCounts = new Map(), groupTopics = [] } = told;
+function factsOf(input: ReportInput, memory: Memory, uptimeMs = 0, nowMs = uptimeMs): Facts {
+  const { topics = [], topicCounts = {}, clientCounts = new Map(), groupTopics = [] } = input;
   const none = { names: [], cells: new Uint8Array(0) };
   const counters = {
     ...{ listeners: none, apis: none, users: none },

@@ -2,11 +2,10 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { BoundedNames, OTHERS } from "../../src/metrics/bounded-names.ts";
+import { BoundedNames, OTHERS } from "../../src/metrics/cardinality.ts";
 import type { Facts } from "../../src/metrics/facts.ts";
 import { counter, gauge, labels, untyped } from "../../src/metrics/metric.ts";
-import { PartitionLines } from "../../src/metrics/partition-lines.ts";
-import { Partitions } from "../../src/metrics/partitions.ts";
+import { PartitionLines, Partitions } from "../../src/metrics/partitions.ts";
 import { Recent } from "../../src/metrics/recent.ts";
 import type { Format } from "../../src/metrics/text.ts";
 import { formatFor, writeMetrics } from "../../src/metrics/text.ts";

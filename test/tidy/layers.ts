@@ -147,6 +147,7 @@ export const layers: readonly Layer[] = [
       "src/metrics",
       "type src/config/http-config.ts",
       `${kafka}/history-query.ts`,
+      "type src/node/health.ts",
       "type src/node/node-report.ts",
       "type src/runtime",
     ],

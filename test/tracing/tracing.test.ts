@@ -11,8 +11,7 @@ import { Kafka, logLevel } from "kafkajs";
 import { traceParentIn } from "../../src/actors/front-door/tracing.ts";
 import { Gofka } from "../../src/library/index.ts";
 import type { Span } from "../../src/runtime/spans.ts";
-import { Exporter, exportBounds } from "../../src/tracing/exporter.ts";
-import { otlpOf } from "../../src/tracing/otlp.ts";
+import { exportBounds, Exporter, otlpOf } from "../../src/tracing/exporter.ts";
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => void;
 

@@ -28,7 +28,7 @@ import { DiskWatch } from "./disk-watch.ts";
 import { FailedReplicas } from "./failed-replicas.ts";
 import { MovedReplicas } from "./homes.ts";
 import { followImage } from "./image-follower.ts";
-import { inventoryOf, standingOf } from "./inventory.ts";
+import { inventoryOf, healthOf } from "./inventory.ts";
 import { readLogDirectory, removeLeftovers, retireDirectory } from "./log-directory.ts";
 import type { BrokerActorSettings, BrokerProtocol } from "./messages.ts";
 import { brokerKind } from "./messages.ts";
@@ -157,8 +157,8 @@ class Broker implements Handlers<Self> {
     out.reply(replyTo, { places: partitions.map((partition) => placeOf(image, partition)) });
   }
 
-  onStanding(_: ArgsOf<"standing">, replyTo: Reply<"standing">): void {
-    this.b.out.run(this.answer(standingOf(this.b), replyTo));
+  onHealth(_: ArgsOf<"health">, replyTo: Reply<"health">): void {
+    this.b.out.run(this.answer(healthOf(this.b), replyTo));
   }
 
   onInventory(_: ArgsOf<"inventory">, replyTo: Reply<"inventory">): void {

@@ -6,11 +6,11 @@ import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";
 import { offlineReason } from "./homes.ts";
 import { knownBrokers } from "./known-brokers.ts";
-import type { BrokerStanding, Inventory } from "./messages.ts";
+import type { BrokerHealth, Inventory } from "./messages.ts";
 import { Registrations } from "./registrations.ts";
 import type { BrokerState } from "./state.ts";
 
-export function* standingOf(b: BrokerState): Routine<BrokerStanding> {
+export function* healthOf(b: BrokerState): Routine<BrokerHealth> {
   const { image, settings, partitions, directories } = b;
   const registrations = new Registrations(b);
   const pace = new Pace(b.environment);

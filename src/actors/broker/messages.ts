@@ -47,7 +47,7 @@ export type Drained = {
 };
 
 /** Whether clients should come to this broker, as a worker sees it. */
-export type BrokerStanding = {
+export type BrokerHealth = {
   readonly isFenced: boolean;
   readonly replicas: number;
   /** Those that are not in sync. */
@@ -85,7 +85,7 @@ export type BrokerProtocol = {
     { directories: readonly LogDirectoryDescription[] }
   >;
 
-  standing: Call<Record<string, never>, BrokerStanding>;
+  health: Call<Record<string, never>, BrokerHealth>;
   /** For the meter of this worker: what else it has than partitions ... */
   inventory: Call<Record<string, never>, Inventory>;
   /** ... and these. */

@@ -71,7 +71,7 @@ export class HistoryFile {
     this.#nextOffset = offsetOfFileName(last, LOG_SUFFIX) ?? 0;
     // The last one may have been begun, and no more.
     for (const segment of segments.toReversed()) {
-      yield* this.#lookInto(segment);
+      yield* this.#recover(segment);
       if (this.#followed >= 0) break;
     }
     this.#followedBefore = this.#followed;
@@ -79,7 +79,7 @@ export class HistoryFile {
   }
 
   /** Cuts off what a crash has torn, and looks how far it has got. */
-  *#lookInto(segment: Segment): Routine<void> {
+  *#recover(segment: Segment): Routine<void> {
     const { path } = segment;
     const length = Math.min(segment.bytes, 2 * this.#bounds.segmentBytesMax);
     const bytes = yield* disk("read", { path, position: 0, length });

@@ -36,7 +36,7 @@ const CURVES_WITHIN_MS = 5_000;
 
 type Self = HistoryProtocol & { writeDue: Cast<Record<string, never>> };
 /** An event, and the same as JSON. */
-export type Waiting = { readonly event: HistoryEvent; readonly text: string };
+export type PendingEvent = { readonly event: HistoryEvent; readonly text: string };
 
 export class History implements Handlers<Self> {
   readonly #out: Outbox<Self>;
@@ -44,7 +44,7 @@ export class History implements Handlers<Self> {
   readonly #file: HistoryFile;
   readonly #writes: SerialQueue;
   readonly #searches: SerialQueue;
-  #waiting: Waiting[] = [];
+  #waiting: PendingEvent[] = [];
   #characters = 0;
   #isDue = false;
   #lost = 0;
@@ -139,7 +139,7 @@ export class History implements Handlers<Self> {
     this.#lost = 0;
   }
 
-  #nextBatch(): readonly Waiting[] {
+  #nextBatch(): readonly PendingEvent[] {
     let characters = 0;
     const end = this.#waiting.findIndex(({ text }) => {
       characters += text.length;
@@ -188,8 +188,10 @@ export class History implements Handlers<Self> {
     const asked = Array.from({ length: workerCount }, (_, index) =>
       askEffect(seriesRef(index), "read", { ...about, span }, CURVES_WITHIN_MS),
     );
-    const told = yield* askAll<Curves | null>(asked);
-    return sumOfCurves(told.flatMap((each) => (each.ok && each.value !== null ? each.value : [])));
+    const replies = yield* askAll<Curves | null>(asked);
+    return sumOfCurves(
+      replies.flatMap((each) => (each.ok && each.value !== null ? each.value : [])),
+    );
   }
 }
 

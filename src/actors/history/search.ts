@@ -27,8 +27,8 @@ export function* findEvents(
   // What waits now may be written while this goes on.
   const segments = growing.map((segment) => ({ ...segment }));
   const limit = Math.min(query.limit ?? EVENTS_MAX, EVENTS_MAX);
-  const found = waiting.filter((event) => isMeant(query, event));
-  const sinceMs = yield* beginningOf(segments, waiting);
+  const found = waiting.filter((event) => matches(query, event));
+  const sinceMs = yield* firstEventMs(segments, waiting);
   for (const { path, bytes: length } of segments.toReversed()) {
     if (found.length > limit) break;
     const read = yield* tryDisk("read", { path, position: 0, length });
@@ -42,7 +42,7 @@ export function* findEvents(
 }
 
 /** The time of the first event that is kept. */
-function* beginningOf(
+function* firstEventMs(
   segments: readonly Segment[],
   waiting: readonly HistoryEvent[],
 ): Routine<number | null> {
@@ -72,7 +72,7 @@ function* eventsIn(segment: Uint8Array, query: HistoryQuery, found: HistoryEvent
         if (value === null) continue;
         if (names.length > 0 && !names.some((name) => contains(value, name))) continue;
         const event = eventIn(value);
-        if (event !== undefined && isMeant(query, event)) found.push(event);
+        if (event !== undefined && matches(query, event)) found.push(event);
       }
     }
     if (looked >= RECORDS_AT_ONCE) {
@@ -87,11 +87,11 @@ function contains(value: Uint8Array, name: Buffer): boolean {
   return Buffer.from(value.buffer, value.byteOffset, value.byteLength).includes(name);
 }
 
-function isMeant(query: HistoryQuery, event: HistoryEvent): boolean {
+function matches(query: HistoryQuery, event: HistoryEvent): boolean {
   const { fromMs = 0, toMs = Infinity, topic, group, node } = query;
   if (event.atMs < fromMs || event.atMs > toMs) return false;
   const isAll = topic === undefined && group === undefined && node === undefined;
-  return isAll ? isKnown(event) : isOf(event, query);
+  return isAll ? isKnown(event) : concerns(event, query);
 }
 
 /** Also not the mark that a segment begins with. */
@@ -99,7 +99,7 @@ function isKnown({ what }: HistoryEvent): boolean {
   return Object.hasOwn(happenings, what);
 }
 
-function isOf(event: HistoryEvent, { topic, group, node }: HistoryQuery): boolean {
+function concerns(event: HistoryEvent, { topic, group, node }: HistoryQuery): boolean {
   switch (event.what) {
     case "partitions":
       if (node !== undefined) {

@@ -52,3 +52,10 @@ export const groupCell = {
   lag: 5,
 } as const;
 export const GROUP_CELLS = Object.keys(groupCell).length;
+
+/** They may begin anywhere in their buffer when they come from another thread. */
+export function numbersOf(bytes: Uint8Array): Float64Array {
+  const { buffer, byteOffset, byteLength } = bytes;
+  if (byteOffset % 8 === 0) return new Float64Array(buffer, byteOffset, byteLength / 8);
+  return new Float64Array(bytes.slice().buffer);
+}

@@ -14,7 +14,7 @@ import { isRefused } from "../group/messages.ts";
 import type { PartitionReading } from "../partition/messages.ts";
 import { partitionRef } from "../partition/messages.ts";
 import { GROUP_CELLS } from "./cells.ts";
-import type { Extent, FarEnds, Place } from "./far-ends.ts";
+import type { Extent, RemoteOffsets, Place } from "./remote-offsets.ts";
 import type { GroupsReading } from "./messages.ts";
 
 const AT_ONCE = 100;
@@ -34,12 +34,12 @@ type Extents = Map<string, Extent>;
 export class GroupReader {
   readonly #nodeId: number;
   readonly #workerIndex: number;
-  readonly #farEnds: FarEnds;
+  readonly #remoteOffsets: RemoteOffsets;
 
-  constructor(nodeId: number, workerIndex: number, farEnds: FarEnds) {
+  constructor(nodeId: number, workerIndex: number, remoteOffsets: RemoteOffsets) {
     this.#nodeId = nodeId;
     this.#workerIndex = workerIndex;
-    this.#farEnds = farEnds;
+    this.#remoteOffsets = remoteOffsets;
   }
 
   *read(inventory: Inventory): Routine<GroupsReading> {
@@ -72,7 +72,7 @@ export class GroupReader {
     byLeader.delete(this.#nodeId);
     if (own !== undefined) note(yield* extentsHere(own.places), own);
     const asked = new Map([...byLeader].map(([nodeId, { places: far }]) => [nodeId, far]));
-    const far = yield* this.#farEnds.of(asked, inventory.brokers);
+    const far = yield* this.#remoteOffsets.of(asked, inventory.brokers);
     for (const [nodeId, led] of byLeader) note(far.get(nodeId) ?? [], led);
     return extents;
   }

@@ -9,7 +9,7 @@ import type { LogDirectoryDescription } from "../broker/messages.ts";
 import type { FrontDoorCounters, FrontDoorProtocol } from "../front-door/messages.ts";
 import type { ListedGroup } from "../group/messages.ts";
 
-export { GROUP_CELLS, groupCell, PARTITION_CELLS, partitionCell } from "./cells.ts";
+export { GROUP_CELLS, groupCell, numbersOf, PARTITION_CELLS, partitionCell } from "./cells.ts";
 
 export const meterKind = "meter";
 

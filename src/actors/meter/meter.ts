@@ -18,7 +18,7 @@ import { brokerRef } from "../broker/messages.ts";
 import { durabilityRef } from "../durability/messages.ts";
 import { frontDoorRef } from "../front-door/messages.ts";
 import { transactionLinkRef } from "../transaction-link/messages.ts";
-import { FarEnds } from "./far-ends.ts";
+import { RemoteOffsets } from "./remote-offsets.ts";
 import { extentsHere, GroupReader } from "./groups.ts";
 import type { MeterProtocol, PartitionsReading, WorkerReading } from "./messages.ts";
 import { meterKind } from "./messages.ts";
@@ -45,15 +45,15 @@ const nothingHere: Inventory = {
 
 class Meter implements Handlers<Self> {
   readonly #out: Outbox<Self>;
-  readonly #farEnds: FarEnds;
+  readonly #remoteOffsets: RemoteOffsets;
   readonly #groups: GroupReader;
   /** Who waits for a reading that is under way. */
   readonly #waiting = new Map<Kind, ReplyTo<unknown>[]>();
 
   constructor({ nodeId }: MeterSettings, out: Outbox<Self>, environment: Environment) {
     this.#out = out;
-    this.#farEnds = new FarEnds(out, environment);
-    this.#groups = new GroupReader(nodeId, out.workerIndex, this.#farEnds);
+    this.#remoteOffsets = new RemoteOffsets(out, environment);
+    this.#groups = new GroupReader(nodeId, out.workerIndex, this.#remoteOffsets);
   }
 
   /** Each asker gets a reading of his own: it may leave for another thread without being copied. */
@@ -138,30 +138,30 @@ class Meter implements Handlers<Self> {
 
   *#directories(): Routine<WorkerReading["directories"]> {
     const broker = brokerRef(this.#out.workerIndex);
-    const told = yield* ask(broker, "describeLogDirectories", {}, WITHIN_MS);
-    return told.ok ? told.value.directories : [];
+    const described = yield* ask(broker, "describeLogDirectories", {}, WITHIN_MS);
+    return described.ok ? described.value.directories : [];
   }
 
   // ------------------------------------------------------------ meters of other nodes
 
   onBulkOpened(peer: BulkCasts["bulkOpened"]["args"]): void {
-    this.#farEnds.opened(peer);
+    this.#remoteOffsets.opened(peer);
   }
 
   onBulkClosed(peer: BulkCasts["bulkClosed"]["args"]): void {
-    this.#farEnds.closed(peer);
+    this.#remoteOffsets.closed(peer);
   }
 
   onBulkMessage({ message, ...from }: BulkCasts["bulkMessage"]["args"]): void {
-    const question = this.#farEnds.heard(message);
+    const question = this.#remoteOffsets.receive(message);
     if (question !== undefined) this.#out.run(this.#answerOther(from, question));
   }
 
   *#answerOther(
     from: BulkCasts["bulkOpened"]["args"],
-    { id, places }: NonNullable<ReturnType<FarEnds["heard"]>>,
+    { id, places }: NonNullable<ReturnType<RemoteOffsets["receive"]>>,
   ): Routine<void> {
-    this.#farEnds.answer(from, id, yield* extentsHere(places));
+    this.#remoteOffsets.answer(from, id, yield* extentsHere(places));
   }
 
   onBulkFull(): void {}

@@ -1,7 +1,9 @@
 // Names for what a meter has read.
 
-import { GROUP_CELLS, groupCell, PARTITION_CELLS, partitionCell } from "./cells.ts";
+import { GROUP_CELLS, groupCell, numbersOf, PARTITION_CELLS, partitionCell } from "./cells.ts";
 import type { GroupsReading, PartitionsReading } from "./messages.ts";
+
+export { numbersOf };
 
 type Named<Cell> = { readonly [K in Exclude<keyof Cell, "topic" | "group">]: number };
 
@@ -103,11 +105,4 @@ export function groupRows({ groups, topics, cells }: GroupsReading): readonly Gr
     });
   }
   return rows;
-}
-
-/** They may begin anywhere in their buffer when they come from another thread. */
-export function numbersOf(bytes: Uint8Array): Float64Array {
-  const { buffer, byteOffset, byteLength } = bytes;
-  if (byteOffset % 8 === 0) return new Float64Array(buffer, byteOffset, byteLength / 8);
-  return new Float64Array(bytes.slice().buffer);
 }

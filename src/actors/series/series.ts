@@ -18,6 +18,7 @@ import {
   GROUP_CELLS,
   groupCell,
   meterRef,
+  numbersOf,
   PARTITION_CELLS,
   partitionCell,
 } from "../meter/messages.ts";
@@ -165,13 +166,6 @@ class Series implements Handlers<Self> {
     const untilMs = table.untilMs(span);
     return { span, untilMs, values: { [first]: values, [second]: table.read(key, 1, span)! } };
   }
-}
-
-/** They may begin anywhere in their buffer when they come from another thread. */
-function numbersOf(bytes: Uint8Array): Float64Array {
-  const { buffer, byteOffset, byteLength } = bytes;
-  if (byteOffset % 8 === 0) return new Float64Array(buffer, byteOffset, byteLength / 8);
-  return new Float64Array(bytes.slice().buffer);
 }
 
 export const seriesActor: ActorKind<Self, Record<string, never>> = {

@@ -4,7 +4,7 @@ import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BulkCasts, Call, Cast, Outbox, ReplyTo } from "../../runtime/actor.ts";
 import type { PartitionsReply } from "../transaction/messages.ts";
-import type { Question } from "./conversation.ts";
+import type { Question } from "./wire.ts";
 import type { TransactionLinkProtocol } from "./messages.ts";
 
 type Nothing = Record<string, never>;
@@ -28,7 +28,7 @@ export type TransactionLinkEvents = BulkCasts & {
     readonly context: ReplyTo<{ readonly isUnderWay: boolean | null }>;
   }>;
   /** Whatever else this run of turns brings goes out in the same messages. */
-  sayDue: Cast<Nothing>;
+  flushDue: Cast<Nothing>;
   /** What waits for a node that there is no way to has waited for long. */
   overdue: Cast<Nothing>;
 };

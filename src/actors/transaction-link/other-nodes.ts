@@ -5,9 +5,9 @@ import { firstQuestion } from "../../base/question-numbers.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Environment, PeerTarget, ReplyTo } from "../../runtime/actor.ts";
 import type { KnownBroker } from "../replication/messages.ts";
-import { ANSWER_WITHIN_MS, everywhere } from "./answering.ts";
-import type { Item, Question } from "./conversation.ts";
-import { CHANNEL, codesOf, ITEMS_MAX } from "./conversation.ts";
+import { ANSWER_WITHIN_MS, repeatError } from "./local-node.ts";
+import type { Item, Question } from "./wire.ts";
+import { CHANNEL, codeCount, ITEMS_MAX } from "./wire.ts";
 import type { TransactionLinkOutbox } from "./events.ts";
 
 /** Of one node; who asks more is told to come again. */
@@ -23,7 +23,7 @@ const ANSWERED_WITHIN_MS = 2 * ANSWER_WITHIN_MS;
 const WATCH_MS = 500;
 
 type Codes = readonly ErrorCode[];
-type Asked = {
+type PendingQuestion = {
   readonly question: Question;
   readonly replyTo: ReplyTo<Codes>;
   untilMs: number;
@@ -37,7 +37,7 @@ type Node = {
   usedMs: number;
   /** To whichever of them. */
   toAsk: Item[];
-  readonly asked: Map<number, Asked>;
+  readonly asked: Map<number, PendingQuestion>;
 };
 
 export class OtherNodes {
@@ -46,7 +46,7 @@ export class OtherNodes {
   readonly #nodes = new Map<number, Node>();
   #brokers: ReadonlyMap<number, KnownBroker> = new Map();
   #next: number;
-  #isSaying = false;
+  #isFlushScheduled = false;
   #isWatching = false;
 
   constructor(
@@ -117,7 +117,7 @@ export class OtherNodes {
     this.#watch();
     if (!node.isDialled) this.#dial(nodeId, node);
     node.toAsk.push(["ask", id, question]);
-    this.#say();
+    this.#scheduleFlush();
   }
 
   answer(nodeId: number, workerIndex: number, id: number, codes: Codes): void {
@@ -125,7 +125,7 @@ export class OtherNodes {
     const answers = this.#nodes.get(nodeId)?.streams.get(workerIndex);
     if (answers === undefined) return;
     answers.push(["answer", id, codes]);
-    this.#say();
+    this.#scheduleFlush();
   }
 
   answered(nodeId: number, id: number, codes: Codes): void {
@@ -133,29 +133,29 @@ export class OtherNodes {
     const call = asked?.get(id);
     if (asked === undefined || call === undefined) return;
     asked.delete(id);
-    const isWhole = codes.length === codesOf(call.question);
+    const isWhole = codes.length === codeCount(call.question);
     this.#out.reply(call.replyTo, isWhole ? codes : unreachable(call.question));
   }
 
   // ------------------------------------------------------------ saying
 
-  #say(): void {
-    if (this.#isSaying) return;
-    this.#isSaying = true;
-    this.#out.tell(this.#out.self, "sayDue", {});
+  #scheduleFlush(): void {
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    this.#out.tell(this.#out.self, "flushDue", {});
   }
 
-  sayDue(): void {
-    this.#isSaying = false;
+  flushDue(): void {
+    this.#isFlushScheduled = false;
     for (const [nodeId, node] of this.#nodes) {
       for (const [workerIndex, answers] of node.streams) {
-        this.#sayAll(node, { nodeId, workerIndex }, answers);
+        this.#sendAll(node, { nodeId, workerIndex }, answers);
       }
-      if (node.streams.size > 0) this.#sayAll(node, { nodeId }, node.toAsk);
+      if (node.streams.size > 0) this.#sendAll(node, { nodeId }, node.toAsk);
     }
   }
 
-  #sayAll(node: Node, to: PeerTarget, items: Item[]): void {
+  #sendAll(node: Node, to: PeerTarget, items: Item[]): void {
     while (items.length > 0 && !node.isFull) {
       const message = items.splice(0, fitting(items));
       const untilMs = this.#environment.monotonicMs() + ANSWERED_WITHIN_MS;
@@ -175,7 +175,7 @@ export class OtherNodes {
     if (node.streams.has(workerIndex)) this.#lost(node);
     node.streams.set(workerIndex, []);
     node.isFull = false;
-    this.sayDue();
+    this.flushDue();
   }
 
   closed(nodeId: number, workerIndex: number): void {
@@ -188,19 +188,19 @@ export class OtherNodes {
 
   full(nodeId: number, isFull: boolean): void {
     this.#of(nodeId).isFull = isFull;
-    if (!isFull) this.sayDue();
+    if (!isFull) this.flushDue();
   }
 
   /** What was asked may not have arrived, and nobody says which of it. */
   #lost(node: Node): void {
-    const unsaid = new Set(node.toAsk.map(([, id]) => id));
-    this.#giveUp(node, (id) => !unsaid.has(id));
+    const unsent = new Set(node.toAsk.map(([, id]) => id));
+    this.#giveUp(node, (id) => !unsent.has(id));
   }
 
-  #giveUp(node: Node, isIt: (id: number, asked: Asked) => boolean): void {
+  #giveUp(node: Node, matches: (id: number, asked: PendingQuestion) => boolean): void {
     const gone = new Set<number>();
     for (const [id, asked] of node.asked) {
-      if (!isIt(id, asked)) continue;
+      if (!matches(id, asked)) continue;
       gone.add(id);
       node.asked.delete(id);
       this.#out.reply(asked.replyTo, unreachable(asked.question));
@@ -232,7 +232,7 @@ export class OtherNodes {
 
 function unreachable(question: Question): Codes {
   const isOfPartitions = question[0] === "mark";
-  return everywhere(
+  return repeatError(
     question,
     isOfPartitions ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.COORDINATOR_NOT_AVAILABLE,
   );
@@ -243,7 +243,7 @@ function fitting(items: readonly Item[]): number {
   let codes = 0;
   let count = 0;
   for (const [kind, , what] of items) {
-    codes += kind === "ask" ? codesOf(what) : what.length;
+    codes += kind === "ask" ? codeCount(what) : what.length;
     if (count > 0 && (codes > CODES_MAX || count >= ITEMS_MAX)) break;
     count += 1;
   }

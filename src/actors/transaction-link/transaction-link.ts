@@ -5,28 +5,26 @@
 //   answering.ts     what is asked of actors of this node
 //   other-nodes.ts   what is asked of others
 
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { ActorKind, Environment, Handlers } from "../../runtime/actor.ts";
+import type { ActorKind, Environment, Handlers, ReplyTo } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, askAll, askEffect } from "../../runtime/routine.ts";
 import { brokerRef } from "../broker/messages.ts";
 import { partitionOfId } from "../coordinator/partition-of-id.ts";
-import { answerHere, ANSWER_WITHIN_MS, everywhere } from "./answering.ts";
-import type { Question } from "./conversation.ts";
-import { CHANNEL, readItems } from "./conversation.ts";
+import { ANSWER_WITHIN_MS, answerHere, repeatError } from "./local-node.ts";
+import type { Question } from "./wire.ts";
+import { CHANNEL, readItems } from "./wire.ts";
 import type { Args, Reply, Self, TransactionLinkOutbox } from "./events.ts";
-import type { JoinGroup } from "./joins.ts";
-import { inOrder, Joins } from "./joins.ts";
-import type { TransactionLinkSettings } from "./messages.ts";
+import type { TransactionLinkProtocol, TransactionLinkSettings } from "./messages.ts";
 import { transactionLinkKind } from "./messages.ts";
 import { OtherNodes } from "./other-nodes.ts";
 
 type Codes = readonly ErrorCode[];
 type Coordinators = Args<"coordinatorsMoved">;
 
-const nobody: Coordinators = { topicId: "", leaders: [] };
+const noCoordinators: Coordinators = { topicId: "", leaders: [] };
 /** Both sides wait for their actors. */
 const NODE_ANSWERS_WITHIN_MS = 3 * ANSWER_WITHIN_MS;
 
@@ -38,7 +36,7 @@ class TransactionLink implements Handlers<Self> {
   readonly #joins = new Joins();
   readonly #joinTimes = new Float64Array(HISTOGRAM_CELLS);
   #joinsFailed = 0;
-  #coordinators = nobody;
+  #coordinators = noCoordinators;
 
   constructor(
     settings: TransactionLinkSettings,
@@ -67,12 +65,12 @@ class TransactionLink implements Handlers<Self> {
     for (const group of this.#joins.take()) this.#out.run(this.#join(group));
   }
 
-  *#join({ waiting, ...producer }: JoinGroup): Routine<void> {
+  *#join({ waiting, ...producer }: JoinBatch): Routine<void> {
     const { transactionalId, producerId, producerEpoch, adds } = producer;
     const { topicId, leaders } = this.#coordinators;
     const index = leaders.length === 0 ? 0 : partitionOfId(transactionalId, leaders.length);
     const nodeId = leaders[index] ?? -1;
-    const { named, replies } = inOrder(waiting);
+    const { named, replies } = groupByTopic(waiting);
     const question: Question = [
       "add",
       [topicId, index],
@@ -95,7 +93,7 @@ class TransactionLink implements Handlers<Self> {
     }
     const args = { nodeId, question };
     const outcome = yield* ask(this.#self, "askNode", args, NODE_ANSWERS_WITHIN_MS);
-    return outcome.ok ? outcome.value : everywhere(question, ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return outcome.ok ? outcome.value : repeatError(question, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   }
 
   get #self() {
@@ -249,8 +247,8 @@ class TransactionLink implements Handlers<Self> {
     this.#others.full(nodeId, false);
   }
 
-  onSayDue(): void {
-    this.#others.sayDue();
+  onFlushDue(): void {
+    this.#others.flushDue();
   }
 
   onOverdue(): void {
@@ -259,7 +257,69 @@ class TransactionLink implements Handlers<Self> {
 }
 
 function codesOfOutcome(outcome: Args<"answered">["outcome"], question: Question): Codes {
-  return outcome.ok ? outcome.value : everywhere(question, ErrorCode.UNKNOWN_SERVER_ERROR);
+  return outcome.ok ? outcome.value : repeatError(question, ErrorCode.UNKNOWN_SERVER_ERROR);
+}
+
+// Partitions that become part of a transaction within one run of turns are asked about together: its coordinator
+// writes them in one record.
+
+type Join = TransactionLinkProtocol["joinTransaction"]["args"];
+type JoinReplyTo = ReplyTo<{ readonly errorCode: ErrorCode }>;
+type PendingJoin = {
+  readonly topicName: string;
+  readonly index: number;
+  readonly replyTo: JoinReplyTo;
+};
+
+type JoinBatch = Pick<Join, "transactionalId" | "producerId" | "producerEpoch" | "adds"> & {
+  readonly waiting: PendingJoin[];
+};
+
+class Joins {
+  #groups = new Map<string, JoinBatch>();
+
+  /** True for the first since they were taken. */
+  add(join: Join, replyTo: JoinReplyTo): boolean {
+    const { transactionalId, producerId, producerEpoch, adds, topicName, index } = join;
+    const isFirst = this.#groups.size === 0;
+    const key = `${producerId} ${producerEpoch} ${adds} ${transactionalId}`;
+    const group = this.#groups.get(key);
+    const waiting = { topicName, index, replyTo };
+    if (group !== undefined) group.waiting.push(waiting);
+    else {
+      this.#groups.set(key, {
+        transactionalId,
+        producerId,
+        producerEpoch,
+        adds,
+        waiting: [waiting],
+      });
+    }
+    return isFirst;
+  }
+
+  take(): Iterable<JoinBatch> {
+    const groups = this.#groups.values();
+    this.#groups = new Map();
+    return groups;
+  }
+}
+
+/** With the order in which answers come: each topic's partitions together. */
+function groupByTopic(waiting: readonly PendingJoin[]): {
+  readonly named: readonly (readonly [topicName: string, indexes: readonly number[]])[];
+  readonly replies: readonly JoinReplyTo[];
+} {
+  const byTopic = new Map<string, PendingJoin[]>();
+  for (const each of waiting) {
+    const others = byTopic.get(each.topicName);
+    if (others === undefined) byTopic.set(each.topicName, [each]);
+    else others.push(each);
+  }
+  return {
+    named: [...byTopic].map(([topicName, all]) => [topicName, all.map(({ index }) => index)]),
+    replies: [...byTopic.values()].flat().map(({ replyTo }) => replyTo),
+  };
 }
 
 export const transactionLinkActor: ActorKind<Self, TransactionLinkSettings> = {

@@ -214,5 +214,5 @@ export type TransactionCoordinatorProtocol = TransactionRequests & {
     { readonly errorCode: ErrorCode }
   >;
   /** Nothing is under way. `heard` is how many messages it had got, so that none is lost with it. */
-  transactionIdle: Cast<{ readonly transactionalId: string; readonly heard: number }>;
+  transactionIdle: Cast<{ readonly transactionalId: string; readonly requestCount: number }>;
 };

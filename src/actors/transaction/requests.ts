@@ -4,16 +4,16 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, ReplyOf } from "../../runtime/actor.ts";
 import type { ProducerIdReply, TransactionRequests, TransactionState } from "./messages.ts";
 import { completed, fenced } from "./rules/changes.ts";
-import type { Known } from "./rules/index.ts";
+import type { MaybeState } from "./rules/index.ts";
 import { decideAdd, decideEnd, decideInit } from "./rules/index.ts";
 import type { Decision } from "./rules/rule.ts";
 import { isPrepared } from "./state.ts";
 
 /** What came of a request. */
-export type Came = {
+export type RequestResult = {
   readonly errorCode: ErrorCode;
   /** By which the producer goes on. */
-  readonly state?: Known;
+  readonly state?: MaybeState;
   readonly needsProducerId?: true;
 };
 
@@ -21,8 +21,8 @@ export type Request = {
   readonly isAdd: boolean;
   /** It may wait for the end of the transaction before. */
   readonly untilMs: number;
-  readonly decide: (state: Known) => Decision;
-  readonly answer: (came: Came) => void;
+  readonly decide: (state: MaybeState) => Decision;
+  readonly answer: (result: RequestResult) => void;
 };
 
 type Now = {
@@ -30,25 +30,27 @@ type Now = {
   readonly monotonicMs: number;
   readonly clusterVersion: number;
 };
-type Answer<K extends keyof TransactionRequests> = (reply: ReplyOf<TransactionRequests, K>) => void;
+type ReplyCallback<K extends keyof TransactionRequests> = (
+  reply: ReplyOf<TransactionRequests, K>,
+) => void;
 
 export function initRequest(
   args: ArgsOf<TransactionRequests, "initProducerId">,
   { wallMs: nowMs, clusterVersion }: Now,
-  answer: Answer<"initProducerId">,
+  answer: ReplyCallback<"initProducerId">,
 ): Request {
   return {
     isAdd: false,
     untilMs: 0,
     decide: (state) => decideInit(state, { ...args, clusterVersion, nowMs }),
-    answer: (came) => answer(identityReply(came)),
+    answer: (result) => answer(identityReply(result)),
   };
 }
 
 export function addRequest(
   args: ArgsOf<TransactionRequests, "addPartitions">,
   { wallMs: nowMs, monotonicMs }: Now,
-  answer: Answer<"addPartitions">,
+  answer: ReplyCallback<"addPartitions">,
 ): Request {
   const { partitions, waitMs } = args;
   return {
@@ -62,13 +64,13 @@ export function addRequest(
 export function endRequest(
   args: ArgsOf<TransactionRequests, "endTransaction">,
   { wallMs: nowMs }: Now,
-  answer: Answer<"endTransaction">,
+  answer: ReplyCallback<"endTransaction">,
 ): Request {
   return {
     isAdd: false,
     untilMs: 0,
     decide: (state) => decideEnd(state, { ...args, nowMs }),
-    answer: (came) => answer(identityReply(came)),
+    answer: (result) => answer(identityReply(result)),
   };
 }
 
@@ -76,7 +78,7 @@ export function endRequest(
 export function timeOutRequest(
   startedMs: number,
   { wallMs: nowMs, clusterVersion }: Now,
-  told: (came: Came) => void,
+  onResult: (result: RequestResult) => void,
 ): Request {
   return {
     isAdd: false,
@@ -85,20 +87,20 @@ export function timeOutRequest(
       state?.status === "Ongoing" && state.startedMs === startedMs
         ? { does: "change", to: fenced(state, clusterVersion, nowMs) }
         : { does: "refuse", errorCode: ErrorCode.INVALID_TXN_STATE },
-    answer: told,
+    answer: onResult,
   };
 }
 
-function identityReply({ errorCode, state, needsProducerId }: Came): ProducerIdReply {
+function identityReply({ errorCode, state, needsProducerId }: RequestResult): ProducerIdReply {
   if (needsProducerId) return { needsProducerId };
   if (errorCode !== ErrorCode.NONE || state === undefined) {
     return { errorCode, producerId: -1, producerEpoch: -1 };
   }
-  const { producerId, producerEpoch } = afterIt(state);
+  const { producerId, producerEpoch } = afterCompletion(state);
   return { errorCode, producerId, producerEpoch };
 }
 
 /** With the end of a transaction the producer may get another id. */
-function afterIt(state: TransactionState): TransactionState {
+function afterCompletion(state: TransactionState): TransactionState {
   return isPrepared(state) ? completed(state, 0) : state;
 }

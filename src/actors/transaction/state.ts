@@ -18,7 +18,7 @@ export function isPrepared({ status }: TransactionState): boolean {
   return status === "PrepareCommit" || status === "PrepareAbort";
 }
 
-export function isUnderWay(state: TransactionState): boolean {
+export function isInProgress(state: TransactionState): boolean {
   return state.status === "Ongoing" || isPrepared(state);
 }
 

@@ -8,40 +8,70 @@
 // Partitions that are added together are written together. When all partitions of an ended transaction have their
 // markers, the producer's next one may have begun to wait already: then that is all that is written.
 
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { ActorKind, Environment, Handlers, Outbox } from "../../runtime/actor.ts";
+import type {
+  ActorKind,
+  Cast,
+  Environment,
+  Handlers,
+  Outbox,
+  ReplyTo,
+} from "../../runtime/actor.ts";
+import type { MarkerCasts } from "./marker-writer.ts";
+import { MarkerWriter } from "./marker-writer.ts";
+import type {
+  TransactionProtocol,
+  TransactionRequests,
+  TransactionSettings,
+  TransactionState,
+} from "./messages.ts";
 import { placeTransaction, transactionCoordinatorRef, transactionKind } from "./messages.ts";
-import { Ending } from "./ending.ts";
-import type { Args, Reply, TransactionSelf } from "./events.ts";
-import type { TransactionRequests, TransactionSettings, TransactionState } from "./messages.ts";
-import type { Came, Request } from "./requests.ts";
+import type { Request, RequestResult } from "./requests.ts";
 import { addRequest, endRequest, initRequest, timeOutRequest } from "./requests.ts";
 import { completed } from "./rules/changes.ts";
-import type { Known } from "./rules/index.ts";
+import type { MaybeState } from "./rules/index.ts";
 import { verify } from "./rules/index.ts";
-import { isPrepared, isUnderWay } from "./state.ts";
+import { isInProgress, isPrepared } from "./state.ts";
 
 const TIME_OUT_AGAIN_MS = 10_000;
 /** A producer has few requests under way; whoever has more is told to come again. */
 const WAITING_MAX = 1_000;
 
-type Told = { readonly request: Request; readonly came: Came };
+type TransactionEvents = MarkerCasts & {
+  stored: Cast<{ outcome: Outcome<{ readonly errorCode: ErrorCode }>; context: null }>;
+  /** The producer has had its time for the transaction that began then. */
+  timeOut: Cast<{ readonly startedMs: number }>;
+  /** Who waits for the end of the transaction before has waited for long. */
+  waitDue: Cast<Record<string, never>>;
+  idleDue: Cast<{ readonly requestCount: number }>;
+};
+
+type TransactionSelf = TransactionProtocol & TransactionEvents;
+
+type Args<K extends keyof TransactionSelf> = TransactionSelf[K]["args"];
+
+export type Reply<K extends keyof TransactionSelf> = ReplyTo<TransactionSelf[K]["reply"]>;
+
+type DecidedRequest = { readonly request: Request; readonly result: RequestResult };
 
 class Transaction implements Handlers<TransactionSelf> {
   readonly #settings: TransactionSettings;
   readonly #out: Outbox<TransactionSelf>;
   readonly #environment: Environment;
-  readonly #ending: Ending;
+  readonly #markers: MarkerWriter;
   #clusterVersion: number;
   /** As it is durable. */
-  #state: Known;
+  #state: MaybeState;
   /** Who hears of the change that is being written, and how. */
-  #storing: { readonly to: TransactionState; readonly told: readonly Told[] } | undefined;
+  #storing:
+    | { readonly to: TransactionState; readonly decided: readonly DecidedRequest[] }
+    | undefined;
   #waiting: Request[] = [];
   /** Until the transaction before has ended. */
   #parked: Request[] = [];
   /** Messages that the coordinator has sent. */
-  #heard = 0;
+  #requestCount = 0;
 
   constructor(
     settings: TransactionSettings,
@@ -53,9 +83,9 @@ class Transaction implements Handlers<TransactionSelf> {
     this.#environment = environment;
     this.#clusterVersion = settings.clusterVersion;
     this.#state = settings.state ?? undefined;
-    this.#ending = new Ending(out, settings.coordinatorEpoch);
+    this.#markers = new MarkerWriter(out, settings.coordinatorEpoch);
     this.#entered(undefined);
-    this.#goOn();
+    this.#processQueue();
   }
 
   // ------------------------------------------------------------ requests
@@ -68,7 +98,7 @@ class Transaction implements Handlers<TransactionSelf> {
     const answer = (reply: TransactionRequests["addPartitions"]["reply"]): void =>
       this.#out.reply(replyTo, reply);
     if (!args.verifyOnly) return this.#enter(addRequest(args, this.#now(), answer));
-    this.#heard += 1;
+    this.#requestCount += 1;
     answer({ errorCodes: verify(this.#state, args) });
   }
 
@@ -89,20 +119,20 @@ class Transaction implements Handlers<TransactionSelf> {
   }
 
   #enter(request: Request): void {
-    this.#heard += 1;
+    this.#requestCount += 1;
     if (this.#waiting.length + this.#parked.length >= WAITING_MAX) {
       return request.answer({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
     }
     this.#waiting.push(request);
-    this.#goOn();
+    this.#processQueue();
   }
 
   // ------------------------------------------------------------ one change after another
 
   /** `from`: where it stands, if that is still to be written. */
-  #goOn(from = this.#state): void {
+  #processQueue(from = this.#state): void {
     let state = from;
-    const told: Told[] = [];
+    const decided: DecidedRequest[] = [];
     while (this.#storing === undefined && this.#waiting.length > 0) {
       const [request] = this.#waiting;
       // Partitions are added together; anything else is for the next time.
@@ -112,45 +142,45 @@ class Transaction implements Handlers<TransactionSelf> {
       if (decision.does === "wait") this.#park(request!);
       else {
         if (decision.does === "change") state = decision.to;
-        const came = cameOf(decision, state);
-        if (state === this.#state) request!.answer(came);
-        else told.push({ request: request!, came });
+        const result = resultOf(decision, state);
+        if (state === this.#state) request!.answer(result);
+        else decided.push({ request: request!, result });
       }
     }
-    if (state !== undefined && state !== this.#state) this.#store(state, told);
-    else this.#rest();
+    if (state !== undefined && state !== this.#state) this.#store(state, decided);
+    else this.#scheduleIdleCheck();
   }
 
-  #store(to: TransactionState, told: readonly Told[]): void {
+  #store(to: TransactionState, decided: readonly DecidedRequest[]): void {
     const { transactionalId, topicId, index } = this.#settings;
-    this.#storing = { to, told };
+    this.#storing = { to, decided };
     const args = { transactionalId, state: to };
     const options = { timeoutMs: Infinity, context: null, into: "stored" as const };
     this.#out.ask(transactionCoordinatorRef(topicId, index), "store", args, options);
   }
 
   onStored({ outcome }: Args<"stored">): void {
-    const { to, told } = this.#storing!;
+    const { to, decided } = this.#storing!;
     this.#storing = undefined;
     const errorCode = outcome.ok ? outcome.value.errorCode : ErrorCode.NOT_COORDINATOR;
     if (errorCode === ErrorCode.NONE) {
       const before = this.#state;
       this.#state = to;
-      for (const { request, came } of told) request.answer(came);
+      for (const { request, result } of decided) request.answer(result);
       this.#entered(before);
     } else {
-      for (const { request } of told) request.answer({ errorCode });
+      for (const { request } of decided) request.answer({ errorCode });
       // Its end is still to be written.
-      if (this.#state !== undefined && isPrepared(this.#state)) this.#ending.tryAgain();
+      if (this.#state !== undefined && isPrepared(this.#state)) this.#markers.scheduleRetry();
     }
-    this.#goOn();
+    this.#processQueue();
   }
 
   /** The state has changed, or has been found by a new coordinator. */
-  #entered(before: Known): void {
+  #entered(before: MaybeState): void {
     const state = this.#state;
     if (state === undefined) return;
-    if (isPrepared(state)) this.#ending.begin(state);
+    if (isPrepared(state)) this.#markers.begin(state);
     const isRunning = state.status === "Ongoing";
     if (isRunning === (before?.status === "Ongoing") && state.startedMs === before?.startedMs) {
       return;
@@ -162,11 +192,11 @@ class Transaction implements Handlers<TransactionSelf> {
   }
 
   onTimeOut({ startedMs }: Args<"timeOut">): void {
-    this.#waiting.push(timeOutRequest(startedMs, this.#now(), (came) => this.#timedOut(came)));
-    this.#goOn();
+    this.#waiting.push(timeOutRequest(startedMs, this.#now(), (result) => this.#timedOut(result)));
+    this.#processQueue();
   }
 
-  #timedOut({ errorCode }: Came): void {
+  #timedOut({ errorCode }: RequestResult): void {
     const { transactionalId } = this.#settings;
     if (errorCode === ErrorCode.NONE) {
       return this.#out.log("info", "aborted a transaction that ran out of time", {
@@ -182,28 +212,28 @@ class Transaction implements Handlers<TransactionSelf> {
   // ------------------------------------------------------------ the end of a transaction
 
   onMarked(args: Args<"marked">): void {
-    if (this.#ending.marked(args)) this.#complete();
+    if (this.#markers.marked(args)) this.#complete();
   }
 
   onEndAgain(): void {
-    if (this.#ending.again()) this.#complete();
+    if (this.#markers.retry()) this.#complete();
   }
 
   #complete(): void {
     const state = this.#state;
     if (state === undefined || !isPrepared(state) || this.#storing !== undefined) return;
     this.#waiting.unshift(...this.#parked.splice(0));
-    this.#goOn(completed(state, this.#environment.wallMs()));
+    this.#processQueue(completed(state, this.#environment.wallMs()));
   }
 
   #park(request: Request): void {
     const leftMs = request.untilMs - this.#environment.monotonicMs();
     if (leftMs <= 0) return request.answer({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
     this.#parked.push(request);
-    if (this.#parked.length === 1) this.#out.startTimer("patience", leftMs, "patienceOver", {});
+    if (this.#parked.length === 1) this.#out.startTimer("patience", leftMs, "waitDue", {});
   }
 
-  onPatienceOver(): void {
+  onWaitDue(): void {
     const waiting = this.#parked;
     this.#parked = [];
     for (const request of waiting) this.#park(request);
@@ -211,27 +241,29 @@ class Transaction implements Handlers<TransactionSelf> {
 
   // ------------------------------------------------------------ nothing to do
 
-  #rest(): void {
+  #scheduleIdleCheck(): void {
     if (this.#isBusy) return;
-    this.#out.startTimer("idle", this.#settings.idleMs, "idleDue", { heard: this.#heard });
+    this.#out.startTimer("idle", this.#settings.idleMs, "idleDue", {
+      requestCount: this.#requestCount,
+    });
   }
 
   get #isBusy(): boolean {
     const isWaiting = this.#waiting.length + this.#parked.length > 0;
-    const isOpen = this.#state !== undefined && isUnderWay(this.#state);
+    const isOpen = this.#state !== undefined && isInProgress(this.#state);
     return this.#storing !== undefined || isWaiting || isOpen;
   }
 
-  onIdleDue({ heard }: Args<"idleDue">): void {
+  onIdleDue({ requestCount }: Args<"idleDue">): void {
     if (this.#isBusy) return;
-    if (heard !== this.#heard) return this.#rest();
+    if (requestCount !== this.#requestCount) return this.#scheduleIdleCheck();
     const { transactionalId, topicId, index } = this.#settings;
     const coordinator = transactionCoordinatorRef(topicId, index);
-    this.#out.tell(coordinator, "transactionIdle", { transactionalId, heard });
+    this.#out.tell(coordinator, "transactionIdle", { transactionalId, requestCount });
   }
 }
 
-function cameOf(decision: ReturnType<Request["decide"]>, state: Known): Came {
+function resultOf(decision: ReturnType<Request["decide"]>, state: MaybeState): RequestResult {
   switch (decision.does) {
     case "refuse":
       return { errorCode: decision.errorCode };

@@ -1,6 +1,7 @@
 // `/metrics`: the node is asked, and what it tells is written out on this thread. Whoever asks while that is under way,
 // or a moment after, gets the same reading, so that no number of scrapes costs clients more than one a second does.
 
+import { readdirSync, readFileSync } from "node:fs";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import {
   clearTimeout,
@@ -9,14 +10,14 @@ import {
   wallMs,
 } from "../../../protocol/src/base/timers.ts";
 import type { HttpSettings } from "../../config/http-config.ts";
+import type { ProcessFacts } from "../../metrics/facts.ts";
 import { Facts, Memory } from "../../metrics/facts.ts";
 import { metrics } from "../../metrics/index.ts";
-import { PartitionLines } from "../../metrics/partition-lines.ts";
+import { PartitionLines } from "../../metrics/partitions.ts";
 import type { Format } from "../../metrics/text.ts";
 import { contentTypes, formatFor, writeMetrics } from "../../metrics/text.ts";
-import { Gzip, takesGzip } from "../gzip.ts";
+import { Gzip, acceptsGzip } from "../gzip.ts";
 import type { AskNode } from "../node-link.ts";
-import { processFacts } from "../process-facts.ts";
 import type { Route } from "../route.ts";
 import { refusal } from "../route.ts";
 
@@ -57,15 +58,15 @@ class Readings {
 
   async #collect(ask: AskNode): Promise<Facts | Fault> {
     const begunMs = monotonicMs();
-    const [told, certificates] = await Promise.all([ask("report", {}), ask("certificates", {})]);
-    if (!told.ok) return told;
+    const [report, certificates] = await Promise.all([ask("report", {}), ask("certificates", {})]);
+    if (!report.ok) return report;
     const around = {
       process: processFacts(),
       certificates: certificates.ok ? certificates.value : [],
       nowMs: wallMs(),
       collectedMs: monotonicMs() - begunMs,
     };
-    return new Facts(told.value, around, this.#memory);
+    return new Facts(report.value, around, this.#memory);
   }
 }
 
@@ -85,10 +86,43 @@ export function routesOfMetrics(
       const format = formatFor(headers.accept);
       const body = readings.write(facts, format);
       const type = { "content-type": contentTypes[format], vary: "accept, accept-encoding" };
-      if (!takesGzip(headers["accept-encoding"])) return { status: 200, headers: type, body };
+      if (!acceptsGzip(headers["accept-encoding"])) return { status: 200, headers: type, body };
       const compressed = { ...type, "content-encoding": "gzip" };
       return { status: 200, headers: compressed, body: gzip.of(body) };
     },
   };
   return [route];
+}
+
+// What the system tells of this process.
+
+/** Looked up once: whoever counts restarts takes every other time for one. */
+const startedMs = Math.round(wallMs() - 1000 * process.uptime());
+
+export function processFacts(): ProcessFacts {
+  const { user, system } = process.cpuUsage();
+  return {
+    cpuSeconds: (user + system) / 1e6,
+    residentBytes: process.memoryUsage.rss(),
+    startedMs,
+    uptimeMs: 1000 * process.uptime(),
+    openFiles: orNull(() => readdirSync("/proc/self/fd").length),
+    disk: orNull(diskBytes),
+  };
+}
+
+function diskBytes(): ProcessFacts["disk"] {
+  const text = readFileSync("/proc/self/io", "latin1");
+  const of = (name: string): number => Number(new RegExp(`^${name}: (\\d+)$`, "m").exec(text)?.[1]);
+  const [readBytes, writtenBytes] = [of("read_bytes"), of("write_bytes")];
+  return Number.isNaN(readBytes + writtenBytes) ? null : { readBytes, writtenBytes };
+}
+
+/** There is no such file on other systems, or it may not be read. */
+function orNull<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
 }

@@ -25,8 +25,10 @@ const isActive = ({ isFenced, isLeaving }: ControllerReading["brokers"][number])
 const registrationStates = { fenced: 10, leaving: 20, active: 30 };
 
 const kafkaController: readonly Metric[] = [
-  controllerGauge("activecontrollercount", "Whether this node is the active controller.", (told) =>
-    Number(told.isActive),
+  controllerGauge(
+    "activecontrollercount",
+    "Whether this node is the active controller.",
+    (reading) => Number(reading.isActive),
   ),
   controllerGauge(
     "activebrokercount",
@@ -69,21 +71,25 @@ const kafkaController: readonly Metric[] = [
     ({ operations }) => operations,
   ),
   controllerGauge("globaltopiccount", "Topics of the cluster.", ({ topics }) => topics),
-  controllerGauge("globalpartitioncount", "Partitions of the cluster.", (told) => told.partitions),
+  controllerGauge(
+    "globalpartitioncount",
+    "Partitions of the cluster.",
+    (reading) => reading.partitions,
+  ),
   controllerGauge(
     "offlinepartitionscount",
     "Partitions without a leader, or whose only replica is in an offline data directory.",
-    (told) => told.offlinePartitions,
+    (reading) => reading.offlinePartitions,
   ),
   controllerGauge(
     "preferredreplicaimbalancecount",
     "Partitions that are led by another than the first of their replicas.",
-    (told) => told.notPreferredPartitions,
+    (reading) => reading.notPreferredPartitions,
   ),
   controllerGauge(
     "lastappliedrecordoffset",
     "Of the metadata log: the last record that this node has applied.",
-    (told) => told.lastAppliedOffset,
+    (reading) => reading.lastAppliedOffset,
   ),
   gauge(
     "kafka_controller_kafkacontroller_lastcommittedrecordoffset",

@@ -2,7 +2,7 @@
 // which tells of each partition once. Here the node does that leads it.
 
 import type { PartitionRow } from "../../actors/meter/rows.ts";
-import { OTHERS } from "../bounded-names.ts";
+import { OTHERS } from "../cardinality.ts";
 import type { Facts } from "../facts.ts";
 import type { Metric } from "../metric.ts";
 import { gauge, labels } from "../metric.ts";
@@ -145,7 +145,7 @@ const exporter: readonly Metric[] = [
     "kafka_topic_partitions",
     "Partitions of the topic; told by the node that leads its first one.",
     ({ partitions }, put) =>
-      partitions.eachTold(({ topic, partition, isLeader, partitionsOfTopic }) => {
+      partitions.eachExported(({ topic, partition, isLeader, partitionsOfTopic }) => {
         if (partition === 0 && isLeader === 1) put(labels({ topic }), partitionsOfTopic);
       }),
   ),

@@ -35,13 +35,21 @@ const raft: readonly Metric[] = [
       if (facts.raft !== null) put(labels({ current_state: facts.raft.role }), 1);
     },
   ),
-  ofRaft("high_watermark", "Up to where a majority has the log.", (told) => told.highWatermark),
-  ofRaft("log_end_offset", "The offset that the next record gets.", (told) => told.logEndOffset),
+  ofRaft(
+    "high_watermark",
+    "Up to where a majority has the log.",
+    (reading) => reading.highWatermark,
+  ),
+  ofRaft(
+    "log_end_offset",
+    "The offset that the next record gets.",
+    (reading) => reading.logEndOffset,
+  ),
   ofRaft("log_end_epoch", "The term of the last record.", ({ logEndTerm }) => logEndTerm),
   ofRaft("number_of_voters", "Nodes that vote.", ({ voters }) => voters),
   ofRaft("number_of_observers", "Others that the leader sends to.", ({ observers }) => observers),
-  ofRaft("uncommitted_voter_change", "Whether voters are being added or removed.", (told) =>
-    Number(told.isChangingVoters),
+  ofRaft("uncommitted_voter_change", "Whether voters are being added or removed.", (reading) =>
+    Number(reading.isChangingVoters),
   ),
   ofRaft(
     "append_records_rate",
@@ -138,9 +146,9 @@ const snapshots: readonly Metric[] = [
   gauge(
     "kafka_server_snapshotemitter_latestsnapshotgeneratedagems",
     "Milliseconds since then, or since the node began.",
-    ({ raft: told, around }, put) => {
-      if (told === null) return;
-      put("", around.nowMs - Math.max(told.snapshot.atMs, around.process.startedMs));
+    ({ raft: reading, around }, put) => {
+      if (reading === null) return;
+      put("", around.nowMs - Math.max(reading.snapshot.atMs, around.process.startedMs));
     },
   ),
 ];

@@ -35,10 +35,10 @@ function socketsOf({ workers }: Facts): readonly Socket[] {
 
 /** Adding up once a reading is enough for all of these. */
 const known = new WeakMap<Facts, readonly Socket[]>();
-function each(facts: Facts, tell: (socket: Socket) => void): void {
+function each(facts: Facts, visit: (socket: Socket) => void): void {
   const sockets = known.get(facts) ?? socketsOf(facts);
   known.set(facts, sockets);
-  sockets.forEach(tell);
+  sockets.forEach(visit);
 }
 
 const full = (name: string): string => `kafka_server_socket_server_metrics_${name}`;

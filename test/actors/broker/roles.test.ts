@@ -217,7 +217,7 @@ test("replicas that a partition is getting are missed by nobody", () => {
   const getting = { replicas: [2, 3, 1], addingReplicas: [1], isr: [2, 3], leader: 2 };
   it.replaceImage(topic(ORDERS, "orders"), own, partition(ORDERS, 1, getting));
   it.answerAll();
-  const { behind, replicas: all } = it.harness.ask(brokerRef(0), "standing", {}).value;
+  const { behind, replicas: all } = it.harness.ask(brokerRef(0), "health", {}).value;
   assert.deepEqual([behind, all], [0, 2]);
   const rows = new PartitionRows([it.harness.ask(brokerRef(0), "readPartitions", {}).value]);
   assert.equal(rows.length, 2);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import type { Question } from "../../../src/actors/transaction-link/conversation.ts";
+import type { Question } from "../../../src/actors/transaction-link/wire.ts";
 import type { TransactionLinkOutbox } from "../../../src/actors/transaction-link/events.ts";
 import { OtherNodes } from "../../../src/actors/transaction-link/other-nodes.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -44,7 +44,7 @@ class Stage {
   }
 
   turn(): void {
-    if (this.#isDue) this.nodes.sayDue();
+    if (this.#isDue) this.nodes.flushDue();
     this.#isDue = false;
   }
 

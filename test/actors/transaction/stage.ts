@@ -1,7 +1,7 @@
 // A transaction coordinator and its transactions over a real partition on a disk in memory. The test plays the
 // transaction link: it says which partitions have taken their markers.
 
-import { transactionCoordinatorActor } from "../../../src/actors/transaction/coordinator/coordinator.ts";
+import { transactionCoordinatorActor } from "../../../src/actors/transaction/coordinator.ts";
 import type {
   PartitionOfTransaction,
   ProducerIdentity,

@@ -72,12 +72,12 @@ export function fenced(
 /** PrepareCommit -> CompleteCommit, PrepareAbort -> CompleteAbort: all partitions have their markers. */
 export function completed(state: TransactionState, nowMs: number): TransactionState {
   const { producerId, producerEpoch, nextProducerId } = state;
-  const goesOnAnew = nextProducerId !== -1;
+  const hasNewId = nextProducerId !== -1;
   return {
     ...state,
     status: state.status === "PrepareCommit" ? "CompleteCommit" : "CompleteAbort",
-    producerId: goesOnAnew ? nextProducerId : producerId,
-    producerEpoch: goesOnAnew ? 0 : producerEpoch,
+    producerId: hasNewId ? nextProducerId : producerId,
+    producerEpoch: hasNewId ? 0 : producerEpoch,
     previousProducerId: producerId,
     nextProducerId: -1,
     topics: [],

@@ -3,29 +3,29 @@
 import { bumpsEpoch, EPOCH_MAX } from "../state.ts";
 import type { TransactionState } from "../messages.ts";
 import { ended } from "./changes.ts";
-import { addFirstPartitions, beginAnew } from "./idle.ts";
+import { addFirstPartitions, reinitialize } from "./idle.ts";
 import type { End, Rules } from "./rule.ts";
-import { fenced, invalidState, mistakenIdentity } from "./rule.ts";
+import { fenced, invalidState, identityError } from "./rule.ts";
 
 export const complete: Rules = {
-  initProducerId: beginAnew,
+  initProducerId: reinitialize,
   addPartitions: addFirstPartitions,
 
   endTransaction: (state, request) => {
     const { isCommit, transactionVersion } = request;
     const isSame = isCommit === (state.status === "CompleteCommit");
-    const again = isSame ? ({ does: "answer" } as const) : invalidState;
-    if (!bumpsEpoch(transactionVersion)) return mistakenIdentity(state, request) ?? again;
-    if (hasNotHeard(state, request)) {
+    const retry = isSame ? ({ does: "answer" } as const) : invalidState;
+    if (!bumpsEpoch(transactionVersion)) return identityError(state, request) ?? retry;
+    if (missedEndResponse(state, request)) {
       // Only a timeout aborts what its producer commits. Clients recover from this error, as in Kafka 4.3.2.
-      return isCommit && !isSame ? fenced : again;
+      return isCommit && !isSame ? fenced : retry;
     }
-    return mistakenIdentity(state, request) ?? (isCommit ? invalidState : ended(state, request));
+    return identityError(state, request) ?? (isCommit ? invalidState : ended(state, request));
   },
 };
 
 /** The producer still has the epoch, or the id, that it ended its transaction with. */
-function hasNotHeard(
+function missedEndResponse(
   { producerId, producerEpoch, previousProducerId }: TransactionState,
   request: End,
 ): boolean {

@@ -2,17 +2,17 @@
 
 import { bumpsEpoch } from "../state.ts";
 import { ended } from "./changes.ts";
-import { addFirstPartitions, beginAnew } from "./idle.ts";
+import { addFirstPartitions, reinitialize } from "./idle.ts";
 import type { Rules } from "./rule.ts";
-import { invalidState, mistakenIdentity } from "./rule.ts";
+import { invalidState, identityError } from "./rule.ts";
 
 export const empty: Rules = {
-  initProducerId: beginAnew,
+  initProducerId: reinitialize,
   addPartitions: addFirstPartitions,
 
   /** The first batch may never have arrived; then the abort is all that comes of the transaction (KIP-890). */
   endTransaction: (state, request) => {
-    const mistaken = mistakenIdentity(state, request);
+    const mistaken = identityError(state, request);
     if (mistaken !== undefined) return mistaken;
     const mayEnd = bumpsEpoch(request.transactionVersion) && !request.isCommit;
     return mayEnd ? ended(state, request) : invalidState;

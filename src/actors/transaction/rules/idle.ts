@@ -5,14 +5,14 @@ import type { TransactionState } from "../messages.ts";
 import { isExhausted } from "../state.ts";
 import { withAdded } from "./changes.ts";
 import type { Add, Decision, Init } from "./rule.ts";
-import { mistakenIdentity, refuse } from "./rule.ts";
+import { identityError, refuse } from "./rule.ts";
 
 export function addFirstPartitions(state: TransactionState, request: Add): Decision {
-  return mistakenIdentity(state, request) ?? withAdded(state, request);
+  return identityError(state, request) ?? withAdded(state, request);
 }
 
 /** The next epoch, or the next producer id (`prepareIncrementProducerEpoch`, `prepareProducerIdRotation`). */
-export function beginAnew(state: TransactionState, request: Init): Decision {
+export function reinitialize(state: TransactionState, request: Init): Decision {
   const { producerId, producerEpoch, lastProducerEpoch } = state;
   const isNamed = request.producerId !== -1;
   const isCurrent = !isNamed || request.producerEpoch === producerEpoch;
@@ -20,16 +20,16 @@ export function beginAnew(state: TransactionState, request: Init): Decision {
   const lastEpoch = isNamed ? producerEpoch : -1;
   if ((isCurrent || isLast) && isExhausted(producerEpoch)) {
     if (request.freshProducerId === -1) return { does: "needProducerId" };
-    return begun(state, request, request.freshProducerId, 0, lastEpoch);
+    return initialized(state, request, request.freshProducerId, 0, lastEpoch);
   }
-  if (isCurrent) return begun(state, request, producerId, producerEpoch + 1, lastEpoch);
+  if (isCurrent) return initialized(state, request, producerId, producerEpoch + 1, lastEpoch);
   // It has not heard the answer, and nobody has come since: it is told the same again.
   return isLast
-    ? begun(state, request, producerId, producerEpoch, lastProducerEpoch)
+    ? initialized(state, request, producerId, producerEpoch, lastProducerEpoch)
     : refuse(ErrorCode.PRODUCER_FENCED);
 }
 
-function begun(
+function initialized(
   state: TransactionState,
   { timeoutMs, nowMs }: Init,
   producerId: number,

@@ -13,7 +13,7 @@ import { empty } from "./empty.ts";
 import { ongoing } from "./ongoing.ts";
 import { prepared } from "./prepared.ts";
 import type { Add, Decision, End, Init, Rules } from "./rule.ts";
-import { mistakenIdentity, refuse } from "./rule.ts";
+import { identityError, refuse } from "./rule.ts";
 
 /** Dead ids are their coordinator's affair, and a fence is over as soon as it is there (changes.ts). */
 const byStatus: Readonly<Record<Exclude<Status, "Dead" | "PrepareEpochFence">, Rules>> = {
@@ -30,11 +30,11 @@ function rulesOf({ status }: TransactionState): Rules {
 }
 
 /** Undefined: nobody has heard of the transactional id. */
-export type Known = TransactionState | undefined;
+export type MaybeState = TransactionState | undefined;
 
 const unknownId = refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 
-export function decideInit(state: Known, request: Init): Decision {
+export function decideInit(state: MaybeState, request: Init): Decision {
   if (state === undefined) return first(request);
   const { producerId, producerEpoch } = request;
   const isItself =
@@ -67,21 +67,21 @@ function first({ freshProducerId, timeoutMs, nowMs }: Init): Decision {
   return { does: "change", to };
 }
 
-export function decideAdd(state: Known, request: Add): Decision {
+export function decideAdd(state: MaybeState, request: Add): Decision {
   return state === undefined ? unknownId : rulesOf(state).addPartitions(state, request);
 }
 
-export function decideEnd(state: Known, request: End): Decision {
+export function decideEnd(state: MaybeState, request: End): Decision {
   return state === undefined ? unknownId : rulesOf(state).endTransaction(state, request);
 }
 
 /** Whether partitions are part of the transaction: a code for each. */
 export function verify(
-  state: Known,
+  state: MaybeState,
   request: ProducerIdentity & { readonly partitions: readonly PartitionOfTransaction[] },
 ): readonly ErrorCode[] {
   const { partitions } = request;
-  const decision = state === undefined ? unknownId : mistakenIdentity(state, request);
+  const decision = state === undefined ? unknownId : identityError(state, request);
   if (state === undefined || decision !== undefined) {
     const errorCode = decision?.does === "refuse" ? decision.errorCode : ErrorCode.NONE;
     return partitions.map(() => errorCode);

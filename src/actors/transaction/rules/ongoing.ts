@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ended, fenced, withAdded } from "./changes.ts";
 import type { Rules } from "./rule.ts";
-import { mistakenIdentity } from "./rule.ts";
+import { identityError } from "./rule.ts";
 
 export const ongoing: Rules = {
   /** Another producer takes over: the transaction is aborted first, and it has to come again. */
@@ -13,6 +13,6 @@ export const ongoing: Rules = {
     errorCode: ErrorCode.CONCURRENT_TRANSACTIONS,
   }),
 
-  addPartitions: (state, request) => mistakenIdentity(state, request) ?? withAdded(state, request),
-  endTransaction: (state, request) => mistakenIdentity(state, request) ?? ended(state, request),
+  addPartitions: (state, request) => identityError(state, request) ?? withAdded(state, request),
+  endTransaction: (state, request) => identityError(state, request) ?? ended(state, request),
 };

@@ -3,7 +3,7 @@
 
 import { bumpsEpoch } from "../state.ts";
 import type { Rules } from "./rule.ts";
-import { concurrent, mistakenIdentity } from "./rule.ts";
+import { concurrent, identityError } from "./rule.ts";
 
 export const prepared: Rules = {
   initProducerId: () => concurrent,
@@ -12,7 +12,7 @@ export const prepared: Rules = {
   addPartitions: () => ({ does: "wait" }),
 
   endTransaction: (state, request) => {
-    const isSecond = bumpsEpoch(request.transactionVersion);
-    return (isSecond ? undefined : mistakenIdentity(state, request)) ?? concurrent;
+    const isVersion2 = bumpsEpoch(request.transactionVersion);
+    return (isVersion2 ? undefined : identityError(state, request)) ?? concurrent;
   },
 };

@@ -56,7 +56,7 @@ const unknownProducer = refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 export const fenced = refuse(ErrorCode.PRODUCER_FENCED);
 
 /** Undefined: it is the producer that the transactional id belongs to. */
-export function mistakenIdentity(
+export function identityError(
   { producerId, producerEpoch }: ProducerIdentity,
   request: ProducerIdentity,
 ): Decision | undefined {

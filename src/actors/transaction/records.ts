@@ -4,11 +4,11 @@
 import {
   TransactionLogKey,
   TransactionLogValue,
-} from "../../../../protocol/src/kafka/records/transaction/00-transaction-log.ts";
-import { Reader, WireError, Writer } from "../../../../protocol/src/kafka/wire.ts";
-import type { CoordinatorRecord, StoredRecord } from "../../coordinator/records.ts";
-import type { TransactionState } from "../messages.ts";
-import { statuses } from "../messages.ts";
+} from "../../../protocol/src/kafka/records/transaction/00-transaction-log.ts";
+import { Reader, WireError, Writer } from "../../../protocol/src/kafka/wire.ts";
+import type { CoordinatorRecord, StoredRecord } from "../coordinator/records.ts";
+import type { TransactionState } from "./messages.ts";
+import { statuses } from "./messages.ts";
 
 /** The type of the record, which is the version of its key. */
 const TRANSACTION_LOG = 0;

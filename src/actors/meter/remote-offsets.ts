@@ -28,24 +28,24 @@ export type Extent = {
   readonly end: number;
 };
 
-type Asked = {
+type PendingQuestion = {
   readonly nodeId: number;
   readonly places: readonly Place[];
   readonly signal: Signal;
-  isSaid: boolean;
+  isSent: boolean;
   starts: readonly number[];
   ends: readonly number[];
 };
 type Peer = Pick<ArgsOf<BulkCasts, "bulkOpened">, "nodeId" | "workerIndex">;
 
-export class FarEnds {
+export class RemoteOffsets {
   readonly #out: Pick<Outbox<Protocol>, "peer">;
   readonly #environment: Pick<Environment, "monotonicMs">;
   /** How many streams there are to each node. */
   readonly #streams = new Map<number, Set<number>>();
   /** Where those are that were dialled. */
   readonly #dialled = new Map<number, string>();
-  readonly #asked = new Map<number, Asked>();
+  readonly #asked = new Map<number, PendingQuestion>();
   #lastId = 0;
 
   constructor(out: Pick<Outbox<Protocol>, "peer">, environment: Pick<Environment, "monotonicMs">) {
@@ -77,15 +77,15 @@ export class FarEnds {
     return found;
   }
 
-  #ask({ nodeId, host, port }: KnownBroker, places: readonly Place[]): [number, Asked][] {
+  #ask({ nodeId, host, port }: KnownBroker, places: readonly Place[]): [number, PendingQuestion][] {
     this.#dial(nodeId, { host, port });
-    const questions: [number, Asked][] = [];
+    const questions: [number, PendingQuestion][] = [];
     for (let from = 0; from < places.length; from += PLACES_MAX) {
-      const asked: Asked = {
+      const asked: PendingQuestion = {
         nodeId,
         places: places.slice(from, from + PLACES_MAX),
         signal: newSignal(),
-        isSaid: false,
+        isSent: false,
         starts: [],
         ends: [],
       };
@@ -93,7 +93,7 @@ export class FarEnds {
       this.#asked.set(id, asked);
       questions.push([id, asked]);
     }
-    if (this.#streams.has(nodeId)) this.#say(nodeId);
+    if (this.#streams.has(nodeId)) this.#sendPending(nodeId);
     return questions;
   }
 
@@ -104,10 +104,10 @@ export class FarEnds {
     this.#out.peer({ do: "dial", lane: "bulk", nodeId, address });
   }
 
-  #say(nodeId: number): void {
+  #sendPending(nodeId: number): void {
     for (const [id, asked] of this.#asked) {
-      if (asked.nodeId !== nodeId || asked.isSaid) continue;
-      asked.isSaid = true;
+      if (asked.nodeId !== nodeId || asked.isSent) continue;
+      asked.isSent = true;
       this.#send({ nodeId }, ["ask", id, asked.places]);
     }
   }
@@ -121,7 +121,7 @@ export class FarEnds {
   opened({ nodeId, workerIndex }: Peer): void {
     const streams = this.#streams.get(nodeId) ?? new Set();
     this.#streams.set(nodeId, streams.add(workerIndex));
-    this.#say(nodeId);
+    this.#sendPending(nodeId);
   }
 
   closed({ nodeId, workerIndex }: Peer): void {
@@ -131,7 +131,9 @@ export class FarEnds {
   }
 
   /** What is to be answered, if it is a question. */
-  heard(message: unknown): { readonly id: number; readonly places: readonly Place[] } | undefined {
+  receive(
+    message: unknown,
+  ): { readonly id: number; readonly places: readonly Place[] } | undefined {
     if (isQuestion(message)) {
       const [, id, places] = message as Extract<Message, readonly ["ask", ...unknown[]]>;
       return { id, places };

@@ -96,7 +96,7 @@ const isItem: Check = (value) => isAsk(value) || isAnswer(value);
 // ---------------------------------------------------------------- sizes
 
 /** How many codes answer it. */
-export function codesOf(question: Question): number {
+export function codeCount(question: Question): number {
   switch (question[0]) {
     case "add":
       return question[6].reduce((sum, [, indexes]) => sum + indexes.length, 0);

@@ -2,9 +2,9 @@
 // durable state of every transactional id in it. Those with a transaction under way have an actor (actors/transaction),
 // to which it passes requests on, and whose changes it writes, those of many in one batch. The others are but entries.
 
-import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
-import { TRANSACTIONS_TOPIC } from "../../../metadata/topic-names.ts";
-import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { TRANSACTIONS_TOPIC } from "../../metadata/topic-names.ts";
 import type {
   ActorKind,
   Cast,
@@ -12,30 +12,31 @@ import type {
   Handlers,
   Outbox,
   ReplyTo,
-} from "../../../runtime/actor.ts";
-import type { BrokerProtocol } from "../../broker/messages.ts";
-import { brokerRef } from "../../broker/messages.ts";
-import type { ActorOfId } from "../../coordinator/actors-by-id.ts";
-import { ActorsById } from "../../coordinator/actors-by-id.ts";
-import type { JournalCasts } from "../../coordinator/journal.ts";
-import { Journal, hideSizeError } from "../../coordinator/journal.ts";
-import type { Replay } from "../../coordinator/replay.ts";
-import type { LoadingCasts } from "../../coordinator/loading.ts";
-import { Serving } from "../../coordinator/loading.ts";
-import { partitionRef, placePartition } from "../../partition/messages.ts";
+} from "../../runtime/actor.ts";
+import type { BrokerProtocol } from "../broker/messages.ts";
+import { brokerRef } from "../broker/messages.ts";
+import type { ActorOfId } from "../coordinator/actors-by-id.ts";
+import { ActorsById } from "../coordinator/actors-by-id.ts";
+import type { JournalCasts } from "../coordinator/journal.ts";
+import { hideSizeError, Journal } from "../coordinator/journal.ts";
+import type { LoadingCasts } from "../coordinator/loading.ts";
+import { Serving } from "../coordinator/loading.ts";
+import type { Replay } from "../coordinator/replay.ts";
+import { partitionRef, placePartition } from "../partition/messages.ts";
+import { stateOf, stateRecord, tombstone, transactionalIdOf } from "./records.ts";
 import type {
   CoordinatorConfig,
+  ListedTransaction,
+  PartitionOfTransaction,
   PartitionsReply,
+  ProducerIdentity,
   TransactionCoordinatorProtocol,
   TransactionCoordinatorSettings,
   TransactionProtocol,
   TransactionState,
-} from "../messages.ts";
-import { spawnableTransaction, transactionCoordinatorKind, transactionRef } from "../messages.ts";
-import { isUnderWay } from "../state.ts";
-import { Expiration } from "./expiration.ts";
-import { isKnown, listed } from "./listing.ts";
-import { stateOf, stateRecord, transactionalIdOf } from "./records.ts";
+} from "./messages.ts";
+import { spawnableTransaction, transactionCoordinatorKind, transactionRef } from "./messages.ts";
+import { hasPartition, isInProgress } from "./state.ts";
 
 /** What a timer can hold. */
 const TIMER_MS_MAX = 0x7fff_ffff;
@@ -67,7 +68,7 @@ class TransactionCoordinator implements Handlers<Self> {
   /** Of all ids, as it is durable. */
   readonly #states = new Map<string, TransactionState>();
   readonly #expiration: Expiration;
-  #now: CoordinatorConfig;
+  #current: CoordinatorConfig;
 
   constructor(
     settings: TransactionCoordinatorSettings,
@@ -79,10 +80,10 @@ class TransactionCoordinator implements Handlers<Self> {
     this.#out = out;
     this.#environment = environment;
     this.#settings = settings;
-    this.#now = settings;
+    this.#current = settings;
     this.#actors = new ActorsById(out);
     this.#journal = new Journal(out, environment, partition, { topic: TRANSACTIONS_TOPIC });
-    this.#expiration = new Expiration(this.#states, this.#journal);
+    this.#expiration = new Expiration(this.#states, this.#journal, (id) => this.#states.delete(id));
     const chunkBytes = config.loadBufferBytes;
     this.#serving = new Serving(out, { partition, chunkBytes, idOf: transactionalIdOf });
   }
@@ -97,7 +98,7 @@ class TransactionCoordinator implements Handlers<Self> {
       const event = "cannot load transactions from a partition of __transaction_state";
       return this.#out.log("error", event, { index, fault, detail });
     }
-    const unreadable = outcome.value.unreadable + this.#take(outcome.value);
+    const unreadable = outcome.value.unreadable + this.#loadStates(outcome.value);
     if (unreadable > 0) {
       const event = "skipped unreadable records in a partition of __transaction_state";
       this.#out.log("warn", event, { index, unreadable });
@@ -112,14 +113,14 @@ class TransactionCoordinator implements Handlers<Self> {
   }
 
   /** How many cannot be read. Transactions that are under way go on from where they were. */
-  #take(replay: Replay): number {
+  #loadStates(replay: Replay): number {
     let unreadable = 0;
     for (const [transactionalId, [record]] of replay.byId()) {
       const state = stateOf(record!);
       if (state === undefined) unreadable += 1;
       else {
         this.#states.set(transactionalId, state);
-        if (isUnderWay(state)) this.#spawnTransaction(transactionalId);
+        if (isInProgress(state)) this.#spawnTransaction(transactionalId);
       }
     }
     return unreadable;
@@ -199,9 +200,9 @@ class TransactionCoordinator implements Handlers<Self> {
       index,
       coordinatorEpoch: leaderEpoch,
       state: this.#states.get(transactionalId) ?? null,
-      clusterVersion: this.#now.clusterVersion,
+      clusterVersion: this.#current.clusterVersion,
       // An id with an actor doesn't expire.
-      idleMs: Math.min(IDLE_MS_MAX, this.#now.config.idExpirationMs / 2),
+      idleMs: Math.min(IDLE_MS_MAX, this.#current.config.idExpirationMs / 2),
     });
     const actor = { ref, passed: 0 };
     this.#actors.add(transactionalId, actor);
@@ -244,15 +245,15 @@ class TransactionCoordinator implements Handlers<Self> {
   // ------------------------------------------------------------ what the transactions tell
 
   onStore({ transactionalId, state }: Args<"store">, replyTo: Reply<"store">): void {
-    const make = () => [stateRecord(transactionalId, state, this.#now.clusterVersion)];
+    const make = () => [stateRecord(transactionalId, state, this.#current.clusterVersion)];
     this.#journal.appendLate(make, (errorCode) => {
       if (errorCode === ErrorCode.NONE) this.#states.set(transactionalId, state);
       this.#out.reply(replyTo, { errorCode: hideSizeError(errorCode) });
     });
   }
 
-  onTransactionIdle({ transactionalId, heard }: Args<"transactionIdle">): void {
-    this.#actors.endIdle(transactionalId, heard);
+  onTransactionIdle({ transactionalId, requestCount }: Args<"transactionIdle">): void {
+    this.#actors.endIdle(transactionalId, requestCount);
   }
 
   onAppended({ outcome }: Args<"appended">): void {
@@ -267,27 +268,27 @@ class TransactionCoordinator implements Handlers<Self> {
 
   onConfigure(config: Args<"configure">): void {
     const { clusterVersion } = config;
-    const { clusterVersion: versionBefore, config: before } = this.#now;
-    const isNews = clusterVersion !== versionBefore;
-    this.#now = config;
+    const { clusterVersion: versionBefore, config: before } = this.#current;
+    const isVersionNew = clusterVersion !== versionBefore;
+    this.#current = config;
     const { idExpirationCheckIntervalMs } = config.config;
     // Restarting the timer at every change of any setting would put the check off again and again.
     const isRescheduled = idExpirationCheckIntervalMs !== before.idExpirationCheckIntervalMs;
     if (isRescheduled && this.#serving.refusal === undefined) this.#startExpiration();
-    if (!isNews) return;
+    if (!isVersionNew) return;
     for (const { ref } of this.#actors.values()) {
       this.#out.tell(ref, "configure", { clusterVersion });
     }
   }
 
   #startExpiration(): void {
-    const { idExpirationCheckIntervalMs } = this.#now.config;
+    const { idExpirationCheckIntervalMs } = this.#current.config;
     const delayMs = Math.min(idExpirationCheckIntervalMs, TIMER_MS_MAX);
     this.#out.startTimer("expiration", delayMs, "expirationDue", {});
   }
 
   onExpirationDue(): void {
-    const untilMs = this.#environment.wallMs() - this.#now.config.idExpirationMs;
+    const untilMs = this.#environment.wallMs() - this.#current.config.idExpirationMs;
     this.#expiration.begin(untilMs, (id) => this.#actors.get(id) !== undefined);
     this.#startExpiration();
   }
@@ -301,6 +302,91 @@ class TransactionCoordinator implements Handlers<Self> {
     this.onDrain();
     this.#actors.endAll();
     this.#out.reply(replyTo, {});
+  }
+}
+
+// Which transactional ids ListTransactions shows, and whose transaction a partition has.
+
+type States = ReadonlyMap<string, TransactionState>;
+type Filters = TransactionCoordinatorProtocol["listTransactions"]["args"];
+
+export function listed(states: States, filters: Filters, nowMs: number): ListedTransaction[] {
+  const statuses = new Set(filters.statuses);
+  const producerIds = new Set(filters.producerIds);
+  const { runsForMs } = filters;
+  const transactions: ListedTransaction[] = [];
+  for (const [transactionalId, { status, producerId, startedMs }] of states) {
+    if (statuses.size > 0 && !statuses.has(status)) continue;
+    if (producerIds.size > 0 && !producerIds.has(producerId)) continue;
+    if (runsForMs >= 0 && nowMs - startedMs <= runsForMs) continue;
+    transactions.push({ transactionalId, producerId, status });
+  }
+  return transactions;
+}
+
+export function isKnown(
+  states: States,
+  transaction: ProducerIdentity & PartitionOfTransaction,
+): boolean {
+  for (const state of states.values()) {
+    const isSameProducer = state.producerId === transaction.producerId && isInProgress(state);
+    if (isSameProducer && hasPartition(state, transaction)) return true;
+  }
+  return false;
+}
+
+// Transactional ids that nobody has used for long are forgotten, as many at a time as fit into a batch. While one is
+// being removed it counts as dead.
+
+const BATCH_CHARACTERS_MAX = 128 * 1024;
+/** What a record has beside its id. */
+const RECORD_BYTES = 16;
+
+export class Expiration {
+  readonly #states: ReadonlyMap<string, TransactionState>;
+  readonly #onRemoved: (transactionalId: string) => void;
+  readonly #journal: Journal;
+  readonly #dead = new Set<string>();
+
+  constructor(
+    states: ReadonlyMap<string, TransactionState>,
+    journal: Journal,
+    onRemoved: (transactionalId: string) => void,
+  ) {
+    this.#onRemoved = onRemoved;
+    this.#states = states;
+    this.#journal = journal;
+  }
+
+  isDead(transactionalId: string): boolean {
+    return this.#dead.size > 0 && this.#dead.has(transactionalId);
+  }
+
+  /** Of those that were last used at `untilMs` or before. `isLive`: there is an actor for it. */
+  begin(untilMs: number, isLive: (transactionalId: string) => boolean): void {
+    let ids: string[] = [];
+    let characters = 0;
+    for (const [transactionalId, state] of this.#states) {
+      const isUsed = state.updatedMs > untilMs || isInProgress(state) || isLive(transactionalId);
+      if (isUsed || this.#dead.has(transactionalId)) continue;
+      ids.push(transactionalId);
+      characters += transactionalId.length + RECORD_BYTES;
+      if (characters < BATCH_CHARACTERS_MAX) continue;
+      this.#remove(ids);
+      ids = [];
+      characters = 0;
+    }
+    if (ids.length > 0) this.#remove(ids);
+  }
+
+  #remove(ids: readonly string[]): void {
+    for (const id of ids) this.#dead.add(id);
+    this.#journal.append(ids.map(tombstone), (errorCode) => {
+      for (const id of ids) {
+        this.#dead.delete(id);
+        if (errorCode === ErrorCode.NONE) this.#onRemoved(id);
+      }
+    });
   }
 }
 

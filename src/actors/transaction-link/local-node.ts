@@ -7,8 +7,8 @@ import { ask, askAll, askEffect } from "../../runtime/routine.ts";
 import { groupCoordinatorRef } from "../group-coordinator/messages.ts";
 import { partitionRef } from "../partition/messages.ts";
 import { transactionCoordinatorRef } from "../transaction/messages.ts";
-import type { AddQuestion, KnowsQuestion, MarkQuestion, Question } from "./conversation.ts";
-import { codesOf } from "./conversation.ts";
+import type { AddQuestion, KnowsQuestion, MarkQuestion, Question } from "./wire.ts";
+import { codeCount } from "./wire.ts";
 import type { TransactionMarker } from "./messages.ts";
 
 /** Whoever is asked may wait for a disk, or for a replica that is about to leave the in-sync set. */
@@ -30,8 +30,8 @@ export function* answerHere(question: Question, addPatienceMs: number): Routine<
   }
 }
 
-export function everywhere(question: Question, errorCode: ErrorCode): Codes {
-  return Array.from({ length: codesOf(question) }, () => errorCode);
+export function repeatError(question: Question, errorCode: ErrorCode): Codes {
+  return Array.from({ length: codeCount(question) }, () => errorCode);
 }
 
 function* add(question: AddQuestion, waitMs: number): Routine<Codes> {
@@ -50,7 +50,7 @@ function* add(question: AddQuestion, waitMs: number): Routine<Codes> {
   };
   const coordinator = transactionCoordinatorRef(topicId, index);
   const outcome = yield* ask(coordinator, "addPartitions", args, ANSWER_WITHIN_MS);
-  return outcome.ok ? outcome.value.errorCodes : everywhere(question, errorOfCoordinator(outcome));
+  return outcome.ok ? outcome.value.errorCodes : repeatError(question, errorOfCoordinator(outcome));
 }
 
 function errorOfCoordinator(outcome: Outcome<unknown>): ErrorCode {

@@ -1,11 +1,11 @@
 // Tells the partitions of a transaction how it has ended, until all of them know. The decision is durable: what
 // fails is tried again, here or by the next coordinator.
 
+import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { Outbox } from "../../runtime/actor.ts";
+import type { Cast, Outbox } from "../../runtime/actor.ts";
 import { transactionLinkRef } from "../transaction-link/messages.ts";
-import type { Args, TransactionSelf } from "./events.ts";
-import type { PartitionOfTransaction, TransactionState } from "./messages.ts";
+import type { PartitionOfTransaction, PartitionsReply, TransactionState } from "./messages.ts";
 import { partitionsOf } from "./state.ts";
 
 const FIRST_PAUSE_MS = 10;
@@ -16,18 +16,27 @@ const UNKNOWN_TRIES_MAX = 10;
 /** Nothing is to be told there any more: the partition has heard of a later epoch of this producer. */
 const settled: ReadonlySet<ErrorCode> = new Set([ErrorCode.NONE, ErrorCode.INVALID_PRODUCER_EPOCH]);
 
-export class Ending {
-  readonly #out: Pick<Outbox<TransactionSelf>, "ask" | "startTimer" | "workerIndex">;
+/** Messages that the owning actor receives and passes on to its `MarkerWriter`. */
+export type MarkerCasts = {
+  marked: Cast<{
+    outcome: Outcome<PartitionsReply>;
+    context: { readonly partitions: readonly PartitionOfTransaction[] };
+  }>;
+  /** Time to retry the markers, or the record that completes the transaction. */
+  endAgain: Cast<Record<string, never>>;
+};
+
+type MarkerOutbox = Pick<Outbox<MarkerCasts>, "ask" | "startTimer" | "workerIndex">;
+
+export class MarkerWriter {
+  readonly #out: MarkerOutbox;
   readonly #coordinatorEpoch: number;
   #state: TransactionState | undefined;
   #left: readonly PartitionOfTransaction[] = [];
   #pauseMs = FIRST_PAUSE_MS;
   #tries = 0;
 
-  constructor(
-    out: Pick<Outbox<TransactionSelf>, "ask" | "startTimer" | "workerIndex">,
-    coordinatorEpoch: number,
-  ) {
+  constructor(out: MarkerOutbox, coordinatorEpoch: number) {
     this.#out = out;
     this.#coordinatorEpoch = coordinatorEpoch;
   }
@@ -58,13 +67,13 @@ export class Ending {
   }
 
   /** True when all have been told. */
-  marked({ outcome, context }: Args<"marked">): boolean {
+  marked({ outcome, context }: MarkerCasts["marked"]["args"]): boolean {
     const { partitions } = context;
     this.#tries += 1;
     const codes = outcome.ok ? outcome.value.errorCodes : [];
     this.#left = partitions.filter((_, at) => !this.#isSettled(codes[at]));
     if (this.#left.length === 0) return true;
-    this.tryAgain();
+    this.scheduleRetry();
     return false;
   }
 
@@ -74,13 +83,13 @@ export class Ending {
     return settled.has(errorCode) || (isGone && this.#tries >= UNKNOWN_TRIES_MAX);
   }
 
-  tryAgain(): void {
+  scheduleRetry(): void {
     this.#out.startTimer("end", this.#pauseMs, "endAgain", {});
     this.#pauseMs = Math.min(this.#pauseMs * 2, LONGEST_PAUSE_MS);
   }
 
   /** True when all have been told, and only that is still to be written. */
-  again(): boolean {
+  retry(): boolean {
     if (this.#left.length === 0) return true;
     this.#write();
     return false;
