@@ -1,10 +1,10 @@
-// Who decides what clients may do: nobody, or Kafka's `StandardAuthorizer`, which has keys of its own beside
-// `authorizer.class.name`. Its rules are built in; no other class can be.
+// Authorizer settings. The only authorizer is a built-in equivalent of Kafka's
+// `StandardAuthorizer`, which has its own keys in addition to `authorizer.class.name`.
 
 import type { Properties } from "./sources.ts";
 
 export type AuthorizerSettings = {
-  /** As `User:admin`: they may do everything. */
+  /** Principals that may do everything, such as `User:admin`. */
   readonly superUsers: readonly string[];
   readonly allowEveryoneIfNoAclFound: boolean;
 };
@@ -23,12 +23,12 @@ function isChosen(properties: Properties): boolean {
   return properties["authorizer.class.name"]?.trim() === STANDARD_AUTHORIZER;
 }
 
-/** Null: everybody may do everything. */
+/** Returns null if no authorizer is configured, so all requests are allowed. */
 export function authorizerSettings(properties: Properties): AuthorizerSettings | null {
   if (!isChosen(properties)) return null;
   return {
     superUsers: superUsersOf(properties),
-    // As Java reads it: what is not "true" is false.
+    // As in Java, anything other than "true" is false.
     allowEveryoneIfNoAclFound: properties[ALLOW_EVERYONE]?.trim().toLowerCase() === "true",
   };
 }
@@ -44,7 +44,7 @@ export function authorizerNotes(properties: Properties): {
 } {
   if (!isChosen(properties)) {
     const idle = ownKeys.filter((key) => properties[key] !== undefined);
-    const why = `everyone may do everything without authorizer.class.name=${STANDARD_AUTHORIZER}`;
+    const why = `all requests are allowed without authorizer.class.name=${STANDARD_AUTHORIZER}`;
     return { problems: [], warnings: idle.map((key) => `${key} has no effect: ${why}`) };
   }
   const wrong = superUsersOf(properties).filter((user) => !user.includes(":"));

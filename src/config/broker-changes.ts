@@ -1,4 +1,5 @@
-// Which configs of a broker may change while it runs, and to what (KIP-226).
+// Validates changes to dynamic broker configs (KIP-226): which keys may change while the node runs,
+// and to which values.
 
 import type { BrokerSettings } from "./broker-config.ts";
 import { contradictions } from "./contradictions.ts";
@@ -8,12 +9,12 @@ import { brokerText } from "./sources.ts";
 import { dynamicDefinitionOf, dynamicValueProblem, startOnlyKeys } from "./stored-configs.ts";
 import { whyChangeIsIgnored } from "./without-effect.ts";
 
-/** Keys and stores are changed for one listener at a time (`SslConfigs.RECONFIGURABLE_CONFIGS`). */
+/** Keys and stores can be changed only per listener (`SslConfigs.RECONFIGURABLE_CONFIGS`). */
 const perListenerKey = /^ssl\.(key\.password|(keystore|truststore)\.)/;
 
 /**
- * Why these may not be the dynamic configs of a broker (or, with `allBrokers`, of every broker): the
- * first reason, in Kafka's words (`DynamicBrokerConfig.validate`); undefined when they may.
+ * Validates the dynamic configs of this broker, or the cluster defaults if `allBrokers` is set.
+ * Returns the first error, in Kafka's wording (`DynamicBrokerConfig.validate`).
  */
 export function brokerOverridesProblem(
   settings: BrokerSettings,
@@ -55,12 +56,12 @@ function valueProblem(settings: BrokerSettings, overrides: Properties): string |
     const problem = dynamicValueProblem(name, definition, text);
     if (problem !== undefined) return problem;
     if (!isFixed(settings, name) || text.trim() === brokerText(settings, name)?.trim()) continue;
-    return `${name} cannot change while the node runs: change it in the settings that the node is started with, and restart the node`;
+    return `${name} cannot change while the node runs: change it in the node's startup settings and restart the node`;
   }
   return undefined;
 }
 
-/** Where a node listens, how it knows its clients, and how nodes prove themselves to one another. */
+/** Listeners, client authentication and authentication between nodes can't change at runtime. */
 function isFixed({ staticProperties, listeners }: BrokerSettings, name: string): boolean {
   if (startOnlyKeys.has(name)) return true;
   if (whyChangeIsIgnored(name) !== undefined) return false;

@@ -1,5 +1,5 @@
-// The settings of one broker, typed and complete: what `server.properties`, `--set` and the dynamic
-// configs of the metadata image come to. Plain data, so it crosses to every host.
+// A broker's typed settings, resolved from `server.properties`, `--set` and the dynamic configs in
+// the metadata image. They're plain data, so they can be sent to every worker.
 
 import type { AuthorizerSettings } from "./authorizer-config.ts";
 import { authorizerNotes, authorizerSettings } from "./authorizer-config.ts";
@@ -48,14 +48,16 @@ export type BrokerSettings = BrokerLevels &
     readonly nodeId: number;
     readonly rack: string | null;
 
-    /** Instead of the host in `advertised`. */
+    /** Advertise the host that the client connected to, instead of the one in `advertised`. */
     readonly advertisesReachedHost: boolean;
     readonly socketListenBacklogSize: number;
 
     /** The first of `logDirectories`. */
     readonly logDirectory: string;
     readonly logDirectories: readonly string[];
-    /** Where `gofka-metadata-0` is kept: `metadata.log.dir`, else the log directory. */
+    /**
+     * Parent of `gofka-metadata-0`: `metadata.log.dir` if set, otherwise the first log directory.
+     */
     readonly metadataLogDirectory: string;
 
     readonly numPartitions: number;
@@ -69,7 +71,7 @@ export type BrokerSettings = BrokerLevels &
 
     readonly messageMaxBytes: number;
     readonly socketRequestMaxBytes: number;
-    /** Bytes of requests that may be in memory at once, over all hosts. */
+    /** Maximum bytes of requests in memory at once, across all workers. */
     readonly queuedMaxRequestBytes: number;
     readonly queuedMaxRequests: number;
     readonly maxConnections: number;
@@ -90,7 +92,7 @@ export type BrokerSettings = BrokerLevels &
     readonly logRetentionCheckIntervalMs: number;
     readonly logFlushOffsetCheckpointIntervalMs: number;
     readonly logFlushStartOffsetCheckpointIntervalMs: number;
-    /** Time from the start to the first retention check. */
+    /** Delay from startup to the first retention check. */
     readonly firstRetentionCheckMs: number;
     readonly numRecoveryThreadsPerDataDir: number;
 
@@ -103,13 +105,13 @@ export type BrokerSettings = BrokerLevels &
     readonly metadataLogMaxRecordBytesBetweenSnapshots: number;
     readonly metadataLogMaxSnapshotIntervalMs: number;
 
-    /** Null: nothing is served there. */
+    /** Null if the HTTP port is off. */
     readonly http: HttpSettings | null;
     readonly tracing: TracingSettings | null;
     readonly initialUsers: readonly InitialUser[];
     readonly auditDirectory: string | null;
     readonly auditReads: boolean;
-    /** Null: everybody may do everything. */
+    /** Null if all requests are allowed. */
     readonly authorizer: AuthorizerSettings | null;
     readonly tokens: TokenSettings;
     readonly group: GroupSettings;
@@ -118,16 +120,16 @@ export type BrokerSettings = BrokerLevels &
     readonly cleaner: CleanerSettings;
     readonly replication: ReplicaSettings;
 
-    /** What a topic without overrides of its own has. */
+    /** Settings of a topic without overrides. */
     readonly topicDefaults: TopicSettings;
   };
 
-/** Of delegation tokens (KIP-48). */
+/** Delegation token settings (KIP-48). */
 export type TokenSettings = {
-  /** What they are made of, the same on all nodes; null: there are none. */
+  /** The key that signs tokens, identical on all nodes. Null disables tokens. */
   readonly secretKey: string | null;
   readonly maxLifetimeMs: number;
-  /** Without being renewed. */
+  /** How long a token is valid unless it's renewed. */
   readonly expiryMs: number;
   readonly expiryCheckIntervalMs: number;
 };
@@ -136,7 +138,7 @@ export type ResolvedBroker =
   | { readonly settings: BrokerSettings; readonly warnings: readonly string[] }
   | { readonly problems: readonly string[] };
 
-/** Settings of a broker started with these properties, or one line for each reason why they will not do. */
+/** Resolves startup properties into settings, or returns one line per problem. */
 export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
   const notes = { problems: [] as string[], warnings: [] as string[] };
   const ignored: string[] = [];
@@ -180,7 +182,7 @@ export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
   return { settings, warnings: notes.warnings };
 }
 
-/** The same broker under other dynamic configs, whatever these are: what cannot be used is passed over. */
+/** Applies dynamic configs to the settings. Invalid values are skipped, so this never fails. */
 export function withDynamicConfigs(
   settings: BrokerSettings,
   dynamicProperties: Properties,
@@ -188,10 +190,10 @@ export function withDynamicConfigs(
 ): BrokerSettings {
   const { staticProperties } = settings;
   const stored = { staticProperties, dynamicProperties, dynamicDefaultProperties };
-  // Most nodes have none, and each of their threads comes by here when it starts.
+  // Fast path: most nodes have no dynamic configs, and every thread calls this at startup.
   if (!hasDynamicConfigs(settings) && !hasDynamicConfigs(stored)) return settings;
   const { levels } = heedStored(stored);
-  // Of the quorum nothing may change while a node runs.
+  // Quorum settings can't change while the node runs.
   const { quorum } = settings;
   const fixed = { controllerName: "", controllerTls: false, controller: null };
   return { ...typed(levels, { ...settings, ...fixed, advertisedController: null }, null), quorum };
@@ -202,7 +204,7 @@ function hasDynamicConfigs(levels: BrokerLevels): boolean {
   return Object.keys({ ...dynamicProperties, ...dynamicDefaultProperties }).length > 0;
 }
 
-/** What the listener itself is told goes before what all are (`valuesWithPrefixOverride`, KIP-103). */
+/** Listener-specific settings override general ones (`valuesWithPrefixOverride`, KIP-103). */
 function controllerTlsOf(
   levels: BrokerLevels,
   { controllerTls, controllerName }: ControllerListener,
@@ -270,7 +272,7 @@ function connectionSettings(
   };
 }
 
-/** Kafka's default of 30 s doesn't delay checks that are set to run more often. */
+/** Kafka's default delay of 30 s doesn't apply if checks are configured to run more often. */
 function firstRetentionCheckMs(reader: ConfigReader, levels: BrokerLevels): number {
   const delayMs = reader.number("log.initial.task.delay.ms");
   if (isBrokerKeySet(levels, "log.initial.task.delay.ms")) return delayMs;
@@ -279,7 +281,7 @@ function firstRetentionCheckMs(reader: ConfigReader, levels: BrokerLevels): numb
 
 type ReadyTls = QuorumTls | null;
 
-/** All typed settings, from texts that have been checked. */
+/** Builds the typed settings from validated values. */
 function typed(levels: BrokerLevels, listener: ResolvedListeners, tls: ReadyTls): BrokerSettings {
   const reader = readerOf(levels);
   const socketRequestMaxBytes = reader.number("socket.request.max.bytes");
@@ -303,7 +305,7 @@ function typed(levels: BrokerLevels, listener: ResolvedListeners, tls: ReadyTls)
     deleteTopicEnable: reader.boolean("delete.topic.enable"),
     messageMaxBytes: reader.number("message.max.bytes"),
     socketRequestMaxBytes,
-    // One request of the largest size must always fit, or it would wait for ever.
+    // A request of the maximum size must always fit, or it would wait forever.
     queuedMaxRequestBytes:
       queued <= 0 ? Number.MAX_SAFE_INTEGER : Math.max(queued, socketRequestMaxBytes),
     queuedMaxRequests: reader.number("queued.max.requests"),

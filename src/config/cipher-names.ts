@@ -1,9 +1,11 @@
-// Cipher suites by the names that Java has for them, which Kafka's settings use, and by OpenSSL's.
-
-/** `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` -> `ECDHE-RSA-AES256-GCM-SHA384`. Others are taken for OpenSSL's already. */
+/**
+ * Converts a Java cipher suite name, as used in Kafka's settings, to OpenSSL's:
+ * `TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384` -> `ECDHE-RSA-AES256-GCM-SHA384`. Other names are
+ * returned unchanged.
+ */
 export function opensslCipher(name: string): string {
   const parts = /^TLS_(?<exchange>\w+)_WITH_(?<cipher>\w+)$/.exec(name)?.groups;
-  // Those of TLS 1.3 have one name.
+  // TLS 1.3 suites have the same name in both.
   if (parts === undefined) return name;
   const { exchange = "", cipher = "" } = parts;
   const short = cipher

@@ -1,22 +1,22 @@
-// What log compaction is configured to, typed.
+// ------------------------------------------------------------------ log cleaner
 
 import type { ConfigReader } from "./config-value.ts";
 
 export type CleanerSettings = {
   readonly enabled: boolean;
   readonly backoffMs: number;
-  /** Memory for the key maps of all compactions of the node together. */
+  /** Total memory for the key maps of all compactions on the node. */
   readonly mapBytes: number;
   readonly mapLoadFactor: number;
-  /** Memory for their read and write buffers. */
+  /** Total memory for their read and write buffers. */
   readonly bufferBytes: number;
-  /** Read and written by all of them. */
+  /** Limit on their combined reads and writes. */
   readonly bytesPerSecondMax: number;
 };
 
-/** A cleaner that is told to pause for nothing still lets others have their turn. */
+/** Even with a backoff of 0, the cleaner has to yield to other actors. */
 const BACKOFF_MS_MIN = 10;
-/** A year, for all that is longer. */
+/** Longer backoffs are capped at one year. */
 const BACKOFF_MS_MAX = 365 * 86_400_000;
 
 export function cleanerSettings(reader: ConfigReader): CleanerSettings {
@@ -29,7 +29,7 @@ export function cleanerSettings(reader: ConfigReader): CleanerSettings {
       Math.max(BACKOFF_MS_MIN, reader.number("log.cleaner.backoff.ms")),
     ),
     mapBytes: reader.number("log.cleaner.dedupe.buffer.size"),
-    // Kafka has no bounds here, and a map that may not be filled at all would hold no key.
+    // Kafka has no bounds here, but a map with load factor 0 couldn't hold a key.
     mapLoadFactor: Math.min(0.95, Math.max(0.05, loadFactor)),
     bufferBytes: reader.number("log.cleaner.io.buffer.size"),
     bytesPerSecondMax: Math.max(1, reader.number("log.cleaner.io.max.bytes.per.second")),

@@ -1,10 +1,10 @@
-// Values of configuration keys: text to typed value, with Kafka's rules and words (`ConfigDef.parseType`
-// and its validators), and the typed accessors that the resolvers of settings read with.
+// Parses config values with Kafka's rules and error messages (`ConfigDef.parseType` and its
+// validators), and provides typed access to validated values.
 
 import { assert, unreachable } from "../../protocol/src/base/assert.ts";
 import type { Bounds, ConfigDefinition } from "./definition.ts";
 
-/** null: the key is unset and has no default. 64-bit numbers are clamped to the safe integers. */
+/** Null if the key is unset and has no default. 64-bit numbers are clamped to safe integers. */
 export type ConfigValue = boolean | number | string | readonly string[] | null;
 
 export type Checked = { readonly value: ConfigValue } | { readonly problem: string };
@@ -12,14 +12,16 @@ export type Checked = { readonly value: ConfigValue } | { readonly problem: stri
 const integerBits = { short: 16n, int: 32n, long: 64n } as const;
 
 const utf8 = new TextEncoder();
-/** What DescribeConfigs can still tell in its old versions (`ConfigurationControlManager`). */
+/**
+ * The longest value that old DescribeConfigs versions can return (`ConfigurationControlManager`).
+ */
 const VALUE_BYTES_MAX = 32_767;
 
-/** The value that a text stands for, or the line that says why it is refused. */
+/** Parses and validates a value. Returns the value or an error message. */
 export function parseConfigValue(definition: ConfigDefinition, text: string): Checked {
-  // A character has three bytes at most.
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
   if (text.length * 3 > VALUE_BYTES_MAX && utf8.encode(text).byteLength > VALUE_BYTES_MAX) {
-    const problem = `a value may take ${VALUE_BYTES_MAX} bytes as UTF-8, and these ${text.length} characters take more`;
+    const problem = `a value may take ${VALUE_BYTES_MAX} bytes of UTF-8 at most, and this one (${text.length} characters) is longer`;
     const shown = definition.type === "password" ? "[hidden]" : `${text.slice(0, 20)}...`;
     return { problem: refusal(definition.name, shown, problem) };
   }
@@ -51,7 +53,7 @@ function parseType(definition: ConfigDefinition, text: string): Checked {
     case "long":
       return parseInteger(trimmed, type);
     case "double":
-      // As Java writes them; NaN is one as well, and no limit that anything could be held to.
+      // Java's syntax, except for NaN, which can't serve as a limit.
       if (/^[+-]?((\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[dDfF]?|Infinity)$/.test(trimmed))
         return { value: Number(trimmed.replace(/[dDfF]$/, "")) };
       return { problem: "Not a number of type DOUBLE" };
@@ -71,7 +73,7 @@ function parseType(definition: ConfigDefinition, text: string): Checked {
 function parseInteger(trimmed: string, type: keyof typeof integerBits): Checked {
   const problem = `Not a number of type ${type.toUpperCase()}`;
   if (!/^[+-]?\d{1,32}$/.test(trimmed)) return { problem };
-  // Most are far from where a number stops being exact.
+  // Fast path: short numbers are exact without BigInt.
   if (trimmed.length < 10 && type !== "short") return { value: Number(trimmed) || 0 };
   const value = BigInt(trimmed.replace("+", ""));
   if (BigInt.asIntN(Number(integerBits[type]), value) !== value) return { problem };
@@ -118,7 +120,7 @@ function oneOfProblem({ oneOf, anyCase }: Bounds, value: string): string | undef
   return `${hint}: ${oneOf.join(", ")}`;
 }
 
-/** A list without members, where there must be some, or one with a member that is nothing. */
+/** Rejects an empty list where items are required, and a list with an empty item. */
 function gapInList(
   { name, bounds }: ConfigDefinition,
   items: readonly string[],
@@ -157,7 +159,7 @@ function isReplicaList(items: readonly string[]): boolean {
 
 // ------------------------------------------------------------------ typed reading
 
-/** Typed access to a set of keys whose texts have been checked before. */
+/** Typed access to keys whose values have already been validated. */
 export class ConfigReader {
   readonly #textOf: (name: string) => string | null;
   readonly #definitionOf: (name: string) => ConfigDefinition | undefined;
@@ -176,44 +178,44 @@ export class ConfigReader {
     const text = this.#textOf(name);
     if (text === null) return null;
     const checked = parseConfigValue(definition, text);
-    assert("value" in checked, `${name} was to be checked before it is read`);
+    assert("value" in checked, `${name} must be validated before it's read`);
     return checked.value;
   }
 
   number(name: string): number {
     const value = this.value(name);
-    assert(typeof value === "number", `${name} is no number`);
+    assert(typeof value === "number", `${name} is not a number`);
     return value;
   }
 
   numberOrNull(name: string): number | null {
     const value = this.value(name);
-    assert(value === null || typeof value === "number", `${name} is no number`);
+    assert(value === null || typeof value === "number", `${name} is not a number`);
     return value;
   }
 
   boolean(name: string): boolean {
     const value = this.value(name);
-    assert(typeof value === "boolean", `${name} is no boolean`);
+    assert(typeof value === "boolean", `${name} is not a boolean`);
     return value;
   }
 
   string(name: string): string {
     const value = this.value(name);
-    assert(typeof value === "string", `${name} is no text`);
+    assert(typeof value === "string", `${name} is not a string`);
     return value;
   }
 
   stringOrNull(name: string): string | null {
     const value = this.value(name);
-    assert(value === null || typeof value === "string", `${name} is no text`);
+    assert(value === null || typeof value === "string", `${name} is not a string`);
     return value;
   }
 
   list(name: string): readonly string[] {
     const value = this.value(name);
     if (value === null) return [];
-    assert(Array.isArray(value), `${name} is no list`);
+    assert(Array.isArray(value), `${name} is not a list`);
     return value;
   }
 }

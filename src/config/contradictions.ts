@@ -1,6 +1,6 @@
-// Values that are right each by itself and wrong together, or wrong for what they stand for: the rules
-// of Kafka's `KafkaConfig`, `GroupCoordinatorConfig` and `LogConfig`, in their words. They hold for what a
-// node is started with and for what is changed while it runs.
+// Checks that go beyond a single key's definition: values that conflict with each other, or that
+// make no sense for their purpose. The rules and messages come from Kafka's `KafkaConfig`,
+// `GroupCoordinatorConfig` and `LogConfig`. They apply at startup and to dynamic changes.
 
 import type { ConfigReader } from "./config-value.ts";
 import { parseConfigValue } from "./config-value.ts";
@@ -11,7 +11,7 @@ import { logDirectories, nodeIdOf, perIpOverrides, readerOf } from "./readings.t
 import type { BrokerLevels } from "./sources.ts";
 import { isBrokerKeySet, topicSources, topicText } from "./sources.ts";
 
-/** Each value has been checked by its own definition before. */
+/** Expects that each value has already been validated against its own definition. */
 export function contradictions(levels: BrokerLevels): readonly string[] {
   const reader = readerOf(levels);
   const isSet = (name: string): boolean => isBrokerKeySet(levels, name);
@@ -41,12 +41,12 @@ function identityProblems(
   return broken([
     [
       isSet("node.id") && isSet("broker.id") && differ(),
-      "node.id and broker.id are both set, to different numbers: leave broker.id out",
+      "node.id and broker.id are set to different values: remove broker.id",
     ],
     [nodeId < 0, `node.id must be at least 0, not ${nodeId}`],
     [
       !reader.list("process.roles").includes("broker"),
-      "process.roles must contain broker: Gofka has no nodes yet that are controllers only",
+      "process.roles must contain broker: Gofka doesn't support controller-only nodes yet",
     ],
     [
       logDirectories(reader).length === 0,
@@ -93,7 +93,7 @@ function logProblems(reader: ConfigReader, levels: BrokerLevels): readonly strin
   ];
 }
 
-/** What a topic has unless it says otherwise must be something that a topic may have. */
+/** The broker's default for a topic config must also be valid as that topic config. */
 function topicDefaultProblems(levels: BrokerLevels): readonly string[] {
   const problems: string[] = [];
   for (const [name, definition] of topicKeys) {
@@ -116,7 +116,7 @@ function connectionProblems(
   const overrides = perIpOverrides(reader);
   const nobody = (name: string): Rule => [
     reader.number(name) === 0,
-    `Invalid ${name} 0: no client could connect; leave the setting out for no limit`,
+    `Invalid ${name} 0: no client could connect; remove the setting for no limit`,
   ];
   return [
     ...(typeof overrides === "string" ? [overrides] : []),

@@ -1,7 +1,7 @@
-// How one configuration key is declared: its name, type, default, bounds, meaning, and whether it may
-// change while the node runs. The tables under definitions/ are written with the constructors here.
+// How a config key is declared: its name, type, default, bounds, description, and whether it can
+// change at runtime. The tables in definitions/ use the constructors here.
 //
-// Types, bounds and the words of a refusal are Kafka's (`ConfigDef`), because clients print them.
+// Types, bounds and error messages match Kafka's `ConfigDef`, because clients print them.
 
 export type ConfigType =
   | "boolean"
@@ -16,19 +16,19 @@ export type ConfigType =
 
 export type Importance = "high" | "medium" | "low";
 
-/** Which dynamic change a broker key allows (KIP-226). Topic keys can always change. */
+/** How a broker key can be changed dynamically (KIP-226). Topic keys can always change. */
 export type DynamicScope = "read-only" | "per-broker" | "cluster-wide";
 
 export type ConfigDefinition = {
   readonly name: string;
   readonly type: ConfigType;
-  /** As text; null: there is none and the key may stay unset. */
+  /** The default as text, or null if the key may stay unset. */
   readonly defaultValue: string | null;
   readonly importance: Importance;
-  /** One sentence. */
+  /** A short description, returned by DescribeConfigs. */
   readonly documentation: string;
   readonly scope: DynamicScope;
-  /** For tests and development: accepted, but only shown once it is set. */
+  /** Internal keys are for tests and development. They're accepted, but listed only when set. */
   readonly internal: boolean;
   readonly bounds: Bounds;
 };
@@ -36,15 +36,15 @@ export type ConfigDefinition = {
 export type Bounds = {
   readonly atLeast?: number;
   readonly atMost?: number;
-  /** One value allowed outside the range. */
+  /** An extra value that is allowed outside the range. */
   readonly orEqual?: number;
   readonly oneOf?: readonly string[];
-  /** `oneOf` disregards case. */
+  /** Makes `oneOf` case-insensitive. */
   readonly anyCase?: boolean;
   readonly nonEmpty?: boolean;
   /** `*`, or a list of `partition:broker`. */
   readonly replicaList?: boolean;
-  /** A check of Gofka's own: why the value is refused. */
+  /** A Gofka-specific check. Returns an error message if the value is invalid. */
   readonly check?: (value: string) => string | undefined;
 };
 
@@ -77,10 +77,10 @@ export const long = constructorOf("long");
 export const double = constructorOf("double");
 export const list = constructorOf("list");
 export const className = constructorOf("class");
-/** Never told to anyone: DescribeConfigs answers null and logs leave it out. */
+/** A secret. DescribeConfigs returns null for it, and logs omit it. */
 export const password = constructorOf("password");
 
-/** 2^63 - 1, Kafka's "no limit", as its text. */
+/** 2^63 - 1, which Kafka uses for "no limit". */
 export const longMax = "9223372036854775807";
-/** 2^31 - 1, likewise. */
+/** 2^31 - 1, the same for int keys. */
 export const intMax = "2147483647";

@@ -1,5 +1,5 @@
-// What DescribeConfigs tells of a topic or a broker: every key with its value, where that comes from,
-// what it would otherwise be, its type and its meaning (`ConfigHelper`).
+// Builds DescribeConfigs results for topics, groups and brokers: each key's value, source,
+// synonyms, type and description (`ConfigHelper`).
 
 import { parseConfigValue } from "./config-value.ts";
 import type { ConfigDefinition, ConfigType } from "./definition.ts";
@@ -26,25 +26,25 @@ const UNKNOWN_TYPE = 0;
 
 export type ConfigSynonym = {
   readonly name: string;
-  /** null: a secret. */
+  /** Null for a secret. */
   readonly value: string | null;
   readonly source: ConfigSource;
 };
 
 export type DescribedConfig = {
   readonly name: string;
-  /** null: unset, or a secret. */
+  /** Null if unset or secret. */
   readonly value: string | null;
   readonly readOnly: boolean;
   readonly source: ConfigSource;
   readonly isSensitive: boolean;
-  /** All that is said about the key, what holds first. */
+  /** Every source of a value for this key, highest precedence first. */
   readonly synonyms: readonly ConfigSynonym[];
   readonly type: number;
   readonly documentation: string;
 };
 
-/** `keys` null: all of them. Unknown keys are passed over, as Kafka does. */
+/** Describes `keys`, or all keys if it's null. Unknown keys are skipped, as in Kafka. */
 export function describeTopicConfigs(
   levels: BrokerLevels,
   overrides: Properties,
@@ -58,7 +58,6 @@ export function describeTopicConfigs(
   });
 }
 
-/** `keys` as above. */
 export function describeGroupConfigs(
   levels: BrokerLevels,
   overrides: Properties,
@@ -83,7 +82,7 @@ export function describeBrokerConfigs(
   };
   return chosen(brokerKeys, keys, set).map((definition) => {
     const sources = brokerSources(levels, definition.name);
-    // A broker key shows what is said of itself, in its own units; synonyms have a line each.
+    // A broker key shows only its own value, in its own units. Its synonyms get their own entries.
     const text = sources.find(({ name }) => name === definition.name)?.value;
     const readOnly = definition.scope === "read-only";
     const value = text ?? definition.defaultValue;
@@ -93,7 +92,7 @@ export function describeBrokerConfigs(
   });
 }
 
-/** The configs for all brokers of the cluster: only those that are set. */
+/** Describes the cluster-wide defaults. Lists only the keys that are set. */
 export function describeBrokerDefaults(
   dynamicDefaultProperties: Properties,
   keys: readonly string[] | null,
@@ -113,7 +112,9 @@ export function describeBrokerDefaults(
     }));
 }
 
-/** Internal keys show once they are set; so do keys set for one listener, and unknown ones. */
+/**
+ * Selects the keys to describe. Internal, per-listener and unknown keys are listed only when set.
+ */
 function chosen(
   definitions: ReadonlyMap<string, ConfigDefinition>,
   keys: readonly string[] | null,
@@ -133,7 +134,7 @@ function chosen(
   return shown.filter(({ name }) => wanted.has(name));
 }
 
-/** What could stand in a key's place is told only behind the key itself (`ConfigHelper`). */
+/** Lists a key's synonyms only after a source for the key itself (`ConfigHelper`). */
 function told(sources: readonly Sourced[], brokerKey: string | undefined): readonly Sourced[] {
   const first = sources.findIndex(({ name, source }) => name === brokerKey || isOverride(source));
   if (first < 0) return [];
@@ -174,7 +175,7 @@ function inUnits({ value, factor }: Sourced): string {
   return String(own < 0 ? own : own * factor);
 }
 
-/** The text as Kafka prints the parsed value: blanks gone, booleans in lower case. */
+/** Formats a value as Kafka prints it: without whitespace, and with booleans in lowercase. */
 function canonical(definition: ConfigDefinition, text: string): string {
   const checked = parseConfigValue(definition, text);
   if ("problem" in checked || checked.value === null) return text;
@@ -182,6 +183,6 @@ function canonical(definition: ConfigDefinition, text: string): string {
   if (typeof value === "boolean") return String(value);
   if (Array.isArray(value)) return value.join(",");
   const trimmed = text.trim();
-  // Digits are kept as they are: a 64-bit number is not always a JavaScript number.
+  // Keep the digits as text, because a JavaScript number can't hold every 64-bit value.
   return definition.type === "double" ? trimmed : trimmed.replace(/^\+/, "");
 }

@@ -1,4 +1,5 @@
-// The one list of defaults that differ from Kafka's. The tables under definitions/ hold Kafka's own.
+// ------------------------------------------------------------------ defaults that differ from
+// Kafka's
 
 export type Deviation = { readonly key: string; readonly value: string; readonly why: string };
 
@@ -6,41 +7,41 @@ export const deviations: readonly Deviation[] = [
   {
     key: "node.id",
     value: "1",
-    why: "Kafka demands it; a single node should start without a file.",
+    why: "Required in Kafka. A single node should start without a config file.",
   },
   {
     key: "process.roles",
     value: "broker,controller",
-    why: "Kafka demands it; a single node has both roles.",
+    why: "Required in Kafka. A single node has both roles.",
   },
   {
     key: "controller.listener.names",
     value: "CONTROLLER",
-    why: "Kafka demands it; here it has a default.",
+    why: "Required in Kafka. Gofka provides a default.",
   },
   {
     key: "listeners",
     value: "PLAINTEXT://127.0.0.1:9092",
-    why: "Kafka listens on every interface; without authentication only this machine is safe.",
+    why: "Kafka listens on every interface. Without authentication, only loopback is safe.",
   },
   {
     key: "log.dir",
     value: "gofka-data",
-    why: "Kafka's /tmp/kafka-logs does not outlive a reboot.",
+    why: "Kafka's /tmp/kafka-logs doesn't survive a reboot.",
   },
   {
     key: "queued.max.request.bytes",
     value: "134217728",
-    why: "Kafka's -1 lets requests fill the memory; every buffer here has a bound.",
+    why: "Kafka's -1 lets requests exhaust memory. Gofka bounds every buffer.",
   },
   {
     key: "sasl.server.max.receive.size",
     value: "65536",
-    why: "Kafka takes 512 KiB of whoever has not logged in; no login needs more than this.",
+    why: "Kafka accepts 512 KiB from unauthenticated clients. No login needs more than 64 KiB.",
   },
   {
     key: "socket.listen.backlog.size",
     value: "511",
-    why: "Kafka's 50 suits its thread that does nothing but accept; here clients that come back all at once would wait a second for the kernel to ask again.",
+    why: "Kafka's 50 suits its dedicated acceptor thread. In Gofka, clients that all reconnect at once would overflow it and wait a second for TCP to retry.",
   },
 ];

@@ -1,11 +1,11 @@
-// `gofka.flush.policy`: what an acknowledgement promises. Kafka's `flush.messages` and `flush.ms` map
-// onto it, so that a topic set up for Kafka keeps its meaning.
+// `gofka.flush.policy` defines what an acknowledgement guarantees. Kafka's `flush.messages` and
+// `flush.ms` map onto it, so a topic configured for Kafka behaves the same.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 
 /**
- * `intervalMs`: acknowledged from the page cache, synced that often. `auto`: `os` while two or more replicas are
- * in sync, `group` while the leader is alone.
+ * `intervalMs` acknowledges from the page cache and syncs at that interval. `auto` acts like `os`
+ * while two or more replicas are in sync, and like `group` while the leader is alone.
  */
 export type FlushPolicy = "os" | "auto" | "group" | "each" | { readonly intervalMs: number };
 
@@ -17,7 +17,7 @@ export function flushPolicyProblem(text: string): string | undefined {
   return "String must be one of: auto, os, group, each, interval:MS";
 }
 
-/** What one level (topic or broker) says about flushing. Unset keys are undefined. */
+/** The flush settings of one level, topic or broker. Unset keys are undefined. */
 export type FlushKeys = {
   readonly policy: string | undefined;
   readonly messages: number | undefined;
@@ -25,9 +25,9 @@ export type FlushKeys = {
 };
 
 /**
- * The policy of the first level that says anything. Within a level the policy key wins over Kafka's
- * two. One replica has no peer to read lost bytes back from, so its acks wait for the disk unless
- * someone chose otherwise.
+ * Returns the policy of the first level that sets one. Within a level, `gofka.flush.policy`
+ * overrides Kafka's two keys. A sole replica has no peer to recover lost bytes from, so by default
+ * its acks wait for the disk.
  */
 export function resolveFlushPolicy(
   levels: readonly FlushKeys[],
@@ -43,10 +43,11 @@ export function resolveFlushPolicy(
 function policyOf({ policy, messages, ms }: FlushKeys): FlushPolicy | undefined {
   if (policy !== undefined && policy !== automatic) {
     if (policy === "os" || policy === "group" || policy === "each") return policy;
-    assert(policy.startsWith("interval:"), "the flush policy was to be checked before");
+    assert(policy.startsWith("interval:"), "the flush policy must be validated first");
     return { intervalMs: Number(policy.slice("interval:".length)) };
   }
-  // A sync per message is Kafka's way to say: acknowledged is durable. A group commit promises that.
+  // Syncing every message is how Kafka makes acknowledged records durable. Group commit guarantees
+  // the same.
   if (messages === 1 || ms === 0) return "group";
   if (ms !== undefined && ms < Number.MAX_SAFE_INTEGER) return { intervalMs: ms };
   if (messages !== undefined && messages < Number.MAX_SAFE_INTEGER) return "os";

@@ -1,4 +1,5 @@
-// What group coordinators, groups and the offsets topic are configured to, typed.
+// Typed settings for group coordinators and the offsets topic, and the overrides of individual
+// groups.
 
 import type { ConfigReader } from "./config-value.ts";
 
@@ -8,7 +9,7 @@ export type GroupSettings = {
   readonly initialRebalanceDelayMs: number;
   readonly sessionTimeoutMinMs: number;
   readonly sessionTimeoutMaxMs: number;
-  /** Members of one classic group. */
+  /** Maximum members of a classic group. */
   readonly membersMax: number;
   readonly offsetMetadataBytesMax: number;
   readonly offsetsRetentionMs: number;
@@ -23,21 +24,21 @@ export type GroupSettings = {
 
 type Range = { readonly min: number; readonly max: number };
 
-/** Of groups that speak the consumer protocol (KIP-848). */
+/** Settings for groups that use the consumer protocol (KIP-848). */
 export type ConsumerGroupSettings = {
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** The shortest time between two target assignments. */
+  /** Minimum time between two target assignments. */
   readonly assignmentIntervalMs: number;
   readonly membersMax: number;
-  /** Names of assignors; the first is the default. */
+  /** Assignor names. The first is the default. */
   readonly assignors: readonly string[];
   readonly patternRefreshIntervalMs: number;
-  /** Of what a group may be configured to for itself. */
+  /** Allowed ranges for per-group overrides. */
   readonly bounds: Readonly<
     Record<"sessionTimeoutMs" | "heartbeatIntervalMs" | "assignmentIntervalMs", Range>
   >;
-  /** Whether a live group may change over to this protocol, and back to the classic one. */
+  /** Whether a live group may upgrade to this protocol, and downgrade to the classic one. */
   readonly mayUpgrade: boolean;
   readonly mayDowngrade: boolean;
 };
@@ -63,7 +64,7 @@ export function groupSettings(reader: ConfigReader): GroupSettings {
   };
 }
 
-/** Kafka takes its own assignors by their classes as well. */
+/** Kafka also accepts its built-in assignors by class name. */
 const assignorNames: Readonly<Record<string, string>> = {
   "org.apache.kafka.coordinator.group.assignor.UniformAssignor": "uniform",
   "org.apache.kafka.coordinator.group.assignor.RangeAssignor": "range",

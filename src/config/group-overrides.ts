@@ -1,4 +1,4 @@
-// The configs of single groups: what they may be, and what a group's settings come to with them.
+// ------------------------------------------------------------------ per-group overrides
 
 import { ConfigReader, parseConfigValue } from "./config-value.ts";
 import type { ConsumerGroupSettings, GroupSettings } from "./group-config.ts";
@@ -6,19 +6,22 @@ import { brokerKeyOfGroupKey, brokerKeys, groupKeys } from "./keys.ts";
 import type { BrokerLevels, Properties } from "./sources.ts";
 import { brokerText } from "./sources.ts";
 
-/** Each with the setting that it is, in the order in which Kafka checks them. */
+/** Each group config with its setting, in the order that Kafka checks them. */
 const bounded = [
   { name: "consumer.heartbeat.interval.ms", setting: "heartbeatIntervalMs" },
   { name: "consumer.session.timeout.ms", setting: "sessionTimeoutMs" },
   { name: "consumer.assignment.interval.ms", setting: "assignmentIntervalMs" },
 ] as const;
 
-/** `consumer.x` may not leave what the broker's `group.consumer.min.x` and `.max.x` say. */
+/** `consumer.x` is bounded by the broker's `group.consumer.min.x` and `group.consumer.max.x`. */
 function boundKey(name: string, which: "min" | "max"): string {
   return name.replace("consumer.", `group.consumer.${which}.`);
 }
 
-/** Why a group may not have these configs: the first reason, in Kafka's words (`GroupConfig.validate`). */
+/**
+ * Validates a group's overrides. Returns the first error, in Kafka's wording
+ * (`GroupConfig.validate`).
+ */
 export function groupOverridesProblem(
   levels: BrokerLevels,
   overrides: Properties,
@@ -49,8 +52,8 @@ export function groupOverridesProblem(
 }
 
 /**
- * With the group's own configs, whatever they are: what the broker's bounds have been narrowed to since
- * holds, and one that cannot be used counts as unset.
+ * Applies a group's overrides and never fails. Values are clamped to the broker's current bounds,
+ * and invalid ones are ignored.
  */
 export function withGroupOverrides(settings: GroupSettings, overrides: Properties): GroupSettings {
   const own: { -readonly [S in keyof ConsumerGroupSettings["bounds"]]?: number } = {};
@@ -63,7 +66,7 @@ export function withGroupOverrides(settings: GroupSettings, overrides: Propertie
   }
   const consumer = { ...settings.consumer, ...own };
   if (consumer.sessionTimeoutMs > consumer.heartbeatIntervalMs) return { ...settings, consumer };
-  // Members would be thrown out between two heartbeats.
+  // Otherwise, members would time out between two heartbeats.
   const { sessionTimeoutMs, heartbeatIntervalMs } = settings.consumer;
   return { ...settings, consumer: { ...consumer, sessionTimeoutMs, heartbeatIntervalMs } };
 }

@@ -1,6 +1,5 @@
-// How the settings of groups bound one another: what all groups have lies within what a single one may be
-// configured to, and a session is longer than the pause between two heartbeats
-// (`GroupCoordinatorConfig`, `ShareGroupConfig`).
+// Group defaults must lie within the bounds for per-group overrides, and a session timeout must
+// exceed the heartbeat interval (`GroupCoordinatorConfig`, `ShareGroupConfig`).
 
 import type { ConfigReader } from "./config-value.ts";
 

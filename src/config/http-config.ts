@@ -1,4 +1,4 @@
-// Where a node answers HTTP, if anywhere: `gofka.http.*`.
+// Settings for the HTTP endpoint (`gofka.http.*`) and for tracing (`gofka.tracing.*`).
 
 import { withoutBrackets } from "../../protocol/src/base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
@@ -6,15 +6,15 @@ import type { ListenerSettings } from "./listeners.ts";
 
 export type HttpSettings = {
   readonly host: string;
-  /** 0: any that is free. */
+  /** 0 picks a free port. */
   readonly port: number;
-  /** What the node is called by those who reach it under a name. */
+  /** Host names that requests may use. */
   readonly names: readonly string[];
-  /** Topics that have series of their own. */
+  /** Maximum number of topics with their own metric series. */
   readonly metricsTopicsMax: number;
 };
 
-/** null: it does not. */
+/** Returns null if HTTP is off. */
 export function httpSettings(
   reader: ConfigReader,
   listeners: readonly ListenerSettings[],

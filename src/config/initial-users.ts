@@ -1,12 +1,13 @@
-// `gofka.initial.users`: SCRAM credentials that a cluster gets while it has none, so that somebody can log in and make the
-// others. They hold keys, not passwords: `gofka secure` writes them.
+// `gofka.initial.users` holds SCRAM credentials for a cluster that has none yet, so that an
+// administrator can log in and create more. `gofka secure` writes them. They contain keys, not
+// passwords:
 //
 //   SCRAM-SHA-512=[name=admin,iterations=8192,salt=...,stored=...,server=...]; ...
 
 import type { ScramMechanism } from "./login-config.ts";
 import { scramMechanisms } from "./login-config.ts";
 
-/** Bytes as base64. */
+/** The salt and keys are in base64. */
 export type InitialUser = {
   readonly mechanism: ScramMechanism;
   readonly name: string;
@@ -19,7 +20,7 @@ export type InitialUser = {
 const ENTRY =
   /^(?<mechanism>[A-Z0-9-]+)=\[name=(?<name>[^,;\]]+),iterations=(?<iterations>\d{4,5}),salt=(?<salt>[\w+/=]+),stored=(?<stored>[\w+/=]+),server=(?<server>[\w+/=]+)\]$/;
 
-/** Or what is wrong; nothing of the text is repeated. */
+/** Returns the users or an error message. The message never quotes the secret text. */
 export function parseInitialUsers(text: string): readonly InitialUser[] | string {
   const users: InitialUser[] = [];
   for (const entry of text.split(";").map((each) => each.trim())) {
@@ -27,7 +28,7 @@ export function parseInitialUsers(text: string): readonly InitialUser[] | string
     const groups = ENTRY.exec(entry)?.groups;
     const mechanism = scramMechanisms.find((each) => each === groups?.["mechanism"]);
     if (groups === undefined || mechanism === undefined) {
-      return "it has to be as `gofka secure` writes it";
+      return "it must be in the format that `gofka secure` writes";
     }
     const { name = "", iterations, salt = "", stored = "", server = "" } = groups;
     users.push({ mechanism, name, iterations: Number(iterations), salt, stored, server });

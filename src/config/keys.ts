@@ -1,5 +1,7 @@
-// Every configuration key by name, and how keys stand for one another: a topic key falls back to its
-// broker key, a broker key in milliseconds to the one in minutes or hours.
+// All config keys by name, and their fallbacks: a topic key falls back to its broker key, and a
+// broker key in milliseconds to the one in minutes or hours.
+//
+// The tables in definitions/ hold Kafka's defaults. Gofka's differences are all listed here.
 
 import type { ConfigDefinition } from "./definition.ts";
 import { groupDefinitions } from "./definitions/group.ts";
@@ -50,19 +52,19 @@ export const kafkaBrokerKeys: ReadonlyMap<string, ConfigDefinition> = byName([
 /** Kafka's topic keys. */
 export const kafkaTopicKeys: ReadonlyMap<string, ConfigDefinition> = byName(topicKeyDefinitions);
 
-/** Every broker key, with the defaults that hold here; sorted by name. */
+/** All broker keys with Gofka's defaults, sorted by name. */
 export const brokerKeys: ReadonlyMap<string, ConfigDefinition> = byName([
   ...[...kafkaBrokerKeys.values()].map(withOurDefault),
   ...gofkaBrokerDefinitions,
 ]);
 
-/** Every topic key; sorted by name. */
+/** All topic keys, sorted by name. */
 export const topicKeys: ReadonlyMap<string, ConfigDefinition> = byName([
   ...topicKeyDefinitions,
   ...gofkaTopicDefinitions,
 ]);
 
-/** Every key of a single group; sorted by name. */
+/** All per-group keys, sorted by name. */
 export const groupKeys: ReadonlyMap<string, ConfigDefinition> = byName(groupKeyDefinitions);
 
 // ------------------------------------------------------------------ synonyms
@@ -70,7 +72,9 @@ export const groupKeys: ReadonlyMap<string, ConfigDefinition> = byName(groupKeyD
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
-/** A broker key that stands for another, and how many of the other's units one of its own is. */
+/**
+ * A broker key that can substitute for another. `factor` converts its values to the other's unit.
+ */
 export type Synonym = { readonly name: string; readonly factor: number };
 
 const brokerSynonyms: readonly (readonly Synonym[])[] = [
@@ -93,7 +97,7 @@ const brokerSynonyms: readonly (readonly Synonym[])[] = [
   ],
 ];
 
-/** The key itself and what stands for it when it is unset, the first to be looked at first. */
+/** The key itself and its fallbacks, in order of precedence. */
 export function synonymsOf(brokerKey: string): readonly Synonym[] {
   const family = brokerSynonyms.find(([first]) => first?.name === brokerKey);
   return family ?? [{ name: brokerKey, factor: 1 }];
@@ -109,7 +113,7 @@ const sameName = [
   "unclean.leader.election.enable",
 ];
 
-/** Topic key -> broker key that is its default (`ServerTopicConfigSynonyms`). */
+/** The broker key that provides a topic key's default (`ServerTopicConfigSynonyms`). */
 const topicToBroker: ReadonlyMap<string, string> = new Map([
   ...sameName.map((name) => [name, name] as const),
   ["cleanup.policy", "log.cleanup.policy"],
@@ -140,7 +144,7 @@ export function brokerKeyOf(topicKey: string): string | undefined {
   return topicToBroker.get(topicKey);
 }
 
-/** The broker key that is a group key's default. */
+/** The broker key that provides a group key's default. */
 export function brokerKeyOfGroupKey(groupKey: string): string | undefined {
   return groupKeys.has(groupKey) ? `group.${groupKey}` : undefined;
 }

@@ -1,5 +1,5 @@
-// Which broker keys exist, and what happens to an unknown one. Kafka ignores them all. Here a misspelt key is
-// refused, and keys of other distributions and of plugins are ignored with a warning.
+// Classifies broker keys as known, removed or unknown. Kafka ignores all unknown keys. Gofka
+// rejects misspelled ones, and ignores those of other distributions and plugins with a warning.
 
 import { editDistance } from "../../protocol/src/base/nearest-name.ts";
 import { isOfAuthorizer } from "./authorizer-config.ts";
@@ -8,12 +8,12 @@ import { password } from "./definition.ts";
 import { brokerKeyOf, brokerKeys, topicKeys } from "./keys.ts";
 import { whyRemoved } from "./definitions/removed.ts";
 
-/** Families whose members are handed on to something else and cannot be listed. */
+/** Prefixes of keys that are passed to plugins, and so can't be listed. */
 const openFamilies = ["config.providers.", "rlmm.config.", "rsm.config."];
 
 /**
- * The definition a key is checked by. `listener.name.<listener>.[<mechanism>.]<key>` sets a broker
- * key for one listener alone.
+ * Returns the definition that validates a key. `listener.name.<listener>.[<mechanism>.]<key>` sets
+ * a broker key for a single listener.
  */
 export function brokerDefinitionOf(key: string): ConfigDefinition | undefined {
   const definition = brokerKeys.get(key);
@@ -25,9 +25,9 @@ export function brokerDefinitionOf(key: string): ConfigDefinition | undefined {
 
 export type KeyVerdict =
   | { readonly verdict: "known" }
-  /** Passed on as it is; no rule of ours applies. */
+  /** Passed through without validation. */
   | { readonly verdict: "open" }
-  /** Taken, and of no effect. */
+  /** Accepted, but has no effect. */
   | { readonly verdict: "removed"; readonly line: string }
   | { readonly verdict: "unknown"; readonly line: string };
 
@@ -45,12 +45,13 @@ function isOpen(key: string): boolean {
   return openFamilies.some((family) => key.startsWith(family)) || isOfAuthorizer(key);
 }
 
-/** A key that differs from a known one by at most this many edits is taken for misspelt. */
+/** A key within this edit distance of a known key is treated as a typo. */
 const SLIP_EDITS_MAX = 2;
 
 /**
- * The definition of a key that Gofka doesn't have and accepts anyway. Its value may be a secret. Undefined for known
- * keys, and for mistakes: misspelt keys, keys of topics, and unknown `gofka.` keys.
+ * Returns a definition for an unknown key that Gofka accepts anyway. Its value is treated as a
+ * secret. Returns undefined for known keys and for mistakes: typos, topic keys and unknown `gofka.`
+ * keys.
  */
 export function ignoredDefinitionOf(key: string): ConfigDefinition | undefined {
   const isWellFormed = /^[a-z][\w.-]{0,248}$/i.test(key);
@@ -62,7 +63,7 @@ export function ignoredDefinitionOf(key: string): ConfigDefinition | undefined {
   return password(key, null, "low", "", { scope: "cluster-wide" });
 }
 
-/** One warning for all keys that are ignored at the start. */
+/** A single startup warning that lists all ignored keys. */
 export function ignoredKeysWarning(keys: readonly string[]): string {
   const listed = keys.map((key) => {
     const nearest = nearestBrokerKey(key);
@@ -71,7 +72,7 @@ export function ignoredKeysWarning(keys: readonly string[]): string {
   return `ignoring unknown settings: ${listed.join(", ")}`;
 }
 
-/** Keeps the prefix that names a listener and a mechanism. */
+/** Preserves a listener or mechanism prefix. */
 function nearestBrokerKey(key: string, editsMax?: number): string | undefined {
   const prefix = /^listener\.name\.[^.]+\.(?:[^.]+\.(?=sasl\.))?/.exec(key)?.[0] ?? "";
   const nearest = nearestKey(key.slice(prefix.length), [...brokerKeys.keys()], editsMax);
@@ -82,14 +83,17 @@ function hint(key: string): string {
   if (topicKeys.has(key)) {
     const brokerKey = brokerKeyOf(key);
     return brokerKey === undefined
-      ? ": it is a setting of topics, and cannot be set for the whole broker"
-      : `: it is a setting of topics; did you mean ${brokerKey}?`;
+      ? ": it's a topic config and can't be set for the whole broker"
+      : `: it's a topic config; did you mean ${brokerKey}?`;
   }
   const nearest = nearestBrokerKey(key);
   return nearest === undefined ? "" : `; did you mean ${nearest}?`;
 }
 
-/** The known key with the fewest edits. Default of `editsMax`: a quarter of the key's length. */
+/**
+ * Returns the known key with the smallest edit distance. `editsMax` defaults to a quarter of the
+ * key's length.
+ */
 export function nearestKey(
   key: string,
   known: readonly string[],

@@ -1,6 +1,6 @@
-// What guards a listener: TLS, logins, or both, as `listener.security.protocol.map` says. Each of its settings may be
-// the listener's own, by the prefix `listener.name.<name>.`, or one mechanism's, by `listener.name.<name>.<mechanism>.`
-// (KIP-103).
+// A listener's security: TLS, SASL or both, according to `listener.security.protocol.map`. Each
+// setting can be overridden per listener with the prefix `listener.name.<name>.`, or per mechanism
+// with `listener.name.<name>.<mechanism>.` (KIP-103).
 
 import type {
   ClientAuth,
@@ -21,24 +21,24 @@ export type GuardedProtocol = (typeof guardedProtocols)[number];
 
 export type ListenerSecurity = {
   readonly protocol: GuardedProtocol;
-  /** Null: bytes go as they are. */
+  /** Null if traffic isn't encrypted. */
   readonly tls: TlsSettings | null;
-  /** Null: a client is who its certificate says, or nobody in particular. */
+  /** Null without SASL. A client is then identified by its certificate, or is anonymous. */
   readonly login: LoginSettings | null;
-  /** What makes a user of the name in a certificate. */
+  /** Rules that map a certificate's name to a user. */
   readonly principalRules: string;
-  /** Whether other nodes' certificates have to name the host that is dialled. */
+  /** Whether another node's certificate must match the host that we connect to. */
   readonly checksHost: boolean;
 };
 
-/** Whether it is known of everybody who comes in who they are. */
+/** Whether the listener authenticates every client. */
 export function knowsClients(security: ListenerSecurity | undefined): boolean {
   return (
     security !== undefined && (security.login !== null || security.tls?.clientAuth === "required")
   );
 }
 
-/** How a node dials the listener of that kind at others; undefined: without TLS. */
+/** TLS options for connecting to the same listener on other nodes, or undefined without TLS. */
 export function dialsWith(security: ListenerSecurity | undefined): TlsDialOptions | undefined {
   if (!security?.tls) return undefined;
   const { authorities, key, certificates, keyPassword } = security.tls;
@@ -49,7 +49,7 @@ export function dialsWith(security: ListenerSecurity | undefined): TlsDialOption
   };
 }
 
-/** `prefixes`: whose settings go before what holds for all listeners, the nearest first. */
+/** Reads keys under `prefixes` first, most specific first, and then without a prefix. */
 function readerWith(levels: BrokerLevels, prefixes: readonly string[]): ConfigReader {
   return new ConfigReader(
     (name) => brokerKeys.get(name),
@@ -75,7 +75,7 @@ export function listenerReader(levels: BrokerLevels, listener: string): ConfigRe
   return readerWith(levels, [prefixOf(listener)]);
 }
 
-/** What guards the listener, or why it cannot be opened. */
+/** Returns the listener's security settings, or the reason it can't be opened. */
 export function listenerSecurity(
   levels: BrokerLevels,
   listener: string,
@@ -84,7 +84,8 @@ export function listenerSecurity(
   const prefix = prefixOf(listener);
   const reader = readerWith(levels, [prefix]);
   const hasLogins = protocol !== "SSL";
-  // Who logs in shows a certificate only where the listener itself asks for it (KIP-684).
+  // A SASL listener requests client certificates only if it's configured with its own prefix
+  // (KIP-684).
   const own = ownText(levels, `${prefix}ssl.client.auth`);
   const clientAuth = hasLogins ? (own ?? "none") : reader.string("ssl.client.auth");
   const tls =

@@ -1,4 +1,5 @@
-// `listeners` and `advertised.listeners`: where a node listens and what it tells clients.
+// Resolves `listeners` and `advertised.listeners`: where a node listens, and which addresses it
+// gives to clients.
 
 import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
@@ -16,35 +17,35 @@ export type Endpoint = {
 
 type Address = { readonly host: string; readonly port: number };
 
-/** One listener for clients. */
+/** A listener for clients. */
 export type ListenerSettings = {
   readonly name: string;
-  /** Where the node listens. */
+  /** The address to bind. */
   readonly host: string;
   readonly port: number;
   /**
-   * Where clients that came in by it find this node, as other nodes tell them too. No host: by the machine's
-   * name; port 0: that of the listener. Null: they are not told.
+   * The address that all nodes advertise to this listener's clients, or null if it isn't
+   * advertised. An empty host means the machine's name, and port 0 means the listener's port.
    */
   readonly advertised: Address | null;
-  /** Left out: whoever comes is let in (PLAINTEXT). */
+  /** Omitted for PLAINTEXT, which accepts any client. */
   readonly security?: ListenerSecurity;
 };
 
 export type ResolvedListeners = {
-  /** Those for clients, in the order of `listeners`: at least one. */
+  /** Client listeners, in the order of `listeners`. There's at least one. */
   readonly listeners: readonly ListenerSettings[];
-  /** Where the controller is to be reached by other nodes; null: the listeners do not say. */
+  /** The address that the controller listener binds, or null if none is configured. */
   readonly controller: Address | null;
-  /** What that listener is called; its settings may be its own (`listener.name.<name>.`). */
+  /** The controller listener's name, for settings prefixed with `listener.name.<name>.`. */
   readonly controllerName: string;
-  /** Whether nodes prove themselves to one another there. */
+  /** Whether nodes authenticate each other with TLS on that listener. */
   readonly controllerTls: boolean;
-  /** What they are told of that. No host: the machine's name. */
+  /** The controller address advertised to other nodes. An empty host means the machine's name. */
   readonly advertisedController: Address | null;
 };
 
-/** Of IPv4 and IPv6. */
+/** Covers both IPv4 and IPv6. */
 const EVERY_INTERFACE = "::";
 const EVERY_IPV4_INTERFACE = "0.0.0.0";
 
@@ -52,7 +53,9 @@ function isEverywhere(host: string): boolean {
   return host === "" || host === EVERY_IPV4_INTERFACE || host === EVERY_INTERFACE;
 }
 
-/** `NAME://host:port`, host possibly empty, possibly `[IPv6]`. Names are compared in upper case. */
+/**
+ * Parses `NAME://host:port`. The host may be empty or `[IPv6]`. Names are converted to uppercase.
+ */
 function parseEndpoint(
   key: string,
   text: string,
@@ -70,16 +73,16 @@ function parseEndpoint(
   if (protocol === undefined) {
     return `${key}: no security protocol is given for ${name} in listener.security.protocol.map`;
   }
-  if (Number(port) > 65535) return `${key}: ${port} in ${text} is no port number`;
+  if (Number(port) > 65535) return `${key}: ${port} in ${text} is not a valid port`;
   return { name: upper, protocol, host: v6 ?? host, port: Number(port) };
 }
 
-/** No host: every interface. */
+/** An empty host binds every interface. */
 function bound({ host, port }: Endpoint): Address {
   return { host: host === "" ? EVERY_INTERFACE : host, port };
 }
 
-/** One that listens everywhere is found by the machine's name, where nothing better is said. */
+/** A listener on every interface is advertised under the machine's name by default. */
 function reachable({ host, port }: Endpoint): Address {
   return { host: isEverywhere(host) ? "" : host, port };
 }
@@ -91,7 +94,7 @@ function protocolMap(text: string): ReadonlyMap<string, string> {
   );
 }
 
-/** A broker alone has no such listener, and still dials those of the others. */
+/** A broker-only node has no controller listener, but still connects to those of other nodes. */
 function controllerProtocol(
   protocols: ReadonlyMap<string, string>,
   name: string,
@@ -116,7 +119,7 @@ function mustDiffer(all: readonly Endpoint[], problems: string[]): void {
   }
 }
 
-/** An IPv4 and an IPv6 address may have the same port (KIP-797). */
+/** An IPv4 and an IPv6 address may share a port (KIP-797). */
 function areOfTwoFamilies(there: readonly Endpoint[]): boolean {
   const isIpv6 = ({ host }: Endpoint): boolean => host.includes(":");
   const isIpv4 = ({ host }: Endpoint): boolean => /^[\d.]+$/.test(host);
@@ -127,7 +130,7 @@ type Notes = { readonly problems: string[]; readonly warnings: string[] };
 
 type Served = Endpoint & Pick<ListenerSettings, "security">;
 
-/** Those that can be opened as they are meant to be. */
+/** Returns the listeners that can be opened as configured. */
 function servedListeners(
   forClients: readonly Endpoint[],
   levels: BrokerLevels,
@@ -136,7 +139,7 @@ function servedListeners(
   const [first] = forClients;
   if (first === undefined)
     problems.push(
-      "listeners: every one of them is in controller.listener.names; add one for clients",
+      "listeners: all listeners are in controller.listener.names; add one for clients",
     );
   const judged = forClients.map((each) => ({ each, security: securityOf(each, levels) }));
   const served = judged.flatMap(({ each, security }): Served[] =>
@@ -145,25 +148,28 @@ function servedListeners(
   for (const { each, security } of judged) {
     if (typeof security !== "string") continue;
     const why = `listeners: ${each.name} uses ${each.protocol}: ${security}`;
-    // A program that was to prove itself must not be let in without by what is left.
+    // Fail if the first listener is unusable, or its clients could end up on one without
+    // authentication.
     if (served.length === 0 || each.name === first?.name) problems.push(why);
     else warnings.push(`${why}; it is not opened`);
   }
   return served;
 }
 
-/** Undefined: nothing guards it. */
+/** Returns undefined for PLAINTEXT, or an error message if the settings are invalid. */
 function securityOf(
   { name, protocol }: Endpoint,
   levels: BrokerLevels,
 ): ListenerSecurity | string | undefined {
   if (protocol === "PLAINTEXT") return undefined;
   const isKnown = guardedProtocols.some((known) => known === protocol);
-  if (!isKnown) return `there are PLAINTEXT, ${guardedProtocols.join(", ")}`;
+  if (!isKnown) return `the supported protocols are PLAINTEXT, ${guardedProtocols.join(", ")}`;
   return listenerSecurity(levels, name, protocol as GuardedProtocol);
 }
 
-/** What is told of them: `advertised.listeners`, which names some of them or all (KafkaConfig). */
+/**
+ * Adds the addresses from `advertised.listeners`, which may name only some listeners (KafkaConfig).
+ */
 function withAdvertised(
   served: readonly Served[],
   forClients: readonly Endpoint[],
@@ -198,7 +204,7 @@ function withAdvertised(
     );
   else if (missing.length > 0) {
     warnings.push(
-      `${key}: ${missing.join(", ")} is missing: clients that connect to it are told no address of any node`,
+      `${key}: ${missing.join(", ")} is missing: clients that connect to it won't receive any broker addresses`,
     );
   }
   return served.map((each) => {
@@ -209,9 +215,7 @@ function withAdvertised(
   });
 }
 
-/**
- * By this listener nodes get replicas from each other, at the address that others are told.
- */
+/** Nodes replicate through the inter-broker listener, so it has to be advertised. */
 function checkInterBroker(
   reader: ConfigReader,
   advertised: readonly Endpoint[],
@@ -227,7 +231,7 @@ function checkInterBroker(
   }
 }
 
-/** The listeners that clients are served on, and that of the controller, which a quorum of one has no need of. */
+/** Resolves the client listeners and the controller listener, which a single node doesn't need. */
 export function resolveListeners(
   levels: BrokerLevels,
   reader: ConfigReader,
@@ -237,7 +241,7 @@ export function resolveListeners(
   const controllers = new Set(
     reader.list("controller.listener.names").map((name) => name.toUpperCase()),
   );
-  // The controller's listeners need no protocol of their own: Kafka takes PLAINTEXT.
+  // Controller listeners default to PLAINTEXT, as in Kafka.
   const protocols = new Map([
     ...[...controllers].map((name) => [name, "PLAINTEXT"] as const),
     ...protocolMap(reader.string("listener.security.protocol.map")),

@@ -1,5 +1,5 @@
-// How clients of a listener log in, by Kafka's `sasl.*` keys: mechanisms, users with passwords in the settings, and
-// whose tokens are believed.
+// A listener's SASL settings, from Kafka's `sasl.*` keys: mechanisms, PLAIN users and OAuth token
+// validation. Also parses `gofka.initial.users`.
 
 import type { ConfigReader } from "./config-value.ts";
 import { parseJaas } from "../../protocol/src/properties/jaas.ts";
@@ -10,15 +10,15 @@ export type Mechanism = "PLAIN" | "OAUTHBEARER" | ScramMechanism;
 
 export type LoginSettings = {
   readonly mechanisms: readonly Mechanism[];
-  /** Of PLAIN. */
+  /** Users for PLAIN. */
   readonly users: readonly (readonly [name: string, password: string])[];
-  /** Of OAUTHBEARER. */
+  /** Token validation for OAUTHBEARER. */
   readonly tokens: TokenSettings | null;
-  /** Of a client that has not logged in. */
+  /** Maximum request size before authentication. */
   readonly frameBytesMax: number;
-  /** After so long a client has to log in anew; 0: never. */
+  /** Time until a client must reauthenticate. 0 means never. */
   readonly reauthenticationMs: number;
-  /** Before a failure is told. */
+  /** Delay before a failed login is reported. */
   readonly failureDelayMs: number;
 };
 
@@ -27,9 +27,9 @@ export type TokenSettings = {
   readonly refreshMs: number;
   readonly retryMs: number;
   readonly retryMaxMs: number;
-  /** Empty: any. */
+  /** Accepted audiences. Empty accepts any. */
   readonly audiences: readonly string[];
-  /** Null: any. */
+  /** The accepted issuer. Null accepts any. */
   readonly issuer: string | null;
   readonly clockSkewMs: number;
   readonly scopeClaim: string;
@@ -47,7 +47,7 @@ const JAAS = "sasl.jaas.config";
 const USER = "user_";
 export const jwksKey = "sasl.oauthbearer.jwks.endpoint.url";
 
-/** Whoever can change the keys on their way can be anybody. */
+/** An attacker who can alter the signing keys in transit can impersonate any user. */
 const TRUSTED_URL = /^(https:\/\/|file:\/\/\/|http:\/\/(localhost|127\.0\.0\.1)[:/])/;
 
 function isServed(mechanism: string): mechanism is Mechanism {
@@ -55,8 +55,9 @@ function isServed(mechanism: string): mechanism is Mechanism {
 }
 
 /**
- * The settings, or why nobody could log in. `of` reads a key as it holds for one mechanism; `own` as it is set for
- * that mechanism of this listener alone, as JAAS lines have to be.
+ * Returns the settings, or the reason that no client could log in. `of(mechanism).reader` reads a
+ * key with its fallbacks. `own` reads only the key prefixed with this listener and mechanism, as
+ * JAAS configs require.
  */
 export function loginSettings(
   reader: ConfigReader,
@@ -65,7 +66,7 @@ export function loginSettings(
   const enabled = reader.list("sasl.enabled.mechanisms").map((name) => name.toUpperCase());
   const unknown = enabled.filter((name) => !isServed(name));
   if (unknown.length > 0) {
-    return `sasl.enabled.mechanisms: ${unknown.join()} is not supported; there are ${Object.keys(modules).join(", ")}`;
+    return `sasl.enabled.mechanisms: ${unknown.join()} is not supported; use one of ${Object.keys(modules).join(", ")}`;
   }
   const mechanisms = enabled.filter(isServed);
   if (mechanisms.length === 0) return "sasl.enabled.mechanisms names no mechanism";
@@ -76,7 +77,7 @@ export function loginSettings(
     const entry = line === undefined ? undefined : parseJaas(line);
     if (typeof entry === "string") return `${own.prefix}${JAAS}: ${entry}`;
     if (entry !== undefined && entry.module !== modules[mechanism]) {
-      return `${own.prefix}${JAAS}: the module ${entry.module} is not supported; for ${mechanism} it is ${modules[mechanism]}`;
+      return `${own.prefix}${JAAS}: the module ${entry.module} is not supported; ${mechanism} requires ${modules[mechanism]}`;
     }
     if (mechanism !== "PLAIN") continue;
     users = [...(entry?.options ?? [])].flatMap(([name, value]) =>
@@ -103,9 +104,9 @@ export type Own = ((name: string) => string | undefined) & { readonly prefix: st
 
 function tokenSettings(reader: ConfigReader): TokenSettings | string {
   const jwksUrl = reader.stringOrNull(jwksKey);
-  if (!jwksUrl) return `OAUTHBEARER: set ${jwksKey} to where the keys that sign tokens are`;
+  if (!jwksUrl) return `OAUTHBEARER: set ${jwksKey} to the URL of the keys that sign tokens`;
   if (!TRUSTED_URL.test(jwksUrl)) {
-    return `${jwksKey}: ${jwksUrl} begins neither with https:// nor with file:///`;
+    return `${jwksKey}: ${jwksUrl} must start with https:// or file:///`;
   }
   return {
     jwksUrl,

@@ -1,13 +1,14 @@
-// `ssl.principal.mapping.rules`: from the name in a client's certificate to a user (`SslPrincipalMapper`). The first
-// rule whose pattern fits the whole name counts; DEFAULT takes the name as it is.
+// `ssl.principal.mapping.rules` maps the name in a client's certificate to a user
+// (`SslPrincipalMapper`). The first rule that matches the whole name applies. DEFAULT keeps the
+// name unchanged.
 
 type Rule = (name: string) => string | undefined;
 
 const DEFAULT = "DEFAULT";
-/** A part may have any character but a slash, and that too behind a backslash. */
+/** A slash inside the pattern or replacement must be escaped with a backslash. */
 const RULE =
   /^RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<letters>[LU]?)$/;
-/** Commas stand inside of rules as well: one that ends a rule has its beginning behind it. */
+/** Rules may contain commas, so split only at commas that are followed by the start of a rule. */
 const BETWEEN = /\s*,\s*(?=RULE:|DEFAULT\s*(?:,|$))/;
 
 export class PrincipalRules {
@@ -17,7 +18,7 @@ export class PrincipalRules {
     this.#rules = rules;
   }
 
-  /** The rules, or what is wrong with them. */
+  /** Returns the rules or an error message. */
   static parse(text: string): PrincipalRules | string {
     const rules: Rule[] = [];
     for (const each of text.trim().split(BETWEEN)) {
@@ -28,7 +29,7 @@ export class PrincipalRules {
     return new PrincipalRules(rules);
   }
 
-  /** Undefined: no rule fits, and nobody comes in by that name. */
+  /** Returns undefined if no rule matches, in which case the client is rejected. */
   userOf(name: string): string | undefined {
     for (const rule of this.#rules) {
       const user = rule(name);
@@ -47,7 +48,7 @@ function parseRule(text: string): Rule | string {
   try {
     expression = new RegExp(`^(?:${pattern.replaceAll("\\/", "/")})$`);
   } catch {
-    return `${pattern} is no regular expression`;
+    return `${pattern} is not a valid regular expression`;
   }
   return (name) => {
     const match = expression.exec(name);
@@ -58,7 +59,7 @@ function parseRule(text: string): Rule | string {
   };
 }
 
-/** As Java replaces: `$1` is a group, a backslash takes the next character as it is. */
+/** Java's replacement syntax: `$1` is a group, and a backslash escapes the next character. */
 function replaced(replacement: string, match: RegExpExecArray): string {
   return replacement.replaceAll(/\\(.)|\$(\d)/g, (_, plain?: string, group?: string) =>
     plain === undefined ? (match[Number(group)] ?? "") : plain,

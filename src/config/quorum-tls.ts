@@ -1,5 +1,5 @@
-// TLS of the controller's listener, where nodes come in: where its key, its certificates and the trusted ones come
-// from. Nodes agree on protocol and ciphers by themselves.
+// The controller listener uses the same certificate settings, but negotiates its protocol and
+// ciphers automatically.
 
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { ConfigReader } from "./config-value.ts";
@@ -7,11 +7,11 @@ import { certificateSources } from "./tls-config.ts";
 
 export type QuorumTls = TlsSettings & {
   readonly checksHost: boolean;
-  /** Its name. */
+  /** The listener's name. */
   readonly listener: string;
 };
 
-/** The settings, or what is missing in one line each. */
+/** Returns the settings, or one line per missing setting. */
 export function quorumTls(reader: ConfigReader, listener: string): QuorumTls | readonly string[] {
   const { key, certificates, authorities, keyPassword, mayChange } = certificateSources(reader);
   const missing = (name: string, what: string): string =>
@@ -21,7 +21,7 @@ export function quorumTls(reader: ConfigReader, listener: string): QuorumTls | r
     problems.push(missing("ssl.keystore.location", "node's key and certificates"));
   }
   if (authorities === null) {
-    problems.push(missing("ssl.truststore.location", "certificates to be trusted"));
+    problems.push(missing("ssl.truststore.location", "trusted certificates"));
   }
   if (!key || !certificates || !authorities) return problems;
   return {
@@ -29,7 +29,7 @@ export function quorumTls(reader: ConfigReader, listener: string): QuorumTls | r
     certificates,
     authorities,
     keyPassword,
-    // A node is somebody, whatever `ssl.client.auth` says of clients.
+    // Nodes always authenticate, regardless of `ssl.client.auth`.
     clientAuth: "required",
     versionMin: "TLSv1.2",
     versionMax: "TLSv1.3",

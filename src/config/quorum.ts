@@ -1,7 +1,7 @@
-// `controller.quorum.voters`: the nodes that keep the metadata, as `id@host:port`. Without it, or with
-// this node alone in it, a node is a quorum of its own; unless it comes to one that it finds by
-// `controller.quorum.bootstrap.servers` (KIP-853), as a broker or to vote as well. Others may come to one
-// that is alone where it has a controllers' listener.
+// Settings for the metadata quorum. `controller.quorum.voters` lists its nodes as `id@host:port`.
+// If it's unset or names only this node, the node forms its own quorum, which others can join if it
+// has a controller listener. A node can instead join an existing quorum through
+// `controller.quorum.bootstrap.servers` (KIP-853), as a broker only or as a voter too.
 
 import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
 import { fnv1a32 } from "../../protocol/src/base/hash.ts";
@@ -13,25 +13,27 @@ import type { ConfigReader } from "./config-value.ts";
 export type QuorumVoter = { readonly nodeId: number; readonly host: string; readonly port: number };
 
 export type QuorumSettings = {
-  /** By id: who votes as long as the metadata log does not say. */
+  /** The initial voters, sorted by id. They apply until the metadata log defines the voters. */
   readonly voters: readonly QuorumVoter[];
-  /** Where voters are to be found by a node that is told no more; empty when it has `voters`. */
+  /** Addresses for discovering the voters. Empty if `voters` is set. */
   readonly bootstrap: readonly Address[];
-  /** Where this node listens for the others; null: there are none. */
+  /** The address on which this node listens for other nodes, or null for a single node. */
   readonly listen: Address | null;
-  /** Where the others find it, once it votes; null: they know. */
+  /** The address that other nodes use once this one is a voter, or null if they already know it. */
   readonly advertised: Address | null;
-  /** Null: nodes take one another at their word. */
+  /** Null if nodes don't authenticate each other. */
   readonly tls: QuorumTls | null;
-  /** Asks for a vote when it has none. */
+  /** Whether this node asks to become a voter. */
   readonly joins: boolean;
-  /** `process.roles` has `controller`. */
+  /** Whether `process.roles` includes `controller`. */
   readonly isController: boolean;
-  /** The id of a cluster that is begun by several nodes, which have to agree on it; null: any. */
+  /** The cluster id that the founding nodes must agree on. Null accepts any. */
   readonly clusterId: string | null;
-  /** The id was said: a directory of another cluster is refused. */
+  /** Whether the id was set explicitly. If so, a directory of another cluster is rejected. */
   readonly isNamed: boolean;
-  /** Whether it may begin a cluster of its own; whoever comes to one has to be told its id. */
+  /**
+   * Whether this node may create a cluster. A joining node has to learn the cluster's id instead.
+   */
   readonly begins: boolean;
 };
 
@@ -47,7 +49,7 @@ const BOOTSTRAP = "controller.quorum.bootstrap.servers";
 const AUTO_JOIN = "controller.quorum.auto.join.enable";
 const VOTERS_MAX = 64;
 
-/** What is wrong, as lines for the operator; nothing is wrong when there are none. */
+/** Validates the quorum settings. Returns one line per problem. */
 export function quorumProblems(reader: ConfigReader, nodeId: number): readonly string[] {
   const parsed = reader.list(VOTERS).map((text) => parseVoter(text));
   const problems = [
@@ -74,20 +76,20 @@ export function quorumProblems(reader: ConfigReader, nodeId: number): readonly s
   if (!isNamed && reader.boolean(AUTO_JOIN)) return [];
   return [
     isNamed
-      ? `${VOTERS} names node ${nodeId}, which is no controller: add controller to its process.roles`
-      : `${VOTERS} does not name node ${nodeId}, which is a controller by process.roles: ` +
-        `add it there, take controller out of its roles, or set ${AUTO_JOIN}=true to join these voters`,
+      ? `${VOTERS} names node ${nodeId}, which isn't a controller: add controller to its process.roles`
+      : `${VOTERS} does not name node ${nodeId}, which is a controller according to process.roles: ` +
+        `add it there, remove controller from its roles, or set ${AUTO_JOIN}=true to join these voters`,
   ];
 }
 
-/** `name`: the setting or option, for the message. */
+/** `name` is the setting or option to mention in the error message. */
 export function parseAddress(text: string, name = BOOTSTRAP): Address | string {
   const match =
     /^(?:\[(?<v6>[0-9a-fA-F:.]+(?:%[\w.-]*)?)\]|(?<host>[^:\]]+)):(?<port>\d{1,5})$/.exec(text);
   const { v6, host, port } = match?.groups ?? {};
   if (match === null) return `${name}: ${text} is not of the form host:port${bracketsAdvice(text)}`;
   if (Number(port) === 0 || Number(port) > 65535) {
-    return `${name}: ${port} in ${text} is no port number`;
+    return `${name}: ${port} in ${text} is not a valid port`;
   }
   return { host: v6 ?? host ?? "", port: Number(port) };
 }
@@ -101,15 +103,15 @@ function parseVoter(text: string): QuorumVoter | string {
   if (match === null)
     return `${VOTERS}: ${text} is not of the form id@host:port${bracketsAdvice(text)}`;
   if (Number(port) === 0 || Number(port) > 65535) {
-    return `${VOTERS}: ${port} in ${text} is no port number`;
+    return `${VOTERS}: ${port} in ${text} is not a valid port`;
   }
   return { nodeId: Number(id), host: v6 ?? host ?? "", port: Number(port) };
 }
 
-/** A node that does not vote is dialled by nobody. */
+/** Other nodes never connect to a node that doesn't vote. */
 const NOWHERE: Address = { host: "127.0.0.1", port: 0 };
 
-/** From texts that have been checked. */
+/** Expects validated values. */
 export function quorumSettings(
   reader: ConfigReader,
   nodeId: number,
@@ -140,7 +142,7 @@ export function quorumSettings(
     const where = voters.length > 0 ? [] : bootstrap;
     return { ...common, voters, bootstrap: where, listen, clusterId, begins: clusterId !== null };
   }
-  // Kafka's own server.properties name this very node as the one to begin with.
+  // Kafka's sample server.properties lists the node itself as its bootstrap server.
   const listen = isController ? listener : null;
   const { host, port } = (listen && advertised) ?? own ?? { host: "localhost", port: 0 };
   const alone = { nodeId, host, port };
@@ -148,7 +150,7 @@ export function quorumSettings(
   return { ...rest, voters: [alone], joins: false };
 }
 
-/** Sixteen bytes that follow from the voters, so that none of them has to tell the others. */
+/** Derives the cluster id from the voters, so that they all agree on it without communicating. */
 function clusterIdOf(voters: readonly QuorumVoter[]): string {
   const text = voters.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`).join();
   const bytes = new Uint8Array(16);
@@ -157,7 +159,7 @@ function clusterIdOf(voters: readonly QuorumVoter[]): string {
   return uuidText(bytes);
 }
 
-/** Whether the settings name no voter but this node. */
+/** Whether this node is the only configured voter. */
 export function isOnlyVoter({
   nodeId,
   quorum,

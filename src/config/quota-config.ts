@@ -1,17 +1,20 @@
-// Over how long quotas are averaged, typed.
+// ------------------------------------------------------------------ quotas
 
 import type { ConfigReader } from "./config-value.ts";
 
 export type QuotaSettings = {
-  /** What may be used at once by who has used nothing lately, in the time that the limit takes to make it good. */
+  /** The burst that an idle client may use at once, as the time its quota needs to replenish it. */
   readonly burstMs: number;
-  /** The longest pause for time of requests, and for new connections. */
+  /** Maximum throttle time for request quotas and connection rate quotas. */
   readonly windowMs: number;
-  /** The first, for changes of topics. */
+  /** The same as `burstMs`, for controller mutation quotas. */
   readonly mutationBurstMs: number;
 };
 
-/** Kafka's rate is that of the whole windows before the current one; its token bucket has room for all. */
+/**
+ * Kafka measures rates over the complete windows before the current one. Its token bucket holds all
+ * windows.
+ */
 export function quotaSettings(reader: ConfigReader): QuotaSettings {
   const windowMs = 1000 * reader.number("quota.window.size.seconds");
   const mutationWindowMs = 1000 * reader.number("controller.quota.window.size.seconds");

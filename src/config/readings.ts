@@ -1,5 +1,4 @@
-// What several broker keys, or the parts of one, come to: the node's id, its directories, the limits of
-// single addresses.
+// ------------------------------------------------------------------ typed broker values
 
 import { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";
@@ -25,7 +24,7 @@ export function logDirectories(reader: ConfigReader): readonly string[] {
   return [...new Set(paths)].filter((path) => path !== "");
 }
 
-/** `max.connections.per.ip.overrides`, or what is wrong with it. */
+/** Parses `max.connections.per.ip.overrides`. Returns the limits or an error message. */
 export function perIpOverrides(reader: ConfigReader): Readonly<Record<string, number>> | string {
   const limits: [string, number][] = [];
   for (const pair of reader.string("max.connections.per.ip.overrides").split(",")) {

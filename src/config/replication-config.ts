@@ -1,19 +1,19 @@
-// What followers and their leaders are configured to, typed.
+// ------------------------------------------------------------------ replication
 
 import type { ConfigReader } from "./config-value.ts";
 
 export type ReplicationSettings = {
-  /** What a follower takes at once of one partition, and of all. */
+  /** Maximum bytes that a follower fetches per partition, and per response. */
   readonly fetchMaxBytes: number;
   readonly fetchResponseMaxBytes: number;
-  /** The longest pause of a partition that cannot follow. */
+  /** Maximum backoff for a partition that fails to replicate. */
   readonly fetchBackoffMs: number;
 };
 
 export type ReplicaSettings = ReplicationSettings & {
-  /** A follower that has lagged behind for longer leaves the in-sync set. */
+  /** A follower that lags for longer than this leaves the ISR. */
   readonly lagTimeMaxMs: number;
-  /** Where nodes reach each other's data; null: at the first of a node's listeners. */
+  /** The listener that nodes replicate through. Null means each node's first listener. */
   readonly interBrokerListener: string | null;
 };
 
@@ -27,7 +27,10 @@ export function replicationSettings(reader: ConfigReader): ReplicaSettings {
   };
 }
 
-/** A listener may be named by its protocol. That is PLAINTEXT where nothing is said, which then means nothing. */
+/**
+ * The listener may also be selected by protocol. PLAINTEXT is that key's default, so it selects
+ * nothing.
+ */
 export function interBrokerListener(reader: ConfigReader): string | null {
   const named = reader.stringOrNull("inter.broker.listener.name")?.toUpperCase();
   const protocol = reader.string("security.inter.broker.protocol");

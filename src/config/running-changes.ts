@@ -1,6 +1,6 @@
-// What may not be changed from one value to the next while a node runs, though either is right by itself
-// (`DynamicBrokerConfig` and the parts of a broker that it asks): numbers of threads move by half or
-// double at a time, and what is kept locally is no more than what is kept at all.
+// Some changes are rejected although both values are valid (`DynamicBrokerConfig` and its
+// reconfigurables). A thread count can at most halve or double at a time, and local retention can't
+// exceed total retention.
 
 import type { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";
@@ -12,7 +12,7 @@ const threadCounts = [...brokerKeys.values()]
   .map(({ name }) => name)
   .filter((name) => name !== "log.cleaner.threads");
 
-/** Why a running node does not go from the one to the other: the first reason, in Kafka's words. */
+/** Returns the first reason why a running node can't make this change, in Kafka's wording. */
 export function changeProblem(before: BrokerLevels, after: BrokerLevels): string | undefined {
   const [old, next] = [readerOf(before), readerOf(after)];
   for (const name of threadCounts) {
@@ -36,7 +36,7 @@ function cleanerProblem(old: ConfigReader, next: ConfigReader): string | undefin
   const [before, threads] = [old.number(threadsKey), next.number(threadsKey)];
   const memory = next.number(memoryKey);
   if (threads === before && memory === old.number(memoryKey)) return undefined;
-  // None switches compaction off.
+  // Zero threads turns compaction off.
   if (threads === 0) return undefined;
   if (Math.floor(memory / threads) <= MEBIBYTE) {
     return `${memoryKey} must be at least 1MB per cleaner thread.`;

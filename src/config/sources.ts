@@ -1,6 +1,6 @@
-// Where the value of a key comes from. A broker key is looked for in the dynamic configs of this
-// broker, then in those of all brokers, then in what the node was started with, then it has its
-// default; a topic key is first looked for in the topic's own overrides (KIP-226).
+// Looks up a key's value. A broker key is taken from this broker's dynamic configs, then the
+// cluster defaults, then the startup settings, then its built-in default. Topic and group overrides
+// come before all of these (KIP-226).
 
 import { brokerKeyOf, brokerKeyOfGroupKey, brokerKeys, synonymsOf, topicKeys } from "./keys.ts";
 
@@ -17,14 +17,14 @@ export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource];
 
 export type Properties = Readonly<Record<string, string>>;
 
-/** The three levels at which broker keys are set. `BrokerSettings` holds them. */
+/** The three levels at which broker keys can be set. `BrokerSettings` includes them. */
 export type BrokerLevels = {
   readonly staticProperties: Properties;
   readonly dynamicProperties: Properties;
   readonly dynamicDefaultProperties: Properties;
 };
 
-/** One place that names a value. `factor`: units of the asked key in one unit of this one. */
+/** A value and its source. `factor` converts it to the unit of the requested key. */
 export type Sourced = {
   readonly name: string;
   readonly value: string;
@@ -36,7 +36,7 @@ function own(properties: Properties, name: string): string | undefined {
   return Object.hasOwn(properties, name) ? properties[name] : undefined;
 }
 
-/** All that is said about a broker key, what holds first. */
+/** All sources of a broker key, highest precedence first. */
 export function brokerSources(levels: BrokerLevels, name: string): readonly Sourced[] {
   const sources: Sourced[] = [];
   for (const { name: synonym, factor } of synonymsOf(name)) {
@@ -52,7 +52,7 @@ export function brokerSources(levels: BrokerLevels, name: string): readonly Sour
   return sources;
 }
 
-/** All that is said about a topic key, what holds first. */
+/** All sources of a topic key, highest precedence first. */
 export function topicSources(
   levels: BrokerLevels,
   overrides: Properties,
@@ -62,7 +62,7 @@ export function topicSources(
   return overriddenSources(levels, own(overrides, name), TOPIC, name, brokerKeyOf(name));
 }
 
-/** All that is said about a key of a group, what holds first. */
+/** All sources of a group key, highest precedence first. */
 export function groupSources(
   levels: BrokerLevels,
   overrides: Properties,
@@ -83,11 +83,11 @@ function overriddenSources(
   return brokerKey === undefined ? first : [...first, ...brokerSources(levels, brokerKey)];
 }
 
-/** The text that holds, in the units of the asked key. */
+/** The value in the unit of the requested key. */
 function textOf({ value, factor }: Sourced): string {
   if (factor === 1) return value;
   const own = Number(value.trim());
-  // -1 hours means, as -1 ms does: no limit.
+  // -1 means "no limit" in every unit.
   return String(own < 0 ? own : own * factor);
 }
 
@@ -105,7 +105,7 @@ export function topicText(
   return first === undefined ? (topicKeys.get(name)?.defaultValue ?? null) : textOf(first);
 }
 
-/** Whether anything but a built-in default speaks of the broker key. */
+/** Whether the broker key is set at any level, rather than using its built-in default. */
 export function isBrokerKeySet(levels: BrokerLevels, name: string): boolean {
   return brokerSources(levels, name)[0]?.source !== ConfigSource.DEFAULT;
 }

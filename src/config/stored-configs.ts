@@ -1,6 +1,6 @@
-// Dynamic configs of brokers as the metadata log holds them. They were checked when they were set, but by
-// the rules of that release and beside other settings: whatever is there now, a node has to start and to
-// go on. What cannot be used is passed over, and the next thing said about the key holds instead.
+// Filters the dynamic broker configs stored in the metadata log. They were valid when they were
+// set, but possibly under another release or alongside other settings. A node has to start and keep
+// running regardless, so unusable values are skipped and the key's next source applies.
 
 import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";
@@ -16,7 +16,7 @@ type Stored = { readonly level: DynamicLevel; readonly name: string; readonly va
 export type UnusableConfig = Stored & { readonly why: string };
 
 export type Heeded = {
-  /** Without what cannot be used. */
+  /** The levels without the unusable values. */
   readonly levels: BrokerLevels;
   readonly unusable: readonly UnusableConfig[];
 };
@@ -38,27 +38,27 @@ export function heedStored(stored: BrokerLevels): Heeded {
   return { levels: chosen.levels, unusable: [...unusable, ...chosen.unusable] };
 }
 
-/** Includes unknown keys that are stored without effect, as in Kafka. */
+/** Includes unknown keys, which are stored without effect, as in Kafka. */
 export function dynamicDefinitionOf(name: string): ConfigDefinition | undefined {
   return brokerDefinitionOf(name) ?? ignoredDefinitionOf(name);
 }
 
 function problemAlone(name: string, value: string): string | undefined {
   const definition = dynamicDefinitionOf(name);
-  if (definition === undefined) return "Gofka has no config of this name";
+  if (definition === undefined) return "Gofka has no config with this name";
   if (definition.scope === "read-only") return "this config cannot change while a node runs";
   if (startOnlyKeys.has(name))
-    return "listeners can only be set in the settings that a node is started with";
+    return "listeners can only be set in a node's startup settings";
   return dynamicValueProblem(name, definition, value);
 }
 
-/** Kafka opens and closes listeners while it runs. */
+/** Unlike Kafka, Gofka can't open or close listeners at runtime. */
 export const startOnlyKeys: ReadonlySet<string> = new Set([
   "listeners",
   "listener.security.protocol.map",
 ]);
 
-/** What is wrong with a value by itself. */
+/** Validates a single value on its own. */
 export function dynamicValueProblem(
   name: string,
   definition: ConfigDefinition,
@@ -67,7 +67,7 @@ export function dynamicValueProblem(
   const checked = parseConfigValue({ ...definition, name }, value);
   if ("problem" in checked) return checked.problem;
   const neglect = neglectOf(name, definition, value);
-  // Kafka loads these classes at once, and refuses what it cannot load.
+  // Kafka loads these classes immediately, and rejects those it can't load.
   const isRefused = neglect?.isRefused === true || definition.name === "metric.reporters";
   return isRefused ? neglect?.line : undefined;
 }
@@ -84,14 +84,14 @@ function levelsOf(staticProperties: Properties, entries: readonly Stored[]): Bro
   };
 }
 
-/** As many of the entries as go together, and with what the node was started with. */
+/** Keeps as many entries as are compatible with each other and with the startup settings. */
 function compatible(staticProperties: Properties, entries: readonly Stored[]): Heeded {
   const known = new Set(contradictions(levelsOf(staticProperties, [])));
   const newProblem = (chosen: readonly Stored[]): string | undefined =>
     contradictions(levelsOf(staticProperties, chosen)).find((line) => !known.has(line));
   let chosen: readonly Stored[] = [];
   let left = entries;
-  // One that is refused may be right beside another that comes later.
+  // Repeat, because a rejected entry may become valid once a later one is accepted.
   for (let before = Infinity; left.length < before;) {
     before = left.length;
     left = left.filter((entry) => {

@@ -1,5 +1,5 @@
-// TLS of a listener for clients, by Kafka's `ssl.*` keys: where its key, its certificates and the trusted ones come
-// from, and what it agrees to.
+// TLS settings for client and controller listeners, from Kafka's `ssl.*` keys: the sources of the
+// private key and certificates, and the allowed protocols and ciphers.
 
 import type { ClientAuth, StoreSource, TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import { opensslCipher } from "./cipher-names.ts";
@@ -12,7 +12,7 @@ export type CertificateSources = Pick<TlsSettings, "authorities" | "keyPassword"
   readonly certificates: StoreSource | undefined;
 };
 
-/** Texts in the settings go before files. */
+/** Inline PEM values take precedence over files. */
 export function certificateSources(reader: ConfigReader): CertificateSources {
   const file = (name: string, password: string): StoreSource | undefined => {
     const path = reader.stringOrNull(name);
@@ -36,21 +36,21 @@ export function certificateSources(reader: ConfigReader): CertificateSources {
   };
 }
 
-/** The settings, or what is wrong with them. */
+/** Returns a client listener's settings, or an error message. */
 export function tlsSettings(reader: ConfigReader, clientAuth: ClientAuth): TlsSettings | string {
   const { key, certificates, authorities, keyPassword, mayChange } = certificateSources(reader);
   if (key === undefined || certificates === undefined) {
     return "set ssl.keystore.location to the file with the node's key and certificates";
   }
   if (authorities === null && clientAuth !== "none") {
-    return "ssl.client.auth asks clients for certificates: set ssl.truststore.location to those that sign them";
+    return "ssl.client.auth asks clients for certificates: set ssl.truststore.location to the CAs that sign them";
   }
   const enabled = reader.list("ssl.enabled.protocols");
   const versions = served.filter((version) => enabled.includes(version));
   const [versionMin] = versions;
   const versionMax = versions.at(-1);
   if (versionMin === undefined || versionMax === undefined) {
-    return `ssl.enabled.protocols=${enabled.join()} names none of ${served.join(" and ")}`;
+    return `ssl.enabled.protocols=${enabled.join()} must include ${served.join(" or ")}`;
   }
   const ciphers = reader.list("ssl.cipher.suites").map(opensslCipher);
   return {

@@ -1,8 +1,8 @@
-// The settings of one topic, typed and complete: what a partition works by. They add up from the
-// topic's own overrides, the broker's settings and the defaults, in that order.
+// A topic's typed settings, as its partitions use them. Values come from the topic's overrides,
+// then the broker's settings, then the defaults. The keys are defined in definitions/topics.ts.
 //
-// Numbers that Kafka keeps in 64 bits are clamped to `Number.MAX_SAFE_INTEGER`, which everywhere
-// stands for "no limit". -1 keeps Kafka's meaning of "no limit" where Kafka gives it one.
+// Kafka's 64-bit numbers are clamped to `Number.MAX_SAFE_INTEGER`, which always means "no limit".
+// So does -1, wherever it does in Kafka.
 
 import { ConfigReader, parseConfigValue } from "./config-value.ts";
 import type { FlushKeys, FlushPolicy } from "./flush-policy.ts";
@@ -23,19 +23,19 @@ export type TopicSettings = {
   readonly indexIntervalBytes: number;
   readonly preallocate: boolean;
 
-  /** -1: kept for ever. */
+  /** -1 keeps records forever. */
   readonly retentionMs: number;
-  /** -1: however large. */
+  /** -1 means no limit. */
   readonly retentionBytes: number;
-  /** Above it nothing more is written; -1: however large. */
+  /** Writes are rejected above this size. -1 means no limit. */
   readonly partitionBytesMax: number;
-  /** -2: as `retentionMs`. Acted on with tiered storage only. */
+  /** -2 uses `retentionMs`. Applies only to tiered storage. */
   readonly localRetentionMs: number;
-  /** -2: as `retentionBytes`. Acted on with tiered storage only. */
+  /** -2 uses `retentionBytes`. Applies only to tiered storage. */
   readonly localRetentionBytes: number;
   readonly fileDeleteDelayMs: number;
 
-  /** Empty: neither deleted nor compacted. */
+  /** If empty, records are neither deleted nor compacted. */
   readonly cleanupPolicy: readonly ("delete" | "compact")[];
   readonly deleteRetentionMs: number;
   readonly minCompactionLagMs: number;
@@ -53,18 +53,18 @@ export type TopicSettings = {
 
   readonly flushMessages: number;
   readonly flushMs: number;
-  /** What `gofka.flush.policy`, `flush.messages` and `flush.ms` come to together. */
+  /** Resolved from `gofka.flush.policy`, `flush.messages` and `flush.ms`. */
   readonly flushPolicy: FlushPolicy;
 
   readonly minInSyncReplicas: number;
   readonly uncleanLeaderElection: boolean;
-  /** A setting of the broker, here because every partition needs it. */
+  /** A broker setting, included because every partition needs it. */
   readonly producerIdExpirationMs: number;
 };
 
 /**
- * Settings of a topic with these overrides. An override that today's rules refuse counts as unset: it
- * was checked when it was made, and a topic must open whatever its configs say.
+ * Resolves a topic's settings. An override that the current rules reject is ignored: it was valid
+ * when it was set, and a topic must open regardless of its configs.
  */
 export function resolveTopicSettings(
   levels: BrokerLevels,
@@ -120,8 +120,8 @@ export function resolveTopicSettings(
 }
 
 /**
- * Of a topic that coordinators write: it is not to be lost with the power of all nodes at once, whatever the broker's
- * policy is. Only the topic's own `gofka.flush.policy` says otherwise.
+ * The flush policy for coordinator topics. They must survive a power failure of all nodes, so the
+ * broker's policy doesn't apply. Only the topic's own `gofka.flush.policy` overrides this.
  */
 export function coordinatorsFlushPolicy(
   overrides: Properties,
@@ -166,8 +166,8 @@ function brokerFlushKeys(levels: BrokerLevels, broker: ConfigReader): FlushKeys 
 }
 
 /**
- * Why a topic may not have these overrides: the first reason, in Kafka's words (`LogConfig.validate`);
- * undefined when it may.
+ * Validates a topic's overrides. Returns the first error, in Kafka's wording
+ * (`LogConfig.validate`).
  */
 export function topicOverridesProblem(
   levels: BrokerLevels,

@@ -1,17 +1,15 @@
-// Where spans of requests are sent, if anywhere: `gofka.tracing.*`.
-
 import type { ConfigReader } from "./config-value.ts";
 
 export type TracingSettings = {
-  /** Of a collector that takes OTLP over HTTP. */
+  /** URL of a collector that accepts OTLP over HTTP. */
   readonly endpoint: string;
-  /** Of the requests that are of no trace yet, 0 to 1. */
+  /** Sampling ratio, from 0 to 1, for requests that aren't part of a trace yet. */
   readonly ratio: number;
-  /** Names and values, for collectors that want a login. */
+  /** Extra headers, for collectors that require authentication. */
   readonly headers: readonly (readonly [name: string, value: string])[];
 };
 
-/** null: nothing is traced. */
+/** Returns null if tracing is off. */
 export function tracingSettings(reader: ConfigReader): TracingSettings | null {
   const endpoint = reader.stringOrNull("gofka.tracing.endpoint");
   if (endpoint === null || endpoint === "") return null;
@@ -29,7 +27,7 @@ export function endpointProblem(text: string): string | undefined {
   return isHttp ? undefined : "String must be a URL such as http://collector:4318";
 }
 
-/** `Authorization=Bearer abc,X-Tenant=7`; undefined: it is not of that form. */
+/** Parses `Authorization=Bearer abc,X-Tenant=7`. Returns undefined if it's malformed. */
 export function headersIn(text: string): TracingSettings["headers"] | undefined {
   const parts = text.split(",").filter((part) => part.trim() !== "");
   const headers = parts.map((part) => {

@@ -1,18 +1,18 @@
-// What transaction coordinators and their topic are configured to, typed.
+// ------------------------------------------------------------------ transactions
 
 import type { ConfigReader } from "./config-value.ts";
 
 export type TransactionSettings = {
-  /** That a producer may ask for. */
+  /** The longest timeout that a producer may request. */
   readonly timeoutMaxMs: number;
-  /** Of transactional ids that nobody uses. */
+  /** Time after which an unused transactional id expires. */
   readonly idExpirationMs: number;
   readonly idExpirationCheckIntervalMs: number;
   readonly loadBufferBytes: number;
   readonly topicPartitionCount: number;
   readonly topicSegmentBytes: number;
   readonly topicMinInSync: number;
-  /** How long a write may wait for the end of the producer's transaction before. */
+  /** How long a write may wait for the producer's previous transaction to end. */
   readonly addPatienceMs: number;
 };
 

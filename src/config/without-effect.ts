@@ -1,6 +1,6 @@
-// Settings that this node takes from Kafka's files and cannot act on. Who sets one that guards something
-// must not believe that it does: that refuses the start, and a change while the node runs. Of others a
-// warning tells; those that only steer Kafka's own threads are passed over in silence.
+// Kafka settings that Gofka accepts but can't act on. Those that would protect something are
+// rejected, at startup and as dynamic changes, so that an operator doesn't rely on them. Others
+// produce a warning. Those that only tune Kafka's own threads are silently ignored.
 
 import { STANDARD_AUTHORIZER } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";
@@ -10,26 +10,26 @@ import type { Properties } from "./sources.ts";
 
 export type Neglect = { readonly isRefused: boolean; readonly line: string };
 
-/** Key -> what would be missing without anyone being told. */
+/** Rejected keys, with the protection that would silently be missing. */
 const guards: ReadonlyMap<string, string> = new Map([
-  ["create.topic.policy.class.name", "new topics would not be checked by it"],
-  ["alter.config.policy.class.name", "changes of configs would not be checked by it"],
+  ["create.topic.policy.class.name", "the policy wouldn't check new topics"],
+  ["alter.config.policy.class.name", "the policy wouldn't check config changes"],
   [
     "authorizer.class.name",
-    `Gofka has the rules of ${STANDARD_AUTHORIZER} alone, and everyone could do everything`,
+    `Gofka implements only ${STANDARD_AUTHORIZER}, so all requests would be allowed`,
   ],
-  ["client.quota.callback.class", "no client would be held to a quota"],
+  ["client.quota.callback.class", "its quotas wouldn't be enforced"],
   ["principal.builder.class", "every client would be the same user"],
-  ["ssl.engine.factory.class", "no connection would be secured by it"],
-  ["sasl.server.callback.handler.class", "logins would not be checked by it"],
+  ["ssl.engine.factory.class", "the factory wouldn't secure any connection"],
+  ["sasl.server.callback.handler.class", "the handler wouldn't check logins"],
   ["cordoned.log.dirs", "new partitions would still be placed there"],
 ]);
 
-/** Key -> what holds instead. */
+/** Keys that produce a warning, with what Gofka does instead. */
 const others: ReadonlyMap<string, string> = new Map([
   ["replica.selector.class", "consumers read from the leader"],
-  ["leader.replication.throttled.rate", "replicas are copied as fast as they can be"],
-  ["follower.replication.throttled.rate", "replicas are copied as fast as they can be"],
+  ["leader.replication.throttled.rate", "replication isn't throttled"],
+  ["follower.replication.throttled.rate", "replication isn't throttled"],
   ["security.providers", "Gofka runs no Java code"],
   ["metric.reporters", "Gofka loads no Java classes"],
   ["kafka.metrics.reporters", "Gofka loads no Java classes"],
@@ -43,7 +43,10 @@ const others: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** `name` may be a listener's own. Undefined: the value is acted on, or changes nothing. */
+/**
+ * Returns undefined if the value takes effect or changes nothing. `name` may have a listener
+ * prefix.
+ */
 export function neglectOf(
   name: string,
   definition: ConfigDefinition,
@@ -53,7 +56,7 @@ export function neglectOf(
   if (value === "" || saysNothing(definition, value)) return undefined;
   const missing = guards.get(definition.name);
   if (missing !== undefined) {
-    const line = `${name}=${value} is not supported: ${missing}; remove the setting to do without it`;
+    const line = `${name}=${value} is not supported: ${missing}; remove the setting to run without it`;
     return { isRefused: true, line };
   }
   const byName = definition.name === PER_ADDRESS ? limitsByName(value) : "";
@@ -63,34 +66,34 @@ export function neglectOf(
   }
   const isListeners = name !== definition.name && definition.name.startsWith("max.connection");
   const instead = isListeners
-    ? `there are no limits for single listeners; set ${definition.name} for all of them together`
+    ? `per-listener limits aren't supported; set ${definition.name} for the whole node`
     : others.get(definition.name);
   if (instead === undefined) return undefined;
   return { isRefused: false, line: `${name}=${value} has no effect: ${instead}` };
 }
 
-/** Keys for Kerberos, for Kafka's own logins, and for Java's TLS libraries. */
+/** Keys for Kerberos, Kafka's own logins, and Java's TLS libraries. */
 const JAVAS_SECURITY =
   /^(sasl\.(kerberos|login)\.|ssl\.(protocol|provider|secure\.random\.implementation|(key|trust)manager\.algorithm)$)/;
 
-/** Why a dynamic config is stored but never applied; undefined for all others. */
+/** Explains why a dynamic config is stored but never applied. Returns undefined if it's applied. */
 export function whyChangeIsIgnored(name: string): string | undefined {
   const key = brokerDefinitionOf(name)?.name;
-  if (key === undefined) return "Gofka has no config of this name";
+  if (key === undefined) return "Gofka has no config with this name";
   if (JAVAS_SECURITY.test(key)) return "Gofka has no Kerberos and runs no Java code";
   if (key !== "ssl.cipher.suites") return undefined;
-  return "set it in the settings that the node is started with, and restart the node";
+  return "set it in the node's startup settings and restart the node";
 }
 
 const PER_ADDRESS = "max.connections.per.ip.overrides";
 
-/** Of such limits those for hosts by name, which Kafka looks up. */
+/** Returns the limits that name a host instead of an address. Only Kafka resolves those. */
 function limitsByName(value: string): string {
   const isByName = (limit: string): boolean => /^\s*[^:]*[g-z][^:]*:[^:]*$/i.test(limit);
   return value.split(",").filter(isByName).join().trim();
 }
 
-/** What Kafka needs to be told to check tokens as it is done here. */
+/** The Kafka handler that validates tokens the same way as Gofka does. */
 const TOKEN_CHECK =
   "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
 
@@ -104,7 +107,7 @@ function saysNothing({ name, type, defaultValue }: ConfigDefinition, value: stri
 
 const tlsChoices = ["ssl.protocol", "ssl.enabled.protocols", "ssl.cipher.suites"];
 
-/** Who speaks TLS: the controllers among themselves, and clients to a listener. */
+/** Which connections use TLS: those between controllers, and those from clients. */
 export type TlsSpeakers = { readonly controllers: boolean; readonly clients: boolean };
 
 export function tlsWarnings(properties: Properties, speak: TlsSpeakers): readonly string[] {
@@ -118,6 +121,6 @@ export function tlsWarnings(properties: Properties, speak: TlsSpeakers): readonl
     }
     if (!speak.controllers || !tlsChoices.includes(key) || value === "") return [];
     if (value === brokerKeys.get(key)?.defaultValue) return [];
-    return told("nodes agree on protocol and ciphers by themselves, from TLS 1.2 on");
+    return told("nodes negotiate the protocol and ciphers automatically, using TLS 1.2 or later");
   });
 }

@@ -127,7 +127,7 @@ describe("a file of settings", () => {
       "log.dirs=${HOME}/d",
       /\$\{HOME\} is not replaced by its value; .* \$\{env:HOME\}$/,
     ],
-    ["a URL", "log.dirs=file:///d", /file:\/\/\/d is a URL; write the path alone/],
+    ["a URL", "log.dirs=file:///d", /file:\/\/\/d is a URL; write only the path/],
     ["numbers as in programs", "num.partitions=1_000", /Invalid value 1_000 .*: Not a number/],
     ["numbers of a calculator", "num.partitions=1e3", /Invalid value 1e3 .*: Not a number/],
     ["yes for true", "auto.create.topics.enable=yes", /Invalid value yes .* either true or false/],

@@ -7,8 +7,8 @@ const resolved = resolveBrokerSettings({});
 assert.ok("settings" in resolved);
 const { settings } = resolved;
 
-describe("dynamic configs of a broker", () => {
-  // The words are those of Kafka 4.3.1, except that Kafka also keeps misspelt keys.
+describe("dynamic broker configs", () => {
+  // The messages match Kafka 4.3.1, except that Kafka also stores misspelled keys.
   const refused: readonly (readonly [Record<string, string>, boolean, string])[] = [
     [{ "log.retention.sm": "1" }, false, "Unknown broker config name: log.retention.sm"],
     [{ "gofka.no.such.key": "1" }, false, "Unknown broker config name: gofka.no.such.key"],
@@ -41,18 +41,18 @@ describe("dynamic configs of a broker", () => {
     ],
   ];
   for (const [overrides, allBrokers, words] of refused) {
-    test(`refuse ${JSON.stringify(overrides)}${allBrokers ? " for all" : ""}`, () =>
+    test(`reject ${JSON.stringify(overrides)}${allBrokers ? " as cluster defaults" : ""}`, () =>
       assert.equal(brokerOverridesProblem(settings, overrides, allBrokers), words));
   }
 
-  test("take what may change", () => {
+  test("accept valid changes", () => {
     const one = { "log.retention.ms": "5000", "listener.name.plaintext.ssl.keystore.type": "PEM" };
     assert.equal(brokerOverridesProblem(settings, one, false), undefined);
     const all = { "log.retention.ms": "-1", "gofka.flush.policy": "os" };
     assert.equal(brokerOverridesProblem(settings, all, true), undefined);
   });
 
-  test("accept keys of other distributions and of older releases", () => {
+  test("accept keys from other distributions and older releases", () => {
     const unknown = { "no.such.key": "1", foo: "2", "log.message.format.version": "3.0" };
     assert.equal(brokerOverridesProblem(settings, unknown, false), undefined);
     assert.equal(brokerOverridesProblem(settings, unknown, true), undefined);
@@ -78,9 +78,9 @@ describe("dynamic configs of a broker", () => {
     assert.deepEqual(changed.listeners, resolved.settings.listeners);
   });
 
-  // Who may change configs must not be able to make the node read another file, believe another issuer or know
-  // other users (CVE-2023-25194, CVE-2025-27817).
-  test("do not change how a listener knows its clients", () => {
+  // A user who may change configs must not be able to make the node read another file, trust
+  // another issuer, or accept other users (CVE-2023-25194, CVE-2025-27817).
+  test("can't change how a listener authenticates clients", () => {
     const resolved = resolveBrokerSettings({
       listeners: "SASL_SSL://127.0.0.1:1",
       "ssl.keystore.location": "/node.pem",

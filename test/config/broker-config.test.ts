@@ -13,7 +13,7 @@ function settings(properties: Record<string, string>) {
   return resolved.settings;
 }
 
-/** What Kafka 4.3 ships as config/server.properties. */
+/** Kafka 4.3's sample config/server.properties. */
 const kafkasOwnFile = {
   "process.roles": "broker,controller",
   "node.id": "1",
@@ -43,7 +43,7 @@ const kafkasOwnFile = {
 };
 
 describe("broker settings", () => {
-  test("start from nothing", () => {
+  test("have defaults for everything", () => {
     const defaults = settings({});
     assert.equal(defaults.nodeId, 1);
     const loopback = { host: "127.0.0.1", port: 9092 };
@@ -58,7 +58,7 @@ describe("broker settings", () => {
     assert.equal(defaults.topicDefaults.flushPolicy, "group");
   });
 
-  test("take the file that Kafka ships", () => {
+  test("accept Kafka's sample server.properties", () => {
     const kafka = settings(kafkasOwnFile);
     const told = { host: "localhost", port: 9092 };
     assert.deepEqual(kafka.listeners, [
@@ -70,12 +70,12 @@ describe("broker settings", () => {
     assert.deepEqual("warnings" in resolved && resolved.warnings, []);
   });
 
-  test("survive a structured clone: they cross to every worker", () => {
+  test("survive a structured clone, so they can be sent to workers", () => {
     const kafka = settings(kafkasOwnFile);
     assert.deepEqual(structuredClone(kafka), kafka);
   });
 
-  test("refuse all misspelt keys at once, each with the nearest key", () => {
+  test("report all misspelled keys at once, each with a suggestion", () => {
     assert.deepEqual(
       problems({
         "num.partitons": "3",
@@ -88,17 +88,17 @@ describe("broker settings", () => {
       }),
       [
         "unknown configuration num.partitons; did you mean num.partitions?",
-        "unknown configuration retention.ms: it is a setting of topics; did you mean log.retention.ms?",
+        "unknown configuration retention.ms: it's a topic config; did you mean log.retention.ms?",
         "unknown configuration auto_create_topics_enable; did you mean auto.create.topics.enable?",
         "unknown configuration gofka.unheard.of",
         "unknown configuration listener.name.ssl.ssl.client.auht; did you mean listener.name.ssl.ssl.client.auth?",
         "unknown configuration hello",
-        "unknown configuration remote.storage.enable: it is a setting of topics, and cannot be set for the whole broker",
+        "unknown configuration remote.storage.enable: it's a topic config and can't be set for the whole broker",
       ],
     );
   });
 
-  test("start with keys of other distributions, and list them in one warning", () => {
+  test("accept keys from other distributions, and list them in one warning", () => {
     const resolved = resolveBrokerSettings({
       "confluent.support.metrics.enable": "false",
       "log.unclean.leader.election.enable": "false",
@@ -111,7 +111,7 @@ describe("broker settings", () => {
     ]);
   });
 
-  test("warn of keys that older releases had, and go on", () => {
+  test("accept removed keys with a warning", () => {
     const resolved = resolveBrokerSettings({
       "zookeeper.connect": "localhost:2181",
       "inter.broker.protocol.version": "3.5",
@@ -121,7 +121,7 @@ describe("broker settings", () => {
     assert.match(resolved.warnings[0]!, /^zookeeper.connect has no effect: /);
   });
 
-  test("take keys of one listener, and of plug-ins, for what they are", () => {
+  test("recognize per-listener keys and plugin keys", () => {
     const properties = {
       "listener.name.internal.ssl.keystore.type": "PEM",
       "listener.name.internal.plain.sasl.jaas.config": "x",
@@ -171,14 +171,14 @@ describe("broker settings", () => {
     ],
   ];
   for (const [what, properties, line] of refused) {
-    test(`refuse ${what}`, () => {
+    test(`reject ${what}`, () => {
       const found = problems(properties);
       assert.equal(found.length, 1, JSON.stringify(found));
       assert.match(found[0]!, line);
     });
   }
 
-  test("take IPv6 addresses, named listeners and the older name of the id", () => {
+  test("accept IPv6 addresses, named listeners and broker.id", () => {
     const six = settings({
       "broker.id": "7",
       listeners: "inside://[::1]:9000",
@@ -191,7 +191,7 @@ describe("broker settings", () => {
     assert.deepEqual(six.maxConnectionsPerIpOverrides, { "127.0.0.1": 200, "::1": 5 });
   });
 
-  test("make room for the largest request, whatever the default", () => {
+  test("always leave room for a request of the maximum size", () => {
     const large = settings({ "socket.request.max.bytes": "300000000" });
     assert.equal(large.queuedMaxRequestBytes, 300_000_000);
     const unbounded = settings({ "queued.max.request.bytes": "-1" });

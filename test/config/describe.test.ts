@@ -24,8 +24,8 @@ const sourceNames = [
   "DEFAULT_CONFIG",
 ];
 
-describe("described configs", () => {
-  test("of a topic are what Kafka describes", () => {
+describe("DescribeConfigs", () => {
+  test("describes a topic the same way as Kafka", () => {
     const levels = withDynamicConfigs(
       broker({ "log.retention.hours": "100" }),
       { "log.retention.ms": "5000000" },
@@ -49,7 +49,7 @@ describe("described configs", () => {
     assert.deepEqual(ours, rows);
   });
 
-  test("never hold a secret", () => {
+  test("never returns a secret", () => {
     const levels = broker({ "ssl.keystore.password": "hunter2", "ssl.key.password": "hunter3" });
     const all = describeBrokerConfigs(levels, null);
     assert.ok(!JSON.stringify(all).includes("hunter"));
@@ -60,7 +60,7 @@ describe("described configs", () => {
     assert.equal(secret?.type, 9);
   });
 
-  test("of a broker say which may change", () => {
+  test("marks read-only broker configs", () => {
     const levels = broker({ "num.partitions": " 3 ", "log.preallocate": "TRUE" });
     const [partitions, threads, preallocate] = [
       "num.partitions",
@@ -74,7 +74,7 @@ describe("described configs", () => {
     assert.equal(preallocate?.value, "true");
   });
 
-  test("leave internal keys out until they are set", () => {
+  test("omits internal keys unless they're set", () => {
     const names = (properties: Record<string, string>): string[] =>
       describeBrokerConfigs(broker(properties), null).map(({ name }) => name);
     assert.ok(!names({}).includes("unstable.api.versions.enable"));
@@ -88,7 +88,7 @@ describe("described configs", () => {
     );
   });
 
-  test("of all brokers are those that are set for all", () => {
+  test("lists only the cluster defaults that are set", () => {
     const described = describeBrokerDefaults({ "log.retention.ms": "6000000" }, null);
     assert.deepEqual(
       described.map(({ name, value, source }) => [name, value, source]),
@@ -96,7 +96,7 @@ describe("described configs", () => {
     );
   });
 
-  test("of a coarser unit are its own, not those of the finer one", () => {
+  test("reports each unit's key separately, without converting between them", () => {
     const levels = broker({ "log.retention.hours": "100" });
     const [minutes, hours, ms] = ["minutes", "hours", "ms"].map(
       (unit) => describeBrokerConfigs(levels, [`log.retention.${unit}`])[0],
@@ -106,12 +106,12 @@ describe("described configs", () => {
     assert.deepEqual([ms?.value, ms?.source], [null, 5], "unset, whatever stands in its place");
   });
 
-  test("keep every digit of a 64-bit number", () => {
+  test("keeps every digit of a 64-bit number", () => {
     const [flush] = describeTopicConfigs(broker({}), {}, ["flush.messages"]);
     assert.equal(flush?.value, "9223372036854775807");
   });
 
-  test("pass over keys that are asked for and not known", () => {
+  test("skips unknown keys", () => {
     assert.deepEqual(describeTopicConfigs(broker({}), {}, ["no.such"]), []);
   });
 });

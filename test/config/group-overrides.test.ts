@@ -11,8 +11,8 @@ function broker(properties: Record<string, string> = {}): BrokerSettings {
   return resolved.settings;
 }
 
-describe("configs of a single group", () => {
-  test("take the place of the broker's", () => {
+describe("per-group configs", () => {
+  test("override the broker's settings", () => {
     const overrides = {
       "consumer.session.timeout.ms": "50000",
       "consumer.heartbeat.interval.ms": "6000",
@@ -27,7 +27,7 @@ describe("configs of a single group", () => {
     assert.equal(consumer.membersMax, levels.group.consumer.membersMax);
   });
 
-  test("know Kafka's assignors by name and by class, and no others", () => {
+  test("accept only Kafka's assignors, by name or class", () => {
     const kafkas = "org.apache.kafka.coordinator.group.assignor.RangeAssignor,uniform";
     const { consumer } = broker({ "group.consumer.assignors": kafkas }).group;
     assert.deepEqual(consumer.assignors, ["range", "uniform"]);
@@ -36,13 +36,13 @@ describe("configs of a single group", () => {
     }
   });
 
-  test("stay within bounds that were narrowed since", () => {
+  test("are clamped to bounds that were narrowed later", () => {
     const levels = broker({ "group.consumer.max.session.timeout.ms": "48000" });
     const overrides = { "consumer.session.timeout.ms": "50000" };
     assert.equal(withGroupOverrides(levels.group, overrides).consumer.sessionTimeoutMs, 48_000);
   });
 
-  test("must leave room for a heartbeat in a session", () => {
+  test("require a session timeout above the heartbeat interval", () => {
     const levels = broker({
       "group.consumer.min.session.timeout.ms": "1000",
       "group.consumer.max.heartbeat.interval.ms": "60000",
@@ -54,7 +54,7 @@ describe("configs of a single group", () => {
     );
   });
 
-  test("are described with where they come from", () => {
+  test("are described with their sources", () => {
     const levels = broker({ "group.consumer.heartbeat.interval.ms": "7000" });
     const overrides = { "consumer.session.timeout.ms": "50000" };
     const described = describeGroupConfigs(levels, overrides, null);

@@ -6,7 +6,7 @@ import { brokerOverridesProblem } from "../../src/config/broker-changes.ts";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
 import { groupOverridesProblem } from "../../src/config/group-overrides.ts";
 import { topicOverridesProblem } from "../../src/config/topic-config.ts";
-// As the broker was set up that the verdicts are of.
+// The settings of the Kafka broker that the results were recorded from.
 import { usual } from "../released/settings-judge.ts";
 import type { Row } from "./kafka/rows.ts";
 import { readRows, reasonOf } from "./kafka/rows.ts";
@@ -31,13 +31,13 @@ function verdictOf({ level, name, value }: Row): string {
   return brokerOverridesProblem(running, one, level === "all brokers") ?? "ok";
 }
 
-/** Where Gofka says no to what Kafka takes, and why. */
+/** Values that Gofka rejects and Kafka accepts, with the reason. */
 const stricter: readonly (readonly [key: RegExp, value: RegExp, why: string])[] = [
-  [/./, /^NaN$/, "no limit that anything could be held to"],
+  [/./, /^NaN$/, "NaN can't serve as a limit"],
   [
     /^log\.retention\.(ms|minutes|hours)$/,
     /^-/,
-    "-1 is for ever, and a topic may say nothing else",
+    "-1 means forever, and topics allow no other negative value",
   ],
   [/^log\.flush\.interval\.ms$/, /^-/, "a topic may not say it: Kafka fails when it applies it"],
   [/throttled\.rate$|alter\.log\.dirs\.io/, /./, "Kafka's start does not know the key"],
@@ -48,12 +48,12 @@ const stricter: readonly (readonly [key: RegExp, value: RegExp, why: string])[] 
   [/^authorizer\.class\.name$|^cordoned\.log\.dirs$/, /./, "it would guard nothing"],
 ];
 
-/** Where Gofka takes what Kafka refuses, and why. */
+/** Values that Gofka accepts and Kafka rejects, with the reason. */
 const broader: readonly (readonly [key: RegExp, value: RegExp, why: string])[] = [
   [/^log\.cleaner\.threads$/, /^0$/, "switches compaction off"],
-  [/^log\.cleaner\.(threads|dedupe\.buffer\.size)$/, /^\d+$/, "a small map does, in more passes"],
-  [/^min\.insync\.replicas$/, /./, "Kafka refuses it beside a feature that there is not"],
-  [/^sasl\..*class$/, /^no\.such\.Class$/, "of no effect without a listener that wants logins"],
+  [/^log\.cleaner\.(threads|dedupe\.buffer\.size)$/, /^\d+$/, "a small map works, with more passes"],
+  [/^min\.insync\.replicas$/, /./, "Kafka rejects it because of a feature that Gofka doesn't have"],
+  [/^sasl\..*class$/, /^no\.such\.Class$/, "has no effect without a SASL listener"],
   [/^group\.share\.assignors$/, /./, "there are no share groups"],
   [/^(early\.start\.listeners|inter\.broker\.listener\.name)$/, /^/, "there is one listener"],
   [/^controller\.(listener\.names|quorum\.bootstrap\.servers)$/, /^/, "left to the listeners"],
@@ -64,7 +64,7 @@ type Exceptions = typeof stricter;
 const isExcepted = (exceptions: Exceptions, { name, value }: Row): boolean =>
   exceptions.some(([key, values]) => key.test(name) && values.test(value));
 
-/** These are told in words of our own, which say more. */
+/** Keys for which Gofka has its own, more detailed messages. */
 const ownWords =
   /^(max\.connection|listener|cordoned|metric\.reporters|principal|ssl\.engine|log\.cleaner\.dedupe)/;
 
@@ -73,7 +73,7 @@ for (const [file, what] of [
   ["changes.tsv", "a change while running"],
 ] as const) {
   const rows = readRows(join(recorded, file));
-  describe(`${what} with each value is judged as Kafka judges it:`, () => {
+  describe(`${what} accepts and rejects the same values as Kafka:`, () => {
     for (const name of new Set(rows.map((row) => row.name))) {
       test(name, () => {
         for (const row of rows.filter((each) => each.name === name)) {
@@ -83,7 +83,7 @@ for (const [file, what] of [
           if (isTaken !== kafkaTakes) {
             assert.ok(isExcepted(isTaken ? broader : stricter, row), told);
           } else if (!isTaken && file === "changes.tsv" && !ownWords.test(name)) {
-            // Which of two reasons is named first is not held to.
+            // If there are two errors, either may come first.
             const scope = /^Cannot update these configs at default cluster level/;
             const isSame = reasonOf(name, verdict).startsWith(row.verdict);
             assert.ok(isSame || scope.test(verdict), told);
@@ -99,7 +99,7 @@ const isStricter = (chosen: Readonly<Record<string, string>>): boolean =>
     isExcepted(stricter, { level: "start", name, value, verdict: "" }),
   );
 
-describe("settings that have to go together are judged as Kafka judges them:", () => {
+describe("related settings are validated the same way as in Kafka:", () => {
   const lines = readFileSync(join(recorded, "together.tsv"), "utf8").trimEnd().split("\n");
   for (const line of lines.slice(1)) {
     const [verdict = "", pairs = ""] = line.split("\t");

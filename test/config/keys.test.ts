@@ -19,7 +19,7 @@ const vector = readFileSync(new URL("./kafka-4.3-keys.tsv", import.meta.url), "u
   .filter((line) => !line.startsWith("#"))
   .map((line) => line.split("\t"));
 
-/** Dynamic quotas that Kafka knows only once they are set, and that its own table leaves out. */
+/** Dynamic quota keys that Kafka accepts but leaves out of its own table. */
 const beyondKafkasTable = new Set([
   "follower.replication.throttled.rate",
   "leader.replication.throttled.rate",
@@ -43,13 +43,13 @@ function table(resource: string): readonly string[] {
   return vector
     .filter(([kind]) => kind === resource)
     .map(([kind, name, type, value, importance, scope = "", internal = ""]) =>
-      // What Kafka demands has no default, and none is given it before the deviations.
+      // Keys that Kafka requires have no default until the deviations are applied.
       [kind, name, type, value === "required" ? "null" : value, importance, scope, internal].join(),
     );
 }
 
-describe("tables of keys", () => {
-  test("the broker's are Kafka's, with Kafka's types, defaults and scopes", () => {
+describe("key tables", () => {
+  test("broker keys match Kafka's names, types, defaults and scopes", () => {
     const ours = [...kafkaBrokerKeys.values()].filter(({ name }) => !beyondKafkasTable.has(name));
     assert.deepEqual(
       ours.map((definition) => asVector("broker", definition).join()).sort(),
@@ -57,14 +57,14 @@ describe("tables of keys", () => {
     );
   });
 
-  test("a topic's are Kafka's", () => {
+  test("topic keys match Kafka's", () => {
     assert.deepEqual(
       [...kafkaTopicKeys.values()].map((definition) => asVector("topic", definition).join()).sort(),
       [...table("topic")].sort(),
     );
   });
 
-  test("what differs from Kafka is in the list of deviations and nowhere else", () => {
+  test("every difference from Kafka is in the list of deviations", () => {
     const differing = [...brokerKeys.values()]
       .filter(({ name }) => kafkaBrokerKeys.has(name))
       .filter(({ name, defaultValue }) => kafkaBrokerKeys.get(name)?.defaultValue !== defaultValue)
@@ -92,7 +92,7 @@ describe("tables of keys", () => {
     assert.deepEqual(own, [...brokerOwn, "gofka.flush.policy", "gofka.partition.bytes.max"]);
   });
 
-  test("every default passes its own check, and every key is explained in one sentence", () => {
+  test("every default is valid, and every key has a description", () => {
     for (const definition of [...brokerKeys.values(), ...topicKeys.values()]) {
       const { name, defaultValue, documentation } = definition;
       assert.match(documentation, /^[^.].*\.$/, name);
@@ -102,7 +102,7 @@ describe("tables of keys", () => {
     }
   });
 
-  test("every topic key that has a broker key names one that exists and has its type", () => {
+  test("every topic key's broker key exists and has the same type", () => {
     for (const [name, definition] of topicKeys) {
       const brokerKey = brokerKeyOf(name);
       if (brokerKey === undefined) continue;
@@ -112,7 +112,7 @@ describe("tables of keys", () => {
   });
 });
 
-test("a value longer than a string of the protocol is refused, by name and size", () => {
+test("rejects a value that is too long for a protocol string, naming the key and the limit", () => {
   const definition = topicKeys.get("compression.type");
   assert.ok(definition !== undefined);
   const checked = parseConfigValue(definition, "é".repeat(16_384));

@@ -1,4 +1,4 @@
-// Which listeners there are, and what clients are told of them: as KafkaConfig has it.
+// Listeners and their advertised addresses are resolved as in KafkaConfig.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -20,11 +20,11 @@ function resolved(properties: Record<string, string>) {
   return { listeners, warnings: outcome.warnings };
 }
 
-describe("listeners for clients", () => {
+describe("client listeners", () => {
   const taken: readonly (readonly [string, Record<string, string>, readonly string[]])[] = [
-    ["all, each told as it is", two, ["PLAINTEXT a:1 a:1", "OUTSIDE :::2 :2"]],
+    ["to their own addresses by default", two, ["PLAINTEXT a:1 a:1", "OUTSIDE :::2 :2"]],
     [
-      "each told as it is advertised, in any order",
+      "to their advertised addresses, in any order",
       { ...two, "advertised.listeners": "OUTSIDE://o:9,PLAINTEXT://:8" },
       ["PLAINTEXT a:1 a:8", "OUTSIDE :::2 o:9"],
     ],
@@ -54,14 +54,14 @@ describe("listeners for clients", () => {
     ],
   ];
   for (const [what, properties, expected] of taken) {
-    test(`are ${what}`, () => {
+    test(`resolve ${what}`, () => {
       const { listeners, warnings } = resolved(properties);
       assert.deepEqual(listeners, expected);
       assert.deepEqual(warnings, []);
     });
   }
 
-  test("are left out with a warning where they cannot be served, or are not advertised", () => {
+  test("produce a warning if they can't be opened or aren't advertised", () => {
     const secured = resolved({ ...names, listeners: "PLAINTEXT://a:1,SAFE://a:2" });
     assert.deepEqual(secured.listeners, ["PLAINTEXT a:1 a:1"]);
     assert.match(secured.warnings.join("\n"), /SAFE uses SSL: .*; it is not opened/);
@@ -72,7 +72,7 @@ describe("listeners for clients", () => {
     assert.match(silent.warnings.join("\n"), /OUTSIDE is missing/);
   });
 
-  test("have a guard of their own", () => {
+  test("have their own security settings", () => {
     const outcome = resolveBrokerSettings({
       ...names,
       listeners: "PLAINTEXT://a:1,SAFE://a:2",
@@ -131,7 +131,7 @@ describe("listeners for clients", () => {
     ],
   ];
   for (const [what, properties, line] of refused) {
-    test(`refuse ${what}`, () => {
+    test(`reject ${what}`, () => {
       const outcome = resolveBrokerSettings(properties);
       assert.ok("problems" in outcome, "taken");
       assert.equal(outcome.problems.length, 1, JSON.stringify(outcome.problems));

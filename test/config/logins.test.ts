@@ -1,4 +1,5 @@
-// Logins by Kafka's keys: which settings of a listener make it one where clients log in, and what is said of the others.
+// SASL settings from Kafka's keys: which ones enable logins on a listener, and the errors for
+// invalid ones.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -10,8 +11,8 @@ const plainUsers = `${KAFKAS}.plain.PlainLoginModule required username="n" passw
 const sasl = { listeners: "SASL_PLAINTEXT://127.0.0.1:1" };
 const plainKey = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
 
-describe("a listener with logins", () => {
-  test("takes PLAIN and SCRAM from an existing server.properties", () => {
+describe("a SASL listener", () => {
+  test("accepts PLAIN and SCRAM from an existing server.properties", () => {
     const outcome = resolveBrokerSettings({
       ...sasl,
       "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512",
@@ -62,16 +63,16 @@ describe("a listener with logins", () => {
     ],
   ];
   for (const [what, properties, line] of refused) {
-    test(`refuses ${what}`, () => {
+    test(`rejects ${what}`, () => {
       const outcome = resolveBrokerSettings({ ...sasl, ...properties });
       assert.ok("problems" in outcome, "taken");
       assert.match(outcome.problems.join("\n"), line);
-      assert.ok(!outcome.problems.join().includes("a;b"), "a password is told");
+      assert.ok(!outcome.problems.join().includes("a;b"), "the message contains a password");
     });
   }
 });
 
-test("JAAS lines are read as Java reads them, or their fault is named without their text", () => {
+test("parses JAAS configs as Java does, and reports errors without quoting them", () => {
   const entry = parseJaas(` a.B  required\n x = "1 2"\ty='3"' z=4 ; `);
   assert.ok(typeof entry !== "string", JSON.stringify(entry));
   assert.deepEqual(

@@ -1,5 +1,5 @@
-// From names in certificates to users; the examples are those of Kafka's documentation and of its test for
-// `SslPrincipalMapper`.
+// Mapping certificate names to users. The examples come from Kafka's documentation and its
+// `SslPrincipalMapper` test.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,11 +12,11 @@ function rulesOf(text: string): PrincipalRules {
 }
 
 describe("ssl.principal.mapping.rules", () => {
-  it("take the whole name by default", () => {
+  it("use the whole name by default", () => {
     assert.equal(rulesOf("DEFAULT").userOf("CN=a,O=b"), "CN=a,O=b");
   });
 
-  it("take the first rule that fits", () => {
+  it("apply the first rule that matches", () => {
     const rules = rulesOf(
       [
         "RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/L",
@@ -34,12 +34,12 @@ describe("ssl.principal.mapping.rules", () => {
     );
   });
 
-  it("know nobody where no rule fits", () => {
+  it("return no user if no rule matches", () => {
     assert.equal(rulesOf("RULE:^CN=(.*)$/$1/").userOf("O=x"), undefined);
     assert.equal(rulesOf("RULE:CN=a/b/").userOf("CN=ab"), undefined, "a part is not enough");
   });
 
   for (const wrong of ["RULE:^CN=(.*?)$/$1", "something", "RULE:(/x/", "RULE:a/b/X"]) {
-    it(`refuse ${wrong}`, () => assert.equal(typeof PrincipalRules.parse(wrong), "string"));
+    it(`reject ${wrong}`, () => assert.equal(typeof PrincipalRules.parse(wrong), "string"));
   }
 });

@@ -18,7 +18,7 @@ function problemsOf(properties: Record<string, string>): string {
 const three = "1@one:9093,2@two:9093,3@[::1]:9093";
 
 describe("controller.quorum.voters", () => {
-  test("left out, or with this node alone, leaves it a quorum of its own", () => {
+  test("gives a single-node quorum if it's unset or names only this node", () => {
     for (const properties of [{}, { "controller.quorum.voters": "1@localhost:9093" }]) {
       const { voters, listen, clusterId } = quorumOf(properties);
       assert.deepEqual(
@@ -29,7 +29,7 @@ describe("controller.quorum.voters", () => {
     }
   });
 
-  test("names the others, and where this one listens for them", () => {
+  test("defines the voters and this node's listen address", () => {
     const properties = { "node.id": "2", "controller.quorum.voters": three };
     const { voters, listen, clusterId } = quorumOf(properties);
     assert.deepEqual(voters[2], { nodeId: 3, host: "::1", port: 9093 });
@@ -37,7 +37,7 @@ describe("controller.quorum.voters", () => {
     const listeners = "PLAINTEXT://two:9092,CONTROLLER://:9093";
     const bound = quorumOf({ ...properties, listeners });
     assert.deepEqual(bound.listen, { host: "::", port: 9093 });
-    // All of them have to come to the same, and others not.
+    // All voters must derive the same cluster id, and a different set of voters a different one.
     const first = {
       "node.id": "1",
       "controller.quorum.voters": "3@[::1]:9093,2@two:9093,1@one:9093",
@@ -47,26 +47,26 @@ describe("controller.quorum.voters", () => {
     assert.notEqual(quorumOf(other).clusterId, clusterId);
   });
 
-  test("is refused with one clear line when it is wrong", () => {
+  test("is rejected with one clear message if it's invalid", () => {
     const wrong = (voters: string, nodeId = "1"): string =>
       problemsOf({ "node.id": nodeId, "controller.quorum.voters": voters });
     assert.match(wrong("one:9093"), /one:9093 is not of the form id@host:port/);
-    assert.match(wrong("1@one:0,2@two:9093"), /0 in 1@one:0 is no port number/);
-    assert.match(wrong("1@one:70000,2@two:9093"), /70000 in .* is no port number/);
+    assert.match(wrong("1@one:0,2@two:9093"), /0 in 1@one:0 is not a valid port/);
+    assert.match(wrong("1@one:70000,2@two:9093"), /70000 in .* is not a valid port/);
     assert.match(wrong("1@one:9093,1@two:9093"), /each voter must have a different id/);
     assert.match(wrong(three, "9"), /does not name node 9, which is a controller/);
     const broker = { "process.roles": "broker", "controller.quorum.voters": three };
     assert.match(problemsOf(broker), /names node 1, which is no controller/);
   });
 
-  test("need not name a controller that joins by itself", () => {
+  test("doesn't have to name a controller that joins automatically", () => {
     const joining = { "controller.quorum.auto.join.enable": "true", "node.id": "9" };
     const { joins, clusterId } = quorumOf({ ...joining, "controller.quorum.voters": three });
     const first = quorumOf({ "node.id": "1", "controller.quorum.voters": three });
     assert.deepEqual([joins, clusterId], [true, first.clusterId]);
   });
 
-  test("does not name a broker that is no controller", () => {
+  test("doesn't name broker-only nodes", () => {
     const properties = {
       "node.id": "9",
       "process.roles": "broker",
@@ -81,7 +81,7 @@ describe("controller.quorum.voters", () => {
   });
 });
 
-/** Nodes agree on the rest by themselves. */
+/** Nodes negotiate the rest automatically. */
 const amongNodes = {
   listener: "CONTROLLER",
   clientAuth: "required",
@@ -92,7 +92,7 @@ const amongNodes = {
 };
 const stored = (file: string) => ({ file, password: null });
 
-describe("SSL of the controller's listener", () => {
+describe("SSL on the controller listener", () => {
   const secured = {
     "controller.quorum.voters": three,
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
@@ -102,7 +102,7 @@ describe("SSL of the controller's listener", () => {
     "ssl.truststore.location": "/authority.pem",
   };
 
-  test("takes keys and certificates from files or from the settings themselves", () => {
+  test("reads keys and certificates from files or inline settings", () => {
     assert.deepEqual(quorumOf(secured).tls, {
       key: stored("/node.pem"),
       certificates: stored("/node.pem"),
@@ -131,7 +131,7 @@ describe("SSL of the controller's listener", () => {
     assert.equal(plain.tls, null);
   });
 
-  test("is that listener's own where it says so, each setting by itself", () => {
+  test("can be overridden per listener, one setting at a time", () => {
     const own = quorumOf({
       ...secured,
       "ssl.key.password": "everybody's",
@@ -161,7 +161,7 @@ describe("SSL of the controller's listener", () => {
     assert.deepEqual(named.tls?.key, stored("/node.pem"));
   });
 
-  test("is refused with one clear line for each thing that is missing", () => {
+  test("reports each missing setting with one clear message", () => {
     const { "ssl.keystore.location": _, ...keyless } = secured;
     assert.match(problemsOf(keyless), /set ssl\.keystore\.location/);
     const { "ssl.truststore.location": __, ...trustless } = secured;
@@ -173,19 +173,19 @@ describe("SSL of the controller's listener", () => {
 });
 
 const id = "4-4snPokD9ekjrkuec-S8Q";
-/** By the name that it has, which is found out when it starts. */
+/** An empty host is replaced with the machine's name at startup. */
 const ofThisMachine = { host: "", port: 9093 };
 
 describe("controller.quorum.bootstrap.servers", () => {
   const servers = { "controller.quorum.bootstrap.servers": "one:9093,[::1]:9094" };
 
-  test("as in Kafka's own server.properties leave a controller a quorum of its own", () => {
+  test("give a single-node quorum when set as in Kafka's sample file", () => {
     const { voters, listen, bootstrap } = quorumOf(servers);
     assert.equal(voters.length, 1);
     assert.deepEqual([listen, bootstrap], [null, []]);
   });
 
-  test("are not needed by one that is alone, whose listener others may come to", () => {
+  test("aren't needed by a single node whose listener others can join", () => {
     const listeners = "PLAINTEXT://10.0.0.4:9092,CONTROLLER://:9093";
     const names = { "controller.listener.names": "CONTROLLER" };
     const { voters, listen, begins, joins } = quorumOf({ ...servers, ...names, listeners });
@@ -193,7 +193,7 @@ describe("controller.quorum.bootstrap.servers", () => {
     assert.deepEqual([listen, begins, joins], [{ host: "::", port: 9093 }, true, false]);
   });
 
-  test("are where a broker, or a controller that joins by itself, finds the others", () => {
+  test("let a broker or an auto-joining controller find the quorum", () => {
     const broker = { ...servers, "process.roles": "broker" };
     const joining = { ...servers, "controller.quorum.auto.join.enable": "true" };
     for (const properties of [broker, joining]) {
@@ -210,7 +210,7 @@ describe("controller.quorum.bootstrap.servers", () => {
     assert.equal(quorumOf(joining).joins, true);
   });
 
-  test("tell the others where one that joins is to be found", () => {
+  test("give a joining controller an advertised address", () => {
     const listeners = "PLAINTEXT://10.0.0.4:9092,CONTROLLER://:9093";
     const joining = { ...servers, "controller.quorum.auto.join.enable": "true", listeners };
     assert.deepEqual(quorumOf(joining).advertised, ofThisMachine);
@@ -220,10 +220,10 @@ describe("controller.quorum.bootstrap.servers", () => {
     assert.deepEqual(told.listen, { host: "::", port: 9093 });
   });
 
-  test("are refused with one clear line when something is wrong", () => {
+  test("are rejected with one clear message if they're invalid", () => {
     const at = (text: string) => problemsOf({ "controller.quorum.bootstrap.servers": text });
     assert.match(at("1@one:9093x"), /1@one:9093x is not of the form host:port/);
-    assert.match(at("one:0"), /0 in one:0 is no port number/);
+    assert.match(at("one:0"), /0 in one:0 is not a valid port/);
     const broker = { ...servers, "process.roles": "broker" };
     const joining = { ...broker, "controller.quorum.auto.join.enable": "true" };
     assert.match(problemsOf(joining), /only controllers can become voters/);

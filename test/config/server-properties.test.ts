@@ -36,7 +36,7 @@ describe("server.properties", () => {
     test(what, () => assert.deepEqual(parsed(source), expected));
   }
 
-  test("tells where each entry stands, and how it is written", () => {
+  test("returns each entry's line numbers and raw value", () => {
     const result = parseProperties("# a\n\na=1,\\\n  2\r\nb : C:\\\\x\na=3");
     assert.deepEqual("entries" in result && result.entries, [
       { key: "a", value: "1,2", rawValue: "1,2", line: 3, lastLine: 4 },
@@ -45,13 +45,13 @@ describe("server.properties", () => {
     ]);
   });
 
-  test("names the line of an escape that is none", () => {
+  test("reports the line of an invalid escape", () => {
     assert.deepEqual(parseProperties("a=1\nb=\\u12"), {
       problems: ["line 2: \\u must be followed by four hexadecimal digits"],
     });
   });
 
-  test("reads back whatever is written with everything escaped", () => {
+  test("round-trips any fully escaped text", () => {
     const escape = (text: string): string =>
       [...Array(text.length).keys()]
         .map((i) => `\\u${text.charCodeAt(i).toString(16).padStart(4, "0")}`)
@@ -66,7 +66,7 @@ describe("server.properties", () => {
     fc.assert(property);
   });
 
-  test("never fails in another way, whatever it is given", () => {
+  test("never throws, whatever the input", () => {
     fc.assert(fc.property(fc.string(), (source) => void parseProperties(source)));
   });
 });

@@ -1,5 +1,5 @@
-// The metadata log may hold any dynamic config: one that an older release took, or that went with other
-// settings. A node starts and serves all the same.
+// The metadata log may hold any dynamic config, for example one that an older release accepted or
+// that matched other settings. A node must still start and serve.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -36,7 +36,7 @@ const all: readonly (Stored & { readonly values: readonly string[] })[] = [
   ...dynamicKeys.flatMap((key) =>
     ["", "1"].map((resource) => ({
       ...{ type: ResourceType.BROKER, resource, name: key.name },
-      // An older release may have held a key to other types.
+      // An older release may have used a different type for the key.
       values: [...valuesFor(key), "\u0000", "9".repeat(400), "{}"],
     })),
   ),
@@ -50,7 +50,7 @@ const all: readonly (Stored & { readonly values: readonly string[] })[] = [
   })),
 ];
 
-describe("whatever value the metadata log holds, settings are whole", () => {
+describe("settings resolve for any value in the metadata log", () => {
   for (const { type, resource, name, values } of all) {
     test(`${name} of ${type}/${resource}`, () => {
       for (const value of values) {
@@ -70,7 +70,7 @@ describe("whatever value the metadata log holds, settings are whole", () => {
   }
 });
 
-test("of values that do not go together as many are heeded as do", () => {
+test("keeps as many conflicting values as are compatible", () => {
   const [least, most] = ["log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"];
   const { levels, unusable } = heedStored({
     staticProperties: { [most]: "50" },
@@ -85,7 +85,7 @@ test("of values that do not go together as many are heeded as do", () => {
   );
 });
 
-/** A node whose controller can be made to write records that it would refuse. */
+/** A node whose controller can be forced to write records that it would reject. */
 class World {
   readonly sim = new SimulatedNode(3, config, 2);
   private readonly producer: Producer;
@@ -113,7 +113,7 @@ class World {
     assert.equal(errorCode, 0);
   }
 
-  /** The records go to the log with those of a new topic. */
+  /** Writes the records to the log together with those of a new topic. */
   write(records: readonly MetadataRecord[]): void {
     const { propose } = Proposer.prototype;
     Proposer.prototype.propose = function (this: Proposer, own) {
@@ -141,7 +141,7 @@ function recordOf({ type, resource, name }: Stored, value: string | null): Metad
   return { kind: "ConfigRecord", value: config };
 }
 
-/** Whether a node passes it over. */
+/** Whether a node ignores the value. */
 function isBad({ type, resource, name }: Stored, value: string): boolean {
   const one = { [name]: value };
   if (type !== ResourceType.BROKER) {
@@ -154,7 +154,7 @@ function isBad({ type, resource, name }: Stored, value: string): boolean {
   return heedStored(levels).unusable.length > 0;
 }
 
-test("a node goes on, and starts anew, with a bad value of every key in its metadata log", () => {
+test("a node keeps running, and restarts, with an invalid value for every key in its metadata log", () => {
   const bad = all.map((stored) => ({
     stored,
     values: stored.values.filter((value) => isBad(stored, value)),
@@ -175,7 +175,7 @@ test("a node goes on, and starts anew, with a bad value of every key in its meta
   assert.deepEqual([...world.sim.failures, ...world.sim.errors], []);
 });
 
-test("a node outlives the smallest and the largest value that each key may have", () => {
+test("a node survives the smallest and largest valid value of each key", () => {
   const world = new World();
   let before: readonly MetadataRecord[] = [];
   for (const stored of all) {

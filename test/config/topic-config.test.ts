@@ -14,7 +14,7 @@ function broker(properties: Record<string, string> = {}): BrokerSettings {
 }
 
 describe("topic settings", () => {
-  test("without overrides are Kafka's defaults", () => {
+  test("use Kafka's defaults without overrides", () => {
     const settings = broker().topicDefaults;
     assert.deepEqual(
       {
@@ -44,7 +44,7 @@ describe("topic settings", () => {
     );
   });
 
-  test("retention is found in milliseconds, minutes or hours, the finer unit first", () => {
+  test("read retention in milliseconds, minutes or hours, preferring the finer unit", () => {
     const retention = (properties: Record<string, string>): number =>
       broker(properties).topicDefaults.retentionMs;
     assert.equal(retention({ "log.retention.hours": "2" }), 7_200_000);
@@ -55,7 +55,7 @@ describe("topic settings", () => {
     assert.equal(broker({ "log.flush.scheduler.interval.ms": "9" }).topicDefaults.flushMs, 9);
   });
 
-  test("an override wins over dynamic configs, these over the file", () => {
+  test("prefer overrides to dynamic configs, and dynamic configs to the file", () => {
     const settings = withDynamicConfigs(
       broker({ "log.retention.ms": "1000" }),
       {},
@@ -72,12 +72,12 @@ describe("topic settings", () => {
     assert.equal(own.topicDefaults.retentionMs, 4000, "this broker's before all brokers'");
   });
 
-  test("an override that today's rules refuse counts as unset", () => {
+  test("ignore an override that the current rules reject", () => {
     const overrides = { "retention.ms": "soon", "no.such.key": "1" };
     assert.equal(resolveTopicSettings(broker(), overrides).retentionMs, 604_800_000);
   });
 
-  test("a policy said at one level wins over all of the next", () => {
+  test("prefer any topic-level flush setting to the broker's", () => {
     const policy = (
       properties: Record<string, string>,
       overrides: Record<string, string>,
@@ -100,19 +100,19 @@ describe("topic settings", () => {
     );
   });
 
-  test("segments smaller than a topic may have are for tests", () => {
+  test("allow tiny segments through an internal key for tests", () => {
     const settings = resolveTopicSettings(broker(), { "internal.segment.bytes": "4096" });
     assert.equal(settings.segmentBytes, 4096);
   });
 });
 
-describe("refusals of topic overrides", () => {
+describe("validation of topic overrides", () => {
   const vector = readFileSync(new URL("./kafka-4.3-refusals.tsv", import.meta.url), "utf8")
     .trimEnd()
     .split("\n")
     .filter((line) => !line.startsWith("#"))
     .map((line) => line.split("\t"));
-  // Known to be refused by the whole of Kafka, though not by the one method the vector was taken from.
+  // Kafka rejects these too, but outside the method that the test vector was recorded from.
   const refusedElsewhere = new Set(["remote.storage.enable"]);
 
   for (const [key = "", value = "", verdict = ""] of vector) {
@@ -129,7 +129,7 @@ describe("refusals of topic overrides", () => {
     });
   }
 
-  test("whatever is accepted can be resolved, and then holds", () => {
+  test("every accepted override resolves and takes effect", () => {
     const names = [...topicKeys.keys()];
     const values = fc.oneof(
       fc.integer().map(String),
@@ -148,7 +148,7 @@ describe("refusals of topic overrides", () => {
     fc.assert(property, { numRuns: 300 });
   });
 
-  test("a value means the same as a topic's override and as the broker's default", () => {
+  test("a value has the same effect as a topic override and as a broker default", () => {
     const property = fc.property(fc.integer({ min: 1_048_576, max: 2 ** 30 }), (value) => {
       for (const key of ["segment.bytes", "retention.ms", "flush.ms", "segment.jitter.ms"]) {
         const { flushPolicy: _, ...asOverride } = resolveTopicSettings(broker(), {

@@ -1,5 +1,5 @@
-// Texts to try a configuration key with: at and beyond every bound that it or another key of its family
-// could have, wrong types, nothing, and far too much.
+// Test values for a config key: at and beyond the bounds of the key and its related keys, wrong
+// types, empty, and far too long.
 
 import type { ConfigDefinition } from "../../src/config/definition.ts";
 import { brokerKeyOf, brokerKeys, topicKeys } from "../../src/config/keys.ts";
@@ -41,7 +41,7 @@ export function valuesFor(definition: ConfigDefinition): readonly string[] {
   ];
 }
 
-/** A topic's key and the broker's that is its default. */
+/** The matching broker key of a topic key, or the matching topic keys of a broker key. */
 function counterparts(name: string): readonly ConfigDefinition[] {
   const own = brokerKeys.get(brokerKeyOf(name) ?? "");
   const topics = [...topicKeys.values()].filter((key) => brokerKeyOf(key.name) === name);

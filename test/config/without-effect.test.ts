@@ -30,7 +30,7 @@ const others = {
   "listener.name.plaintext.max.connections": "50",
 };
 
-describe("a setting that would guard something and cannot refuses the start:", () => {
+describe("an unsupported protective setting prevents startup:", () => {
   for (const [name, value] of Object.entries(guards)) {
     test(name, () => {
       const resolved = resolveBrokerSettings({ [name]: value });
@@ -40,7 +40,7 @@ describe("a setting that would guard something and cannot refuses the start:", (
     });
   }
 
-  test("and is no more taken while the node runs", () => {
+  test("and is also rejected as a dynamic change", () => {
     const resolved = resolveBrokerSettings({});
     assert.ok("settings" in resolved);
     const change = { "principal.builder.class": "com.example.Principals" };
@@ -49,7 +49,7 @@ describe("a setting that would guard something and cannot refuses the start:", (
   });
 });
 
-describe("a setting that has no effect, and that somebody may count on, is told of:", () => {
+describe("a setting that has no effect, but that an operator may rely on, produces a warning:", () => {
   for (const [name, value] of Object.entries(others)) {
     test(name, () => {
       const resolved = resolveBrokerSettings({ [name]: value });
@@ -61,7 +61,7 @@ describe("a setting that has no effect, and that somebody may count on, is told 
   }
 });
 
-test("limits for hosts by name are told of, and those for addresses are not", () => {
+test("warns about connection limits by host name, but not by address", () => {
   const key = "max.connections.per.ip.overrides";
   const warningsOf = (value: string) => {
     const resolved = resolveBrokerSettings({ [key]: value });
@@ -74,7 +74,7 @@ test("limits for hosts by name are told of, and those for addresses are not", ()
   ]);
 });
 
-test("what nodes agree on among themselves is not chosen by settings, and that is told", () => {
+test("warns that TLS protocol and cipher settings don't apply between nodes", () => {
   const resolved = resolveBrokerSettings({
     listeners: "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093",
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL",
@@ -98,7 +98,7 @@ describe("Kafka's StandardAuthorizer", () => {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   };
 
-  test("is taken with its own settings", () => {
+  test("is accepted with its own settings", () => {
     const properties = {
       ...chosen,
       "super.users": "User:admin; User:CN=node 1,O=Example;",
@@ -113,7 +113,7 @@ describe("Kafka's StandardAuthorizer", () => {
     });
   });
 
-  test("does not start with a super user that can be nobody", () => {
+  test("rejects a super user without a principal type", () => {
     const resolved = resolveBrokerSettings({ ...chosen, "super.users": "User:a;admin" });
     assert.ok("problems" in resolved);
     assert.deepEqual(resolved.problems, [
@@ -121,14 +121,14 @@ describe("Kafka's StandardAuthorizer", () => {
     ]);
   });
 
-  test("is not there unless it is asked for", () => {
+  test("is off by default", () => {
     const resolved = resolveBrokerSettings({});
     assert.ok("settings" in resolved);
     assert.equal(resolved.settings.authorizer, null);
   });
 });
 
-test("what says the same as the default is nobody's affair", () => {
+test("accepts unsupported settings silently if they equal the default", () => {
   const builder = "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
   const resolved = resolveBrokerSettings({
     "authorizer.class.name": "",

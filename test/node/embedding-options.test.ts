@@ -52,7 +52,7 @@ describe("options of Gofka.start", () => {
     [{ dataDir: null }, /^dataDir must be the path of a directory; .*, not null$/],
     [
       { dataDir: "~/data" },
-      /^dataDir: ~\/data: ~ and \$HOME are not replaced here; write the whole path$/,
+      /^dataDir: ~\/data: ~ and \$HOME aren't expanded here; write the full path$/,
     ],
     [{ config: ["a=b"] }, /^config must be an object of settings .*, not an array$/],
     [{ config: { "broker.rack": null } }, /^config: broker\.rack must be text, .*, not null$/],

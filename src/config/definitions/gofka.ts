@@ -1,4 +1,4 @@
-// Keys that Gofka has and Kafka has not.
+// Broker keys that exist only in Gofka. Gofka's own topic configs are in topics.ts.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, password, string } from "../definition.ts";
@@ -10,21 +10,24 @@ const flushPolicy = string(
   "gofka.flush.policy",
   flushPolicyDefault,
   "high",
-  "What an acknowledged record survives: `os` (in the page cache, as Kafka), `interval:MS` (synced " +
-    "that often), `group` (one sync for all that wait), `each` (a sync per batch), or `auto` (`group` " +
-    "for topics with one replica, else `os`).",
+  "When a record is acknowledged: `os` (once it's in the page cache, as in Kafka), `interval:MS` (the same, with a sync " +
+    "every MS milliseconds), `group` (after a sync shared by all pending writes), `each` (after a sync per batch), or `auto` (`group` " +
+    "for topics with one replica, otherwise `os`).",
   { scope: "cluster-wide", check: flushPolicyProblem },
 );
 
-/** Text to Kafka, too: the id in many Compose files has a last letter that no 16 bytes end with. */
+/**
+ * Checked as text, as in Kafka. Many Compose files use an id whose last character no 16-byte value
+ * encodes to.
+ */
 const CLUSTER_ID = /^[\w-]{22}$/;
 
 const clusterId = string(
   "gofka.cluster.id",
   null,
   "medium",
-  "The id of the cluster that a node belongs to; what `kafka-storage.sh format --cluster-id` says to " +
-    "Kafka. Left out, the first node of a cluster generates one.",
+  "Id of the node's cluster, like `kafka-storage.sh format --cluster-id` in " +
+    "Kafka. If unset, the cluster's first node generates one.",
   {
     check: (text) =>
       CLUSTER_ID.test(text)
@@ -37,15 +40,15 @@ const auditDirectory = string(
   "gofka.audit.dir",
   null,
   "medium",
-  "Directory for the audit log: logins, refusals and changes, each a line of JSON each; there is none when not set.",
+  "Directory for the audit log: logins, denied requests and changes, as JSON lines. If unset, there is no audit log.",
 );
 
 const auditReads = boolean(
   "gofka.audit.reads",
   "false",
   "medium",
-  "Whether the audit log also has what is allowed without changing anything for others: reading and writing records, " +
-    "looking at topics and groups.",
+  "Whether the audit log also records routine allowed requests: reading and writing records, " +
+    "and describing topics and groups.",
   { scope: "cluster-wide" },
 );
 
@@ -53,7 +56,7 @@ const initialUsers = password(
   "gofka.initial.users",
   null,
   "medium",
-  "SCRAM credentials that the cluster gets while it has none, as `gofka secure` writes them.",
+  "SCRAM credentials to create if the cluster has none, in the format that `gofka secure` writes.",
   {
     check: (text) => {
       const parsed = parseInitialUsers(text);
@@ -66,15 +69,15 @@ const advertiseReachedHost = boolean(
   "gofka.advertise.reached.host",
   "false",
   "low",
-  "Clients are told the host at which they have reached a node, with the ports of `advertised.listeners`: for " +
-    "nodes on one machine that has several names and addresses, as `gofka dev` starts them.",
+  "Whether to advertise the host that a client connected to, with the ports of `advertised.listeners`. Use it for " +
+    "nodes on one machine with several names or addresses, as `gofka dev` does.",
 );
 
 const httpPort = int(
   "gofka.http.port",
   null,
   "medium",
-  "Port for metrics, health and all else that is asked over HTTP; 0 is any that is free. Nothing is served when not set.",
+  "Port for metrics, health checks and the other HTTP endpoints; 0 picks a free port. If unset, HTTP is off.",
   { atLeast: 0, atMost: 65_535 },
 );
 
@@ -82,7 +85,7 @@ const httpHost = string(
   "gofka.http.host",
   "127.0.0.1",
   "medium",
-  "Address that `gofka.http.port` is opened on. Whoever reaches it needs no login.",
+  "Address that `gofka.http.port` listens on. The endpoints have no authentication.",
   { nonEmpty: true },
 );
 
@@ -90,15 +93,15 @@ const httpNames = list(
   "gofka.http.names",
   "",
   "low",
-  "Names by which the node may be asked over HTTP, beside those of its machine and its `advertised.listeners`. " +
-    "Under any other name a request is refused.",
+  "Host names that HTTP requests may use, in addition to the machine's and those in `advertised.listeners`. " +
+    "Requests for any other name are rejected.",
 );
 
 const metricsTopics = int(
   "gofka.metrics.topics.max",
   "1000",
   "low",
-  "Topics that have metrics of their own; those of all others are summed as `(others)`.",
+  "Maximum number of topics with their own metrics; the rest are summed as `(others)`.",
   { atLeast: 0 },
 );
 
@@ -106,8 +109,8 @@ const tracingEndpoint = string(
   "gofka.tracing.endpoint",
   null,
   "low",
-  "URL to which spans of requests are sent by OpenTelemetry's protocol over HTTP, as http://collector:4318; nothing is " +
-    "traced when not set.",
+  "URL of an OpenTelemetry (OTLP over HTTP) collector for request spans, such as http://collector:4318. If unset, " +
+    "tracing is off.",
   { check: endpointProblem },
 );
 
@@ -115,7 +118,7 @@ const tracingRatio = double(
   "gofka.tracing.ratio",
   "0.01",
   "low",
-  "Share of the requests that are traced, 0 to 1, where records do not say by their header `traceparent` what their producer has decided.",
+  "Fraction of requests to trace, from 0 to 1. A `traceparent` header in the records overrides it.",
   { atLeast: 0, atMost: 1 },
 );
 
@@ -123,7 +126,7 @@ const tracingHeaders = password(
   "gofka.tracing.headers",
   null,
   "low",
-  "Headers for `gofka.tracing.endpoint`, as Authorization=Bearer abc; several have commas between them.",
+  "Headers for `gofka.tracing.endpoint`, separated by commas, such as Authorization=Bearer abc.",
   {
     check: (text) =>
       headersIn(text) === undefined ? "must have the form NAME=VALUE,NAME=VALUE" : undefined,
@@ -134,7 +137,7 @@ const gofkaVersionMax = int(
   "internal.gofka.version.max",
   "32767",
   "low",
-  "A node supports no later level of gofka.version than this, for tests of upgrades.",
+  "Highest gofka.version that the node claims to support, for upgrade tests.",
   { atLeast: 1, internal: true },
 );
 
@@ -159,7 +162,7 @@ const partitionBytesMax = long(
   "gofka.partition.bytes.max",
   "-1",
   "medium",
-  "Size of a partition above which producers are told to try again later, until retention has made room; -1 means no limit.",
+  "Partition size above which producers get a retriable error until retention frees space; -1 means no limit.",
   { atLeast: -1 },
 );
 

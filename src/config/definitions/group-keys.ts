@@ -1,5 +1,4 @@
-// What one consumer group may be configured to (`GroupConfig`). Each key falls back to the broker's of
-// the same name with `group.` before it.
+// Per-group configs (`GroupConfig`). Each defaults to the broker key with the prefix `group.`.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int } from "../definition.ts";
@@ -9,21 +8,21 @@ export const groupKeyDefinitions: readonly ConfigDefinition[] = [
     "consumer.session.timeout.ms",
     "45000",
     "medium",
-    "How long a member of the group may be silent before it is removed.",
+    "Time without a heartbeat after which a member is removed from the group.",
     { atLeast: 1 },
   ),
   int(
     "consumer.heartbeat.interval.ms",
     "5000",
     "medium",
-    "How often members of the group are told to report.",
+    "Heartbeat interval for the group's members.",
     { atLeast: 1 },
   ),
   int(
     "consumer.assignment.interval.ms",
     "1000",
     "medium",
-    "Shortest time between two assignments of the group.",
+    "Minimum time between two assignments of the group.",
     { atLeast: 0 },
   ),
 ];

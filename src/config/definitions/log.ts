@@ -1,4 +1,5 @@
-// The logs on disk: segments, retention, flushing, timestamps. Most are the default of a topic's key.
+// Broker keys for logs: segments, retention, flushing, timestamps and compaction. Most are the
+// default for a topic config.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, longMax, string } from "../definition.ts";
@@ -8,14 +9,14 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.segment.bytes",
     "1073741824",
     "high",
-    "Size at which a segment is closed and a new one begun.",
+    "Size at which a segment is closed and a new one is started.",
     { atLeast: 1048576, scope: "cluster-wide" },
   ),
   long(
     "log.roll.ms",
     null,
     "high",
-    "Age at which a segment is closed even if it is not full; `log.roll.hours` when not set.",
+    "Age at which a segment is closed even if it is not full; defaults to `log.roll.hours`.",
     { scope: "cluster-wide" },
   ),
   int(
@@ -29,21 +30,21 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.roll.jitter.ms",
     null,
     "high",
-    "Random part taken off the age limit, so that segments do not all roll together; `log.roll.jitter.hours` when not set.",
+    "Maximum random jitter subtracted from the age limit, so that segments don't all roll at once; defaults to `log.roll.jitter.hours`.",
     { scope: "cluster-wide" },
   ),
   int(
     "log.roll.jitter.hours",
     "0",
     "high",
-    "Random part in hours taken off the age limit of segments.",
+    "Maximum random jitter in hours subtracted from the age limit of segments.",
     { atLeast: 0 },
   ),
   int(
     "log.index.size.max.bytes",
     "10485760",
     "medium",
-    "Largest offset index of a segment; a full one closes the segment.",
+    "Maximum size of a segment's offset index; the segment rolls when the index is full.",
     { atLeast: 4, scope: "cluster-wide" },
   ),
   int(
@@ -57,21 +58,21 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.preallocate",
     "false",
     "medium",
-    "Whether the file of a new segment is given its full size at once.",
+    "Whether a new segment's file is preallocated at its full size.",
     { scope: "cluster-wide" },
   ),
   long(
     "log.retention.ms",
     null,
     "high",
-    "Age at which records may be deleted; -1 means never, `log.retention.minutes` when not set.",
+    "Age at which records may be deleted; -1 means never. Defaults to `log.retention.minutes`.",
     { scope: "cluster-wide" },
   ),
   int(
     "log.retention.minutes",
     null,
     "high",
-    "Age in minutes at which records may be deleted; `log.retention.hours` when not set.",
+    "Age in minutes at which records may be deleted; defaults to `log.retention.hours`.",
   ),
   int("log.retention.hours", "168", "high", "Age in hours at which records may be deleted."),
   long(
@@ -85,7 +86,7 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.retention.check.interval.ms",
     "300000",
     "medium",
-    "How often logs are looked through for segments to delete.",
+    "How often logs are checked for segments to delete.",
     { atLeast: 1 },
   ),
   long(
@@ -106,14 +107,14 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.segment.delete.delay.ms",
     "60000",
     "high",
-    "Pause between taking a segment out of its log and removing its files.",
+    "Delay between removing a segment from its log and deleting its files.",
     { atLeast: 0, scope: "cluster-wide" },
   ),
   list(
     "log.cleanup.policy",
     "delete",
     "medium",
-    "What happens to old segments: `delete`, `compact`, both, or neither.",
+    "Cleanup of old segments: `delete`, `compact`, both, or neither.",
     { oneOf: ["compact", "delete"], scope: "cluster-wide" },
   ),
   string(
@@ -141,55 +142,55 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.flush.interval.messages",
     longMax,
     "high",
-    "Records after which a log is synced to disk.",
+    "Number of records after which a log is synced to disk.",
     { atLeast: 1, scope: "cluster-wide" },
   ),
   long(
     "log.flush.interval.ms",
     null,
     "high",
-    "Longest time a record stays unsynced; `log.flush.scheduler.interval.ms` when not set.",
+    "Maximum time that a record stays unsynced; defaults to `log.flush.scheduler.interval.ms`.",
     { scope: "cluster-wide" },
   ),
   long(
     "log.flush.scheduler.interval.ms",
     longMax,
     "high",
-    "How often logs are checked for being due to sync.",
+    "How often logs are checked for a pending sync.",
   ),
   int(
     "log.flush.offset.checkpoint.interval.ms",
     "60000",
     "high",
-    "How often the recovery points of the logs are written down.",
+    "How often the recovery points of the logs are checkpointed.",
     { atLeast: 0 },
   ),
   int(
     "log.flush.start.offset.checkpoint.interval.ms",
     "60000",
     "high",
-    "How often the start offsets of the logs are written down.",
+    "How often the start offsets of the logs are checkpointed.",
     { atLeast: 0 },
   ),
   long(
     "log.initial.task.delay.ms",
     "30000",
     "low",
-    "Pause after the start before the first round of log housekeeping.",
+    "Delay from startup to the first round of log housekeeping.",
     { atLeast: 0, internal: true },
   ),
   int(
     "message.max.bytes",
     "1048588",
     "high",
-    "Largest batch of records taken, as it arrives (compressed when the producer compresses).",
+    "Maximum size of a record batch as received (after any compression by the producer).",
     { atLeast: 0, scope: "cluster-wide" },
   ),
   string(
     "compression.type",
     "producer",
     "high",
-    "Codec of stored batches; `producer` keeps each batch as it came.",
+    "Codec of stored batches; `producer` keeps the producer's codec.",
     { oneOf: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"], scope: "cluster-wide" },
   ),
   int(
@@ -210,7 +211,7 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     scope: "cluster-wide",
   }),
   boolean("log.cleaner.enable", "true", "medium", "Whether logs are compacted at all."),
-  int("log.cleaner.threads", "1", "medium", "Logs that may be compacted at the same time.", {
+  int("log.cleaner.threads", "1", "medium", "Number of logs that may be compacted at the same time.", {
     atLeast: 0,
     scope: "cluster-wide",
   }),
@@ -218,14 +219,14 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.cleaner.backoff.ms",
     "15000",
     "medium",
-    "Pause of a cleaner that found nothing to compact.",
+    "How long the cleaner waits after finding nothing to compact.",
     { atLeast: 0, scope: "cluster-wide" },
   ),
   long(
     "log.cleaner.dedupe.buffer.size",
     "134217728",
     "medium",
-    "Memory for the key maps of all compactions together.",
+    "Total memory for the key maps of all compactions.",
     { scope: "cluster-wide" },
   ),
   double(
@@ -239,7 +240,7 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.cleaner.io.buffer.size",
     "524288",
     "medium",
-    "Memory for the read and write buffers of all compactions together.",
+    "Total memory for the read and write buffers of all compactions.",
     { atLeast: 0, scope: "cluster-wide" },
   ),
   double(
@@ -267,14 +268,14 @@ export const logDefinitions: readonly ConfigDefinition[] = [
     "log.cleaner.max.compaction.lag.ms",
     longMax,
     "medium",
-    "Age by which a record must have been looked at by compaction.",
+    "Maximum time that a record may remain uncompacted.",
     { atLeast: 1, scope: "cluster-wide" },
   ),
   double(
     "log.cleaner.min.cleanable.ratio",
     "0.5",
     "medium",
-    "Share of a log that must be uncompacted before compaction is worth while.",
+    "Fraction of a log that must be uncompacted before compaction starts.",
     { atLeast: 0, atMost: 1, scope: "cluster-wide" },
   ),
 ];

@@ -1,4 +1,4 @@
-// Listeners, connections, and how much of clients' requests may be in memory.
+// Keys for listeners, connections and request memory.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { int, intMax, list, long, string } from "../definition.ts";
@@ -15,7 +15,7 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "advertised.listeners",
     null,
     "high",
-    "Addresses told to clients, as a list of `NAME://host:port`; those of `listeners` when not set.",
+    "Addresses advertised to clients, as a list of `NAME://host:port`; defaults to `listeners`.",
     { nonEmpty: true },
   ),
   string(
@@ -26,34 +26,34 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     { scope: "per-broker" },
   ),
   list("early.start.listeners", null, "high", "Listeners opened before authorization is ready."),
-  string("inter.broker.listener.name", null, "medium", "Listener that nodes use among themselves."),
+  string("inter.broker.listener.name", null, "medium", "Listener for traffic between nodes."),
   string(
     "security.inter.broker.protocol",
     "PLAINTEXT",
     "medium",
-    "Security protocol that nodes use among themselves when no listener name is given.",
+    "Security protocol for traffic between nodes when no listener name is given.",
     { oneOf: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"] },
   ),
-  int("socket.listen.backlog.size", "50", "medium", "Connections that may wait to be accepted.", {
+  int("socket.listen.backlog.size", "50", "medium", "Maximum number of connections waiting to be accepted.", {
     atLeast: 1,
   }),
   int(
     "socket.receive.buffer.bytes",
     "102400",
     "high",
-    "Kernel receive buffer of a connection; -1 leaves it to the system.",
+    "Kernel receive buffer of a connection; -1 uses the OS default.",
   ),
   int(
     "socket.send.buffer.bytes",
     "102400",
     "high",
-    "Kernel send buffer of a connection; -1 leaves it to the system.",
+    "Kernel send buffer of a connection; -1 uses the OS default.",
   ),
   int(
     "socket.request.max.bytes",
     "104857600",
     "high",
-    "Largest request that is read; the connection of a larger one is closed.",
+    "Maximum request size; a larger request closes the connection.",
     {
       atLeast: 1,
     },
@@ -68,7 +68,7 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "socket.connection.setup.timeout.max.ms",
     "30000",
     "medium",
-    "Upper bound of the growing time allowed to connect to another node.",
+    "Maximum timeout for connecting to another node, which grows with each attempt.",
   ),
   long(
     "connections.max.idle.ms",
@@ -80,20 +80,20 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "connections.max.reauth.ms",
     "0",
     "medium",
-    "How long a login stays valid before the client must log in anew; 0 means for ever.",
+    "How long a login stays valid before the client must reauthenticate; 0 means forever.",
   ),
   int(
     "connection.failed.authentication.delay.ms",
     "100",
     "low",
-    "Pause before a connection whose login failed is closed.",
+    "Delay before closing a connection whose login failed.",
     { atLeast: 0 },
   ),
-  int("max.connections", intMax, "medium", "Connections the node holds at once.", {
+  int("max.connections", intMax, "medium", "Maximum number of connections to the node.", {
     atLeast: 0,
     scope: "cluster-wide",
   }),
-  int("max.connections.per.ip", intMax, "medium", "Connections taken from one address at once.", {
+  int("max.connections.per.ip", intMax, "medium", "Maximum number of connections from one address.", {
     atLeast: 0,
     scope: "cluster-wide",
   }),
@@ -101,10 +101,10 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "max.connections.per.ip.overrides",
     "",
     "medium",
-    "Other limits for single addresses, as `address:count` pairs.",
+    "Connection limits for individual addresses, as `address:count` pairs.",
     { scope: "cluster-wide" },
   ),
-  int("max.connection.creation.rate", intMax, "medium", "New connections accepted per second.", {
+  int("max.connection.creation.rate", intMax, "medium", "Maximum number of new connections per second.", {
     atLeast: 0,
     scope: "cluster-wide",
   }),
@@ -112,64 +112,64 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "queued.max.requests",
     "500",
     "high",
-    "Requests that may wait for a thread before reading stops.",
+    "Number of queued requests at which the node stops reading more.",
     { atLeast: 1 },
   ),
   long(
     "queued.max.request.bytes",
     "-1",
     "medium",
-    "Bytes of requests that may be in memory at once before reading stops.",
+    "Bytes of requests in memory at which the node stops reading more.",
   ),
   int(
     "request.timeout.ms",
     "30000",
     "high",
-    "How long the node waits for an answer from another node or from its own controller.",
+    "How long the node waits for a response from another node or from its own controller.",
   ),
   int(
     "max.request.partition.size.limit",
     "2000",
     "medium",
-    "Partitions that one DescribeTopicPartitions answer may hold.",
+    "Maximum number of partitions in a DescribeTopicPartitions response.",
     { atLeast: 1 },
   ),
   int(
     "fetch.max.bytes",
     "57671680",
     "medium",
-    "Most bytes one Fetch answer holds; a single larger batch is still delivered.",
+    "Maximum size of a Fetch response; a single larger batch is still delivered.",
     { atLeast: 1024 },
   ),
   int(
     "max.incremental.fetch.session.cache.slots",
     "1000",
     "medium",
-    "Fetch sessions kept at once.",
+    "Maximum number of fetch sessions.",
     { atLeast: 0 },
   ),
   int(
     "fetch.purgatory.purge.interval.requests",
     "1000",
     "medium",
-    "How often Kafka clears finished fetches out of its waiting list, in requests.",
+    "How often Kafka clears finished fetches from its purgatory, in requests.",
   ),
   int(
     "producer.purgatory.purge.interval.requests",
     "1000",
     "medium",
-    "How often Kafka clears finished produces out of its waiting list, in requests.",
+    "How often Kafka clears finished produces from its purgatory, in requests.",
   ),
   int(
     "delete.records.purgatory.purge.interval.requests",
     "1",
     "medium",
-    "How often Kafka clears finished record deletions out of its waiting list, in requests.",
+    "How often Kafka clears finished record deletions from its purgatory, in requests.",
   ),
   int(
     "share.fetch.purgatory.purge.interval.requests",
     "1000",
     "medium",
-    "How often Kafka clears finished share fetches out of its waiting list, in requests.",
+    "How often Kafka clears finished share fetches from its purgatory, in requests.",
   ),
 ];

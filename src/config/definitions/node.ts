@@ -1,10 +1,10 @@
-// Who the node is, where it keeps its data, and what it does beside serving clients.
+// Keys for the node's identity, data directories, threads and metrics.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, int, list, long, longMax, string } from "../definition.ts";
 
 export const nodeDefinitions: readonly ConfigDefinition[] = [
-  int("node.id", null, "high", "Number that tells this node from the others of its cluster.", {
+  int("node.id", null, "high", "Id of this node, unique within its cluster.", {
     atLeast: 0,
   }),
   int("broker.id", "-1", "high", "Older name of `node.id`; when both are set they must agree."),
@@ -32,7 +32,7 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     "log.dirs",
     null,
     "high",
-    "Directories for all data, each a disk of its own if you like. A new partition goes to the one with the fewest; the first keeps the metadata log too, unless `metadata.log.dir` is set.",
+    "Data directories, optionally on separate disks. A new partition goes to the one with the fewest partitions. The first also holds the metadata log, unless `metadata.log.dir` is set.",
     { nonEmpty: true },
   ),
   long(
@@ -53,7 +53,7 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     "server.max.startup.time.ms",
     longMax,
     "medium",
-    "How long a start may take before the node gives up.",
+    "How long startup may take before the node gives up.",
     { atLeast: 0, internal: true },
   ),
   int(
@@ -66,7 +66,7 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     "controlled.shutdown.enable",
     "true",
     "medium",
-    "Whether a node hands its leaders over before it stops.",
+    "Whether a node hands over its leaderships before it stops.",
   ),
   int(
     "background.threads",
@@ -93,7 +93,7 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     "num.recovery.threads.per.data.dir",
     "2",
     "high",
-    "How many logs are recovered side by side when the node starts.",
+    "How many logs are recovered in parallel when the node starts.",
     { atLeast: 1, scope: "cluster-wide" },
   ),
   int(
@@ -120,17 +120,17 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     "config.providers",
     "",
     "low",
-    "Names of the sources from which placeholders in values are filled in.",
+    "Names of the providers that resolve placeholders in values.",
     { scope: "cluster-wide" },
   ),
   list(
     "metric.reporters",
     "org.apache.kafka.common.metrics.JmxReporter",
     "low",
-    "Classes that publish metrics in Kafka; Gofka publishes its own way.",
+    "Classes that publish metrics in Kafka; Gofka serves its own metrics instead.",
     { scope: "cluster-wide" },
   ),
-  int("metrics.num.samples", "2", "low", "How many time windows a rate or average is taken over.", {
+  int("metrics.num.samples", "2", "low", "Number of time windows that a rate or average covers.", {
     atLeast: 1,
   }),
   string(
@@ -154,19 +154,19 @@ export const nodeDefinitions: readonly ConfigDefinition[] = [
     { atLeast: 1 },
   ),
   list("kafka.metrics.reporters", "", "low", "Kafka's older metric reporters."),
-  int("telemetry.max.bytes", "1048576", "low", "Largest telemetry report taken from a client.", {
+  int("telemetry.max.bytes", "1048576", "low", "Maximum size of a client's telemetry report.", {
     atLeast: 1,
   }),
   className(
     "create.topic.policy.class.name",
     null,
     "low",
-    "Class that may refuse new topics in Kafka; not used by Gofka.",
+    "Class that may reject new topics in Kafka; not used by Gofka.",
   ),
   className(
     "alter.config.policy.class.name",
     null,
     "low",
-    "Class that may refuse changes of configs in Kafka; not used by Gofka.",
+    "Class that may reject config changes in Kafka; not used by Gofka.",
   ),
 ];

@@ -1,4 +1,4 @@
-// The metadata quorum and its log.
+// Keys for the metadata quorum and its log.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, list, long, string } from "../definition.ts";
@@ -27,7 +27,7 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "controller.quorum.auto.join.enable",
     "false",
     "low",
-    "Whether a new controller joins the voters by itself.",
+    "Whether a new controller becomes a voter automatically.",
   ),
   int(
     "controller.quorum.election.timeout.ms",
@@ -40,28 +40,28 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "controller.quorum.election.backoff.max.ms",
     "1000",
     "high",
-    "Longest pause before the next election after a split vote.",
+    "Maximum backoff before the next election after a split vote.",
     { atLeast: 0 },
   ),
   int(
     "controller.quorum.fetch.timeout.ms",
     "2000",
     "high",
-    "How long a voter goes on without hearing from the leader, and a leader without hearing from a majority.",
+    "How long a voter waits for contact with the leader, and a leader for contact with a majority.",
     { atLeast: 0 },
   ),
   int(
     "controller.quorum.fetch.max.bytes",
     "1048576",
     "low",
-    "Bytes of the metadata log that one fetch asks for.",
+    "Bytes of the metadata log requested per fetch.",
     { atLeast: 1 },
   ),
   int(
     "controller.quorum.fetch.snapshot.max.bytes",
     "1048576",
     "low",
-    "Bytes of a metadata snapshot that one fetch asks for.",
+    "Bytes of a metadata snapshot requested per fetch.",
     { atLeast: 1 },
   ),
   int(
@@ -75,14 +75,14 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "controller.quorum.retry.backoff.ms",
     "20",
     "low",
-    "Pause before a failed request to another voter is sent again.",
+    "Delay before retrying a failed request to another voter.",
     { atLeast: 0 },
   ),
   int(
     "controller.quorum.append.linger.ms",
     "25",
     "medium",
-    "How long Kafka's controller gathers records before it appends; Gofka gathers while a sync is under way.",
+    "How long Kafka's controller collects records before appending them; Gofka collects them while a sync is in progress.",
     { atLeast: 0 },
   ),
   long(
@@ -103,7 +103,7 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "metadata.log.dir",
     null,
     "high",
-    "Directory of the metadata log; the first data directory when not set.",
+    "Directory of the metadata log; defaults to the first data directory.",
   ),
   int(
     "metadata.log.segment.bytes",
@@ -143,7 +143,7 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "metadata.max.retention.bytes",
     "104857600",
     "high",
-    "Size of metadata log and snapshots together above which old ones are deleted.",
+    "Combined size of the metadata log and snapshots above which old ones are deleted.",
   ),
   long(
     "metadata.max.retention.ms",
@@ -155,7 +155,7 @@ export const quorumDefinitions: readonly ConfigDefinition[] = [
     "internal.metadata.delete.delay.millis",
     "60000",
     "low",
-    "Pause before removed metadata files are deleted.",
+    "Delay before removed metadata files are deleted.",
     { internal: true },
   ),
   int(

@@ -1,5 +1,5 @@
-// Keys of older Kafka releases that Kafka 4 no longer has. A file that still holds one is accepted and
-// the line is named in a warning, as an upgrade should not fail over a setting that has no effect.
+// Keys that Kafka 4 has removed. They're accepted with a warning, because an upgrade shouldn't fail
+// over a setting that has no effect.
 
 const zookeeper = "ZooKeeper is no longer used";
 const formats = "the record format is always v2";
@@ -31,7 +31,7 @@ const removedKeys: ReadonlyMap<string, string> = new Map([
   ["quota.producer.default", "quotas are set with AlterClientQuotas"],
 ]);
 
-/** Why the key means nothing any more; undefined when it never was one. */
+/** Explains why a removed key has no effect. Returns undefined for any other key. */
 export function whyRemoved(key: string): string | undefined {
   if (key.startsWith("zookeeper.") || key.startsWith("password.encoder.")) return zookeeper;
   return removedKeys.get(key);

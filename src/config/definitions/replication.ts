@@ -1,4 +1,4 @@
-// Copying partitions between nodes.
+// Keys for replication, broker heartbeats and quotas.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, int, long, longMax, string } from "../definition.ts";
@@ -8,22 +8,22 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "num.replica.fetchers",
     "1",
     "high",
-    "Streams over which a node fetches from each other node.",
+    "Number of streams over which a node fetches from each other node.",
     { atLeast: 1, scope: "cluster-wide" },
   ),
-  int("replica.fetch.min.bytes", "1", "high", "Bytes a follower's fetch waits for."),
+  int("replica.fetch.min.bytes", "1", "high", "Minimum bytes that a follower's fetch waits for."),
   int(
     "replica.fetch.max.bytes",
     "1048576",
     "medium",
-    "Bytes per partition that a follower's fetch asks for.",
+    "Maximum bytes per partition in a follower's fetch.",
     { atLeast: 0 },
   ),
   int(
     "replica.fetch.response.max.bytes",
     "10485760",
     "medium",
-    "Bytes in all that a follower's fetch asks for.",
+    "Maximum total bytes in a follower's fetch.",
     { atLeast: 0 },
   ),
   int(
@@ -32,14 +32,14 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "high",
     "How long a follower's fetch may wait at the leader.",
   ),
-  int("replica.fetch.backoff.ms", "1000", "medium", "Pause of a follower after a failed fetch.", {
+  int("replica.fetch.backoff.ms", "1000", "medium", "How long a follower waits after a failed fetch.", {
     atLeast: 0,
   }),
   long(
     "replica.lag.time.max.ms",
     "30000",
     "high",
-    "How long a follower may lag behind before it is taken out of the in-sync replicas.",
+    "How long a follower may lag before it is removed from the in-sync replicas.",
   ),
   int(
     "replica.socket.receive.buffer.bytes",
@@ -52,7 +52,7 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "replica.high.watermark.checkpoint.interval.ms",
     "5000",
     "high",
-    "How often the high watermarks are written down.",
+    "How often the high watermarks are checkpointed.",
   ),
   string(
     "replica.selector.class",
@@ -70,13 +70,13 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "broker.heartbeat.interval.ms",
     "2000",
     "medium",
-    "How often a broker tells the controller that it is alive.",
+    "How often a broker sends a heartbeat to the controller.",
   ),
   int(
     "broker.session.timeout.ms",
     "9000",
     "medium",
-    "How long the controller waits for a broker's heartbeat before it is taken for dead.",
+    "How long the controller waits for a broker's heartbeat before fencing it.",
   ),
   long(
     "leader.replication.throttled.rate",
@@ -89,7 +89,7 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "follower.replication.throttled.rate",
     longMax,
     "medium",
-    "Bytes per second that throttled replicas take in.",
+    "Bytes per second that throttled replicas receive.",
     { atLeast: 0, scope: "cluster-wide", internal: true },
   ),
   long(
@@ -103,7 +103,7 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "replication.quota.window.num",
     "11",
     "low",
-    "Time windows a replication quota is measured over.",
+    "Number of time windows over which a replication quota is measured.",
     { atLeast: 1 },
   ),
   int(
@@ -117,17 +117,17 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "alter.log.dirs.replication.quota.window.num",
     "11",
     "low",
-    "Time windows the quota of moves between directories is measured over.",
+    "Number of time windows over which the quota for moves between directories is measured.",
     { atLeast: 1 },
   ),
   int(
     "alter.log.dirs.replication.quota.window.size.seconds",
     "1",
     "low",
-    "Length of one time window of the quota of moves between directories.",
+    "Length of one time window of the quota for moves between directories.",
     { atLeast: 1 },
   ),
-  int("quota.window.num", "11", "low", "Time windows a client quota is measured over.", {
+  int("quota.window.num", "11", "low", "Number of time windows over which a client quota is measured.", {
     atLeast: 1,
   }),
   int("quota.window.size.seconds", "1", "low", "Length of one time window of a client quota.", {
@@ -137,14 +137,14 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "controller.quota.window.num",
     "11",
     "low",
-    "Time windows the quota of changes to topics is measured over.",
+    "Number of time windows over which the controller mutation quota is measured.",
     { atLeast: 1 },
   ),
   int(
     "controller.quota.window.size.seconds",
     "1",
     "low",
-    "Length of one time window of the quota of changes to topics.",
+    "Length of one time window of the controller mutation quota.",
     { atLeast: 1 },
   ),
   className("client.quota.callback.class", null, "low", "Class that decides client quotas."),

@@ -1,4 +1,4 @@
-// SASL logins.
+// Keys for SASL authentication.
 
 import type { ConfigDefinition } from "../definition.ts";
 import {
@@ -17,39 +17,39 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
   list("sasl.enabled.mechanisms", "GSSAPI", "medium", "Login mechanisms that clients may use.", {
     scope: "per-broker",
   }),
-  password("sasl.jaas.config", null, "medium", "Login settings in Java's JAAS form.", {
+  password("sasl.jaas.config", null, "medium", "Login settings in Java's JAAS format.", {
     scope: "per-broker",
   }),
   string(
     "sasl.mechanism.inter.broker.protocol",
     "GSSAPI",
     "medium",
-    "Login mechanism that brokers use among themselves.",
+    "Login mechanism used between brokers.",
     { scope: "per-broker" },
   ),
   string(
     "sasl.mechanism.controller.protocol",
     "GSSAPI",
     "high",
-    "Login mechanism used towards the controller.",
+    "Login mechanism used for connections to the controller.",
   ),
   int(
     "sasl.server.max.receive.size",
     "524288",
     "medium",
-    "Largest message taken from a client that has not logged in yet.",
+    "Maximum message size from a client that hasn't logged in yet.",
   ),
   className(
     "sasl.server.callback.handler.class",
     null,
     "medium",
-    "Class that checks logins on the server's side.",
+    "Class that checks logins on the server.",
   ),
   className(
     "sasl.client.callback.handler.class",
     null,
     "medium",
-    "Class that supplies credentials on the client's side.",
+    "Class that supplies credentials on the client.",
   ),
   className(
     "sasl.login.callback.handler.class",
@@ -68,46 +68,46 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
     "sasl.login.read.timeout.ms",
     null,
     "low",
-    "How long an answer of a login provider may take.",
+    "Timeout for a login provider's response.",
   ),
   long(
     "sasl.login.retry.backoff.ms",
     "100",
     "low",
-    "First pause after a failed attempt at a login provider.",
+    "Initial backoff after a failed request to a login provider.",
   ),
   long(
     "sasl.login.retry.backoff.max.ms",
     "10000",
     "low",
-    "Longest pause after failed attempts at a login provider.",
+    "Maximum backoff after failed requests to a login provider.",
   ),
   double(
     "sasl.login.refresh.window.factor",
     "0.8",
     "medium",
-    "Share of a credential's life after which it is renewed.",
+    "Fraction of a credential's lifetime after which it is renewed.",
     { scope: "per-broker" },
   ),
   double(
     "sasl.login.refresh.window.jitter",
     "0.05",
     "medium",
-    "Random part of the time at which a credential is renewed.",
+    "Random jitter for the time at which a credential is renewed.",
     { scope: "per-broker" },
   ),
   short(
     "sasl.login.refresh.min.period.seconds",
     "60",
     "medium",
-    "Shortest time between two renewals of a credential.",
+    "Minimum time between two renewals of a credential.",
     { scope: "per-broker" },
   ),
   short(
     "sasl.login.refresh.buffer.seconds",
     "300",
     "medium",
-    "Time before its end by which a credential must have been renewed.",
+    "How long before its expiration a credential must be renewed.",
     { scope: "per-broker" },
   ),
   string(
@@ -128,21 +128,21 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
     "sasl.kerberos.ticket.renew.window.factor",
     "0.8",
     "medium",
-    "Share of a Kerberos ticket's life after which it is renewed.",
+    "Fraction of a Kerberos ticket's lifetime after which it is renewed.",
     { scope: "per-broker" },
   ),
   double(
     "sasl.kerberos.ticket.renew.jitter",
     "0.05",
     "medium",
-    "Random part of the time at which a Kerberos ticket is renewed.",
+    "Random jitter for the time at which a Kerberos ticket is renewed.",
     { scope: "per-broker" },
   ),
   long(
     "sasl.kerberos.min.time.before.relogin",
     "60000",
     "medium",
-    "Shortest time between two Kerberos logins.",
+    "Minimum time between two Kerberos logins.",
     { scope: "per-broker" },
   ),
   list(
@@ -152,19 +152,19 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
     "Rules that turn a Kerberos principal into a user name.",
     { scope: "per-broker" },
   ),
-  string("sasl.oauthbearer.token.endpoint.url", null, "medium", "Where tokens are asked for."),
-  string("sasl.oauthbearer.scope", null, "medium", "Scope asked for with a token."),
+  string("sasl.oauthbearer.token.endpoint.url", null, "medium", "URL from which tokens are requested."),
+  string("sasl.oauthbearer.scope", null, "medium", "Scope requested with a token."),
   string(
     "sasl.oauthbearer.client.credentials.client.id",
     null,
     "medium",
-    "Id under which this node asks for tokens.",
+    "Client id that this node uses to request tokens.",
   ),
   password(
     "sasl.oauthbearer.client.credentials.client.secret",
     null,
     "medium",
-    "Secret with which this node asks for tokens.",
+    "Client secret that this node uses to request tokens.",
   ),
   string(
     "sasl.oauthbearer.scope.claim.name",
@@ -190,25 +190,25 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
     "sasl.oauthbearer.jwks.endpoint.url",
     null,
     "medium",
-    "Where the keys that sign tokens are published.",
+    "URL of the keys that sign tokens.",
   ),
   long(
     "sasl.oauthbearer.jwks.endpoint.refresh.ms",
     "3600000",
     "low",
-    "How often the published keys are fetched anew.",
+    "How often the published keys are refreshed.",
   ),
   long(
     "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms",
     "100",
     "low",
-    "First pause after a failed fetch of the published keys.",
+    "Initial backoff after a failed fetch of the published keys.",
   ),
   long(
     "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms",
     "10000",
     "low",
-    "Longest pause after failed fetches of the published keys.",
+    "Maximum backoff after failed fetches of the published keys.",
   ),
   className(
     "sasl.oauthbearer.jwt.retriever.class",
@@ -277,13 +277,13 @@ export const saslDefinitions: readonly ConfigDefinition[] = [
     "sasl.oauthbearer.assertion.claim.nbf.seconds",
     "60",
     "low",
-    "How far back an assertion's validity begins.",
+    "How far in the past an assertion's validity starts.",
     { atLeast: 0, atMost: 3600 },
   ),
   boolean(
     "sasl.oauthbearer.assertion.claim.jti.include",
     "false",
     "medium",
-    "Whether every assertion carries an id of its own.",
+    "Whether every assertion has a unique id.",
   ),
 ];

@@ -1,4 +1,4 @@
-// TLS and who may do what.
+// Keys for TLS, authorization, delegation tokens and SASL.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, className, list, long, password, string } from "../definition.ts";
@@ -17,14 +17,14 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
   password("ssl.keystore.password", null, "medium", "Password of the key store file.", {
     scope: "per-broker",
   }),
-  password("ssl.keystore.key", null, "medium", "The node's private key itself, as PEM.", {
+  password("ssl.keystore.key", null, "medium", "The node's private key, as inline PEM.", {
     scope: "per-broker",
   }),
   password(
     "ssl.keystore.certificate.chain",
     null,
     "medium",
-    "The node's certificate and those above it, as PEM.",
+    "The node's certificate chain, as inline PEM.",
     { scope: "per-broker" },
   ),
   password("ssl.key.password", null, "medium", "Password of the private key.", {
@@ -37,7 +37,7 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
     "ssl.truststore.location",
     null,
     "medium",
-    "File with the certificates that are trusted.",
+    "File with the trusted certificates.",
     { scope: "per-broker" },
   ),
   password("ssl.truststore.password", null, "medium", "Password of the trust store file.", {
@@ -47,17 +47,17 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
     "ssl.truststore.certificates",
     null,
     "medium",
-    "The trusted certificates themselves, as PEM.",
+    "The trusted certificates, as inline PEM.",
     { scope: "per-broker" },
   ),
   string(
     "ssl.client.auth",
     "none",
     "medium",
-    "Whether clients must, may or need not show a certificate.",
+    "Whether client certificates are required, optional or not requested.",
     { oneOf: ["required", "requested", "none"], scope: "per-broker" },
   ),
-  string("ssl.protocol", "TLSv1.3", "medium", "TLS version that connections begin with.", {
+  string("ssl.protocol", "TLSv1.3", "medium", "TLS version that connections start with.", {
     scope: "per-broker",
   }),
   list("ssl.enabled.protocols", "TLSv1.2,TLSv1.3", "medium", "TLS versions that are accepted.", {
@@ -67,7 +67,7 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
     "ssl.cipher.suites",
     "",
     "medium",
-    "Cipher suites that are accepted; all of the platform's when empty.",
+    "Cipher suites that are accepted; if empty, all that the platform supports.",
     { scope: "per-broker" },
   ),
   string("ssl.provider", null, "medium", "Java security provider for TLS; not used by Gofka.", {
@@ -105,7 +105,7 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
     "ssl.engine.factory.class",
     null,
     "low",
-    "Java class that makes TLS engines; not used by Gofka.",
+    "Java class that creates TLS engines; not used by Gofka.",
     { scope: "per-broker" },
   ),
   string(
@@ -143,13 +143,13 @@ export const tlsDefinitions: readonly ConfigDefinition[] = [
     "authorizer.class.name",
     "",
     "low",
-    "Class that decides who may do what; empty lets everyone do everything, and StandardAuthorizer goes by ACLs.",
+    "Class that authorizes requests; empty allows everything, and StandardAuthorizer enforces ACLs.",
   ),
   password(
     "delegation.token.secret.key",
     null,
     "medium",
-    "Secret that delegation tokens are made from; without it there are none.",
+    "Secret key for delegation tokens; if unset, tokens are disabled.",
   ),
   long(
     "delegation.token.max.lifetime.ms",

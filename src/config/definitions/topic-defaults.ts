@@ -1,30 +1,30 @@
-// How topics come and go.
+// Broker keys for creating and deleting topics, and for electing their leaders.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, long } from "../definition.ts";
 
 export const topicDefaultDefinitions: readonly ConfigDefinition[] = [
-  int("num.partitions", "1", "medium", "Partitions of a topic created without saying how many.", {
+  int("num.partitions", "1", "medium", "Default number of partitions for a new topic.", {
     atLeast: 1,
   }),
   int(
     "default.replication.factor",
     "1",
     "medium",
-    "Replicas of a partition created without saying how many.",
+    "Default number of replicas for a new topic.",
   ),
   boolean(
     "auto.create.topics.enable",
     "true",
     "high",
-    "Whether asking for the metadata of a missing topic creates it.",
+    "Whether a metadata request for a missing topic creates it.",
   ),
   boolean("delete.topic.enable", "true", "high", "Whether clients may delete topics."),
   int(
     "min.insync.replicas",
     "1",
     "high",
-    "Replicas that must hold a write before `acks=all` is answered.",
+    "Replicas that must have a write before it's acknowledged with `acks=all`.",
     { atLeast: 1, scope: "cluster-wide" },
   ),
   boolean(
@@ -38,20 +38,20 @@ export const topicDefaultDefinitions: readonly ConfigDefinition[] = [
     "unclean.leader.election.interval.ms",
     "300000",
     "medium",
-    "How often partitions without a leader are looked at for an unclean election.",
+    "How often partitions without a leader are checked for an unclean election.",
     { atLeast: 1, internal: true },
   ),
   boolean(
     "auto.leader.rebalance.enable",
     "true",
     "high",
-    "Whether leadership moves back to the preferred replicas by itself.",
+    "Whether leadership moves back to the preferred replicas automatically.",
   ),
   long(
     "leader.imbalance.check.interval.seconds",
     "300",
     "high",
-    "How often the spread of leaders is checked.",
+    "How often the leader balance is checked.",
     { atLeast: 1 },
   ),
 ];

@@ -1,4 +1,8 @@
-// The keys a topic may set for itself.
+// Topic configs, followed by the broker keys that provide their defaults.
+//
+// To add a topic config, define it here and read it into `TopicSettings` in ../topic-config.ts.
+// Validation, DescribeConfigs and the generated docs follow from the definition. Set `brokerKey` if
+// a broker key provides the default.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, double, int, list, long, longMax, string } from "../definition.ts";
@@ -8,7 +12,7 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "cleanup.policy",
     "delete",
     "medium",
-    "What happens to old segments: `delete`, `compact`, both, or neither.",
+    "Cleanup of old segments: `delete`, `compact`, both, or neither.",
     { oneOf: ["compact", "delete"] },
   ),
   long(
@@ -28,7 +32,7 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "segment.bytes",
     "1073741824",
     "medium",
-    "Size at which a segment is closed and a new one begun.",
+    "Size at which a segment is closed and a new one is started.",
     { atLeast: 1048576 },
   ),
   long(
@@ -42,14 +46,14 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "segment.jitter.ms",
     "0",
     "medium",
-    "Random part taken off the age limit, so that segments do not all roll together.",
+    "Maximum random jitter subtracted from the age limit, so that segments don't all roll at once.",
     { atLeast: 0 },
   ),
   int(
     "segment.index.bytes",
     "10485760",
     "medium",
-    "Largest offset index of a segment; a full one closes the segment.",
+    "Maximum size of a segment's offset index; the segment rolls when the index is full.",
     { atLeast: 4 },
   ),
   int(
@@ -70,27 +74,27 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "preallocate",
     "false",
     "medium",
-    "Whether the file of a new segment is given its full size at once.",
+    "Whether a new segment's file is preallocated at its full size.",
   ),
   long(
     "file.delete.delay.ms",
     "60000",
     "medium",
-    "Pause between taking a segment out of its log and removing its files.",
+    "Delay between removing a segment from its log and deleting its files.",
     { atLeast: 0 },
   ),
   int(
     "max.message.bytes",
     "1048588",
     "medium",
-    "Largest batch of records taken, as it arrives (compressed when the producer compresses).",
+    "Maximum size of a record batch as received (after any compression by the producer).",
     { atLeast: 0 },
   ),
   string(
     "compression.type",
     "producer",
     "medium",
-    "Codec of stored batches; `producer` keeps each batch as it came.",
+    "Codec of stored batches; `producer` keeps the producer's codec.",
     { oneOf: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"] },
   ),
   int(
@@ -133,15 +137,15 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "flush.messages",
     longMax,
     "medium",
-    "Records after which a log is synced to disk; 1 makes every answer wait for the sync.",
+    "Number of records after which a log is synced to disk; 1 makes every acknowledgement wait for the sync.",
     { atLeast: 1 },
   ),
-  long("flush.ms", longMax, "medium", "Longest time a record stays unsynced.", { atLeast: 0 }),
+  long("flush.ms", longMax, "medium", "Maximum time that a record stays unsynced.", { atLeast: 0 }),
   int(
     "min.insync.replicas",
     "1",
     "medium",
-    "Replicas that must hold a write before `acks=all` is answered.",
+    "Replicas that must have a write before it's acknowledged with `acks=all`.",
     { atLeast: 1 },
   ),
   boolean(
@@ -168,14 +172,14 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "max.compaction.lag.ms",
     longMax,
     "medium",
-    "Age by which a record must have been looked at by compaction.",
+    "Maximum time that a record may remain uncompacted.",
     { atLeast: 1 },
   ),
   double(
     "min.cleanable.dirty.ratio",
     "0.5",
     "medium",
-    "Share of a log that must be uncompacted before compaction is worth while.",
+    "Fraction of a log that must be uncompacted before compaction starts.",
     { atLeast: 0, atMost: 1 },
   ),
   list(
@@ -196,7 +200,7 @@ export const topicKeyDefinitions: readonly ConfigDefinition[] = [
     "remote.storage.enable",
     "false",
     "medium",
-    "Whether closed segments are moved to the second tier of storage.",
+    "Whether closed segments are moved to remote storage.",
   ),
   boolean(
     "remote.log.copy.disable",

@@ -1,4 +1,4 @@
-// Idempotent producers and transactions.
+// Keys for idempotent producers and transactions.
 
 import type { ConfigDefinition } from "../definition.ts";
 import { boolean, int, short } from "../definition.ts";
@@ -15,14 +15,14 @@ export const transactionDefinitions: readonly ConfigDefinition[] = [
     "producer.id.expiration.check.interval.ms",
     "600000",
     "low",
-    "How often partitions look for producers to forget.",
+    "How often partitions check for expired producer ids.",
     { atLeast: 1, internal: true },
   ),
   int(
     "transaction.max.timeout.ms",
     "900000",
     "high",
-    "Longest transaction timeout a producer may ask for.",
+    "Longest transaction timeout that a producer may request.",
     { atLeast: 1 },
   ),
   int(
@@ -36,7 +36,7 @@ export const transactionDefinitions: readonly ConfigDefinition[] = [
     "transaction.abort.timed.out.transaction.cleanup.interval.ms",
     "10000",
     "low",
-    "How often transactions that ran out of time are looked for and aborted.",
+    "How often timed-out transactions are aborted.",
     { atLeast: 1 },
   ),
   int(
@@ -50,14 +50,14 @@ export const transactionDefinitions: readonly ConfigDefinition[] = [
     "transaction.partition.verification.enable",
     "true",
     "low",
-    "Whether a partition asks the coordinator before it takes a transactional write.",
+    "Whether a partition asks the coordinator before it accepts a transactional write.",
     { scope: "cluster-wide" },
   ),
   boolean(
     "transaction.two.phase.commit.enable",
     "false",
     "low",
-    "Whether transactions of an outside coordinator, which never time out, are allowed.",
+    "Whether transactions of an external coordinator, which never time out, are allowed.",
   ),
   int(
     "transaction.state.log.load.buffer.size",
@@ -70,21 +70,21 @@ export const transactionDefinitions: readonly ConfigDefinition[] = [
     "transaction.state.log.min.isr",
     "2",
     "high",
-    "Replicas of the transaction topic that must hold a write.",
+    "Replicas of the transaction topic that must have a write.",
     { atLeast: 1 },
   ),
   int(
     "transaction.state.log.num.partitions",
     "50",
     "high",
-    "Partitions of the transaction topic; must not change once it exists.",
+    "Number of partitions of the transaction topic; must not change once it exists.",
     { atLeast: 1 },
   ),
   short(
     "transaction.state.log.replication.factor",
     "3",
     "high",
-    "Replicas of the transaction topic.",
+    "Replication factor of the transaction topic.",
     { atLeast: 1 },
   ),
   int(
@@ -98,14 +98,14 @@ export const transactionDefinitions: readonly ConfigDefinition[] = [
     "add.partitions.to.txn.retry.backoff.ms",
     "20",
     "high",
-    "Pause before the broker tries again to add a partition to a transaction.",
+    "Delay before the broker retries adding a partition to a transaction.",
     { atLeast: 1 },
   ),
   int(
     "add.partitions.to.txn.retry.backoff.max.ms",
     "100",
     "high",
-    "How long in all the broker tries to add a partition to a transaction.",
+    "Total time that the broker spends trying to add a partition to a transaction.",
     { atLeast: 0 },
   ),
 ];

@@ -1,6 +1,6 @@
-// Whether real Kafka starts with given settings: `KafkaConfig` and the defaults of topics are made of
-// them, as its broker does first of all. Reads lines of `key=value` pairs with U+0001 between them,
-// each on top of a broker's usual settings; answers each with `ok` or the words of the refusal.
+// Checks whether real Kafka would start with given settings, by building `KafkaConfig` and the
+// topic defaults as its broker does. Each input line has `key=value` pairs separated by U+0001,
+// applied on top of a typical broker's settings. Prints `ok` or the error message for each line.
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

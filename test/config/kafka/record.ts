@@ -1,10 +1,9 @@
-// Writes what real Kafka 4.3.1 says to every value of valuesFor(), for every key: `starts.tsv` when it
-// is started with it, `changes.tsv` when it is asked to change it while it runs, and `together.tsv` for
-// settings that have to go together.
+// Records how real Kafka 4.3.1 responds to every value of valuesFor(), for every key: `starts.tsv`
+// at startup, `changes.tsv` as a dynamic change, and `together.tsv` for related settings.
 //
 //   node test/config/kafka/record.ts      [starts] [together] [changes]
 //
-// Needs Java and Maven's artifacts.
+// Needs Java and the Maven artifacts.
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";

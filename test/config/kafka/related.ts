@@ -1,5 +1,5 @@
-// Settings that Kafka holds against one another: of each family a set that goes together, and others
-// with one to three of them changed at random, so that every rule is met from both sides.
+// Families of settings that Kafka checks against each other. Each family has one valid set, plus
+// variants with one to three random changes, so that every rule both passes and fails.
 
 import { Prng } from "../../../src/base/prng.ts";
 

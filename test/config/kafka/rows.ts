@@ -1,5 +1,5 @@
-// The files of verdicts beside this one: a line for each key and reason, with all values that it holds
-// for.
+// Reads and writes the recorded results in this folder. Each line has a key, a result, and all
+// values that produce it.
 
 import { readFileSync, writeFileSync } from "node:fs";
 
@@ -8,11 +8,11 @@ export type Row = {
   readonly level: string;
   readonly name: string;
   readonly value: string;
-  /** `ok`, or why not. */
+  /** `ok`, or the error message. */
   readonly verdict: string;
 };
 
-/** The reason without what names key and value, and without the class of the exception. */
+/** Strips the key, the value and the exception class from an error message. */
 export function reasonOf(name: string, verdict: string): string {
   return verdict
     .replace(/^requirement failed: /, "")
