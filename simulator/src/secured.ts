@@ -9,7 +9,7 @@ import type {
   TlsSettings,
 } from "../../protocol/src/base/tls-settings.ts";
 import { ClientLogin } from "../../clients/node/src/login.ts";
-import { initialUserText } from "../../src/config/initial-users.ts";
+import { initialUserText } from "../../src/config/login-config.ts";
 import type { Random } from "../../src/runtime/ports.ts";
 import { credentialOf, saltedPassword } from "../../protocol/src/sasl/scram-keys.ts";
 

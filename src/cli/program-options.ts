@@ -3,7 +3,7 @@
 
 import { nearestName } from "../../protocol/src/base/nearest-name.ts";
 import { StartRefused } from "../base/start-refused.ts";
-import { judgeBrokerKey } from "../config/known-keys.ts";
+import { classifyBrokerKey } from "../config/known-keys.ts";
 import { directorySlip } from "../config/value-slips.ts";
 import { logLevels, PORT_MAX, WORKERS_MAX } from "./options.ts";
 
@@ -71,7 +71,7 @@ function hint(called: string, name: string): string {
   if (nearest !== undefined) return `; did you mean ${nearest}?`;
   const other = Object.keys(functions).find((each) => Object.hasOwn(functions[each] ?? {}, name));
   if (other !== undefined) return `; it is an option of ${other}`;
-  if (judgeBrokerKey(name).verdict === "unknown") return "";
+  if (classifyBrokerKey(name).verdict === "unknown") return "";
   return `; it is a setting, to be passed as config: { ${JSON.stringify(name)}: ... }`;
 }
 

@@ -15,7 +15,7 @@ const SUPER_USERS = "super.users";
 const ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
 const ownKeys: readonly string[] = [SUPER_USERS, ALLOW_EVERYONE];
 
-export function isOfAuthorizer(key: string): boolean {
+export function isAuthorizerKey(key: string): boolean {
   return ownKeys.includes(key);
 }
 

@@ -3,45 +3,34 @@
 
 import type { AuthorizerSettings } from "./authorizer-config.ts";
 import { authorizerNotes, authorizerSettings } from "./authorizer-config.ts";
-import type { CleanerSettings } from "./cleaner-config.ts";
-import { cleanerSettings } from "./cleaner-config.ts";
-import type { TracingSettings } from "./tracing-config.ts";
-import { tracingSettings } from "./tracing-config.ts";
 import type { ConfigReader } from "./config-value.ts";
 import { parseConfigValue } from "./config-value.ts";
 import { contradictions } from "./contradictions.ts";
 import type { GroupSettings } from "./group-config.ts";
 import { groupSettings } from "./group-config.ts";
+import type { HttpSettings, TracingSettings } from "./monitoring-config.ts";
+import { httpSettings, tracingSettings } from "./monitoring-config.ts";
+import type { InitialUser } from "./login-config.ts";
+import { parseInitialUsers } from "./login-config.ts";
 import {
   brokerDefinitionOf,
+  classifyBrokerKey,
   ignoredDefinitionOf,
   ignoredKeysWarning,
-  judgeBrokerKey,
 } from "./known-keys.ts";
-import type { HttpSettings } from "./http-config.ts";
-import { httpSettings } from "./http-config.ts";
-import type { InitialUser } from "./initial-users.ts";
-import { parseInitialUsers } from "./initial-users.ts";
 import { listenerReader } from "./listener-security.ts";
 import type { ResolvedListeners } from "./listeners.ts";
-import type { QuorumTls } from "./quorum-tls.ts";
-import { quorumTls } from "./quorum-tls.ts";
+import { interBrokerListener, resolveListeners } from "./listeners.ts";
+import type { QuorumTls } from "./tls-config.ts";
+import { quorumTls } from "./tls-config.ts";
 import type { ControllerListener, QuorumSettings } from "./quorum.ts";
 import { quorumSettings } from "./quorum.ts";
-import { resolveListeners } from "./listeners.ts";
-import type { ReplicaSettings } from "./replication-config.ts";
-import { replicationSettings } from "./replication-config.ts";
-import { logDirectories, nodeIdOf, perIpOverrides, readerOf } from "./readings.ts";
 import type { BrokerLevels, Properties } from "./sources.ts";
-import { isBrokerKeySet } from "./sources.ts";
-import { heedStored } from "./stored-configs.ts";
+import { isBrokerKeySet, logDirectories, nodeIdOf, perIpOverrides, readerOf } from "./sources.ts";
+import { usableDynamicConfigs } from "./stored-configs.ts";
 import type { TopicSettings } from "./topic-config.ts";
 import { resolveTopicSettings } from "./topic-config.ts";
-import type { QuotaSettings } from "./quota-config.ts";
-import { quotaSettings } from "./quota-config.ts";
-import type { TransactionSettings } from "./transaction-config.ts";
-import { transactionSettings } from "./transaction-config.ts";
-import { neglectOf, tlsWarnings } from "./without-effect.ts";
+import { tlsWarnings, unsupportedSetting } from "./without-effect.ts";
 
 export type BrokerSettings = BrokerLevels &
   Omit<ResolvedListeners, keyof ControllerListener> & {
@@ -143,7 +132,7 @@ export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
   const notes = { problems: [] as string[], warnings: [] as string[] };
   const ignored: string[] = [];
   for (const [key, text] of Object.entries(properties)) {
-    const judged = judgeBrokerKey(key);
+    const judged = classifyBrokerKey(key);
     if (judged.verdict === "unknown") {
       // A word without a dot is a stray line in the file, not a key of another distribution.
       if (key.includes(".") && ignoredDefinitionOf(key) !== undefined) ignored.push(key);
@@ -154,9 +143,9 @@ export function resolveBrokerSettings(properties: Properties): ResolvedBroker {
     if (definition === undefined) continue;
     const checked = parseConfigValue(definition, text);
     if ("problem" in checked) notes.problems.push(checked.problem);
-    const neglect = neglectOf(key, definition, text);
-    if (neglect !== undefined) {
-      notes[neglect.isRefused ? "problems" : "warnings"].push(neglect.line);
+    const unsupported = unsupportedSetting(key, definition, text);
+    if (unsupported !== undefined) {
+      notes[unsupported.isRefused ? "problems" : "warnings"].push(unsupported.line);
     }
   }
   if (ignored.length > 0) notes.warnings.push(ignoredKeysWarning(ignored));
@@ -192,7 +181,7 @@ export function withDynamicConfigs(
   const stored = { staticProperties, dynamicProperties, dynamicDefaultProperties };
   // Fast path: most nodes have no dynamic configs, and every thread calls this at startup.
   if (!hasDynamicConfigs(settings) && !hasDynamicConfigs(stored)) return settings;
-  const { levels } = heedStored(stored);
+  const { levels } = usableDynamicConfigs(stored);
   // Quorum settings can't change while the node runs.
   const { quorum } = settings;
   const fixed = { controllerName: "", controllerTls: false, controller: null };
@@ -347,5 +336,124 @@ function typed(levels: BrokerLevels, listener: ResolvedListeners, tls: ReadyTls)
     cleaner: cleanerSettings(reader),
     replication: replicationSettings(reader),
     topicDefaults: resolveTopicSettings(levels, {}, defaultReplicationFactor),
+  };
+}
+
+// ------------------------------------------------------------------ log cleaner
+
+export type CleanerSettings = {
+  readonly enabled: boolean;
+  readonly backoffMs: number;
+  /** Total memory for the key maps of all compactions on the node. */
+  readonly mapBytes: number;
+  readonly mapLoadFactor: number;
+  /** Total memory for their read and write buffers. */
+  readonly bufferBytes: number;
+  /** Limit on their combined reads and writes. */
+  readonly bytesPerSecondMax: number;
+};
+
+/** Even with a backoff of 0, the cleaner has to yield to other actors. */
+const BACKOFF_MS_MIN = 10;
+/** Longer backoffs are capped at one year. */
+const BACKOFF_MS_MAX = 365 * 86_400_000;
+
+export function cleanerSettings(reader: ConfigReader): CleanerSettings {
+  const enabled = reader.boolean("log.cleaner.enable") && reader.number("log.cleaner.threads") > 0;
+  const loadFactor = reader.number("log.cleaner.io.buffer.load.factor");
+  return {
+    enabled,
+    backoffMs: Math.min(
+      BACKOFF_MS_MAX,
+      Math.max(BACKOFF_MS_MIN, reader.number("log.cleaner.backoff.ms")),
+    ),
+    mapBytes: reader.number("log.cleaner.dedupe.buffer.size"),
+    // Kafka has no bounds here, but a map with load factor 0 couldn't hold a key.
+    mapLoadFactor: Math.min(0.95, Math.max(0.05, loadFactor)),
+    bufferBytes: reader.number("log.cleaner.io.buffer.size"),
+    bytesPerSecondMax: Math.max(1, reader.number("log.cleaner.io.max.bytes.per.second")),
+  };
+}
+
+// ------------------------------------------------------------------ quotas
+
+export type QuotaSettings = {
+  /** The burst that an idle client may use at once, as the time its quota needs to replenish it. */
+  readonly burstMs: number;
+  /** Maximum throttle time for request quotas and connection rate quotas. */
+  readonly windowMs: number;
+  /** The same as `burstMs`, for controller mutation quotas. */
+  readonly mutationBurstMs: number;
+};
+
+/**
+ * Kafka measures rates over the complete windows before the current one. Its token bucket holds all
+ * windows.
+ */
+export function quotaSettings(reader: ConfigReader): QuotaSettings {
+  const windowMs = 1000 * reader.number("quota.window.size.seconds");
+  const mutationWindowMs = 1000 * reader.number("controller.quota.window.size.seconds");
+  return {
+    burstMs: (reader.number("quota.window.num") - 1) * windowMs,
+    windowMs,
+    mutationBurstMs: reader.number("controller.quota.window.num") * mutationWindowMs,
+  };
+}
+
+// ------------------------------------------------------------------ replication
+
+export type ReplicationSettings = {
+  /** Maximum bytes that a follower fetches per partition, and per response. */
+  readonly fetchMaxBytes: number;
+  readonly fetchResponseMaxBytes: number;
+  /** Maximum backoff for a partition that fails to replicate. */
+  readonly fetchBackoffMs: number;
+};
+
+export type ReplicaSettings = ReplicationSettings & {
+  /** A follower that lags for longer than this leaves the ISR. */
+  readonly lagTimeMaxMs: number;
+  /** The listener that nodes replicate through. Null means each node's first listener. */
+  readonly interBrokerListener: string | null;
+};
+
+export function replicationSettings(reader: ConfigReader): ReplicaSettings {
+  return {
+    fetchMaxBytes: reader.number("replica.fetch.max.bytes"),
+    fetchResponseMaxBytes: reader.number("replica.fetch.response.max.bytes"),
+    fetchBackoffMs: reader.number("replica.fetch.backoff.ms"),
+    lagTimeMaxMs: reader.number("replica.lag.time.max.ms"),
+    interBrokerListener: interBrokerListener(reader),
+  };
+}
+
+// ------------------------------------------------------------------ transactions
+
+export type TransactionSettings = {
+  /** The longest timeout that a producer may request. */
+  readonly timeoutMaxMs: number;
+  /** Time after which an unused transactional id expires. */
+  readonly idExpirationMs: number;
+  readonly idExpirationCheckIntervalMs: number;
+  readonly loadBufferBytes: number;
+  readonly topicPartitionCount: number;
+  readonly topicSegmentBytes: number;
+  readonly topicMinInSync: number;
+  /** How long a write may wait for the producer's previous transaction to end. */
+  readonly addPatienceMs: number;
+};
+
+export function transactionSettings(reader: ConfigReader): TransactionSettings {
+  return {
+    timeoutMaxMs: reader.number("transaction.max.timeout.ms"),
+    idExpirationMs: reader.number("transactional.id.expiration.ms"),
+    idExpirationCheckIntervalMs: reader.number(
+      "transaction.remove.expired.transaction.cleanup.interval.ms",
+    ),
+    loadBufferBytes: reader.number("transaction.state.log.load.buffer.size"),
+    topicPartitionCount: reader.number("transaction.state.log.num.partitions"),
+    topicSegmentBytes: reader.number("transaction.state.log.segment.bytes"),
+    topicMinInSync: reader.number("transaction.state.log.min.isr"),
+    addPatienceMs: reader.number("add.partitions.to.txn.retry.backoff.max.ms"),
   };
 }

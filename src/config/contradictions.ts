@@ -4,12 +4,18 @@
 
 import type { ConfigReader } from "./config-value.ts";
 import { parseConfigValue } from "./config-value.ts";
-import { groupRangeProblems } from "./group-ranges.ts";
 import { brokerKeyOf, topicKeys } from "./keys.ts";
 import { quorumProblems } from "./quorum.ts";
-import { logDirectories, nodeIdOf, perIpOverrides, readerOf } from "./readings.ts";
 import type { BrokerLevels } from "./sources.ts";
-import { isBrokerKeySet, topicSources, topicText } from "./sources.ts";
+import {
+  isBrokerKeySet,
+  logDirectories,
+  nodeIdOf,
+  perIpOverrides,
+  readerOf,
+  topicSources,
+  topicText,
+} from "./sources.ts";
 
 /** Expects that each value has already been validated against its own definition. */
 export function contradictions(levels: BrokerLevels): readonly string[] {
@@ -99,8 +105,8 @@ function topicDefaultProblems(levels: BrokerLevels): readonly string[] {
   for (const [name, definition] of topicKeys) {
     const text = topicText(levels, {}, name);
     if (text === null || brokerKeyOf(name) === undefined) continue;
-    const told = topicSources(levels, {}, name)[0]!;
-    const checked = parseConfigValue({ ...definition, name: told.name }, text);
+    const source = topicSources(levels, {}, name)[0]!;
+    const checked = parseConfigValue({ ...definition, name: source.name }, text);
     if ("problem" in checked) problems.push(checked.problem);
   }
   return problems;
@@ -114,7 +120,7 @@ function connectionProblems(
   const delayMs = reader.number("connection.failed.authentication.delay.ms");
   const idleMs = reader.number("connections.max.idle.ms");
   const overrides = perIpOverrides(reader);
-  const nobody = (name: string): Rule => [
+  const mustNotBeZero = (name: string): Rule => [
     reader.number(name) === 0,
     `Invalid ${name} 0: no client could connect; remove the setting for no limit`,
   ];
@@ -127,8 +133,8 @@ function connectionProblems(
           queued < reader.number("socket.request.max.bytes"),
         "queued.max.request.bytes must be larger or equal to socket.request.max.bytes",
       ],
-      nobody("max.connections"),
-      nobody("max.connection.creation.rate"),
+      mustNotBeZero("max.connections"),
+      mustNotBeZero("max.connection.creation.rate"),
       [
         reader.number("max.connections.per.ip") === 0 &&
           reader.string("max.connections.per.ip.overrides").trim() === "",
@@ -155,4 +161,48 @@ function replicationProblems(reader: ConfigReader): readonly string[] {
       "replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes in ISR",
     ],
   ]);
+}
+
+// Group defaults must lie within the bounds for per-group overrides, and a session timeout must
+// exceed the heartbeat interval (`GroupCoordinatorConfig`, `ShareGroupConfig`).
+
+const intervals = ["heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"];
+
+const shareLimits = [
+  "delivery.count.limit",
+  "partition.max.record.locks",
+  "record.lock.duration.ms",
+];
+
+function groupRangeProblems(reader: ConfigReader): readonly string[] {
+  const problems: string[] = [];
+  const report = (name: string, rule: string, bound: string): void =>
+    void problems.push(`${name} must be ${rule} ${bound}, which is ${reader.number(bound)}`);
+  const atLeast = (name: string, bound: string): void => {
+    if (reader.number(name) < reader.number(bound)) report(name, "greater than or equal to", bound);
+  };
+  const atMost = (name: string, bound: string): void => {
+    if (reader.number(name) > reader.number(bound)) report(name, "less than or equal to", bound);
+  };
+  const within = (kind: string, what: string): void => {
+    const own = `group.${kind}.${what}`;
+    const [min, max] = [`group.${kind}.min.${what}`, `group.${kind}.max.${what}`];
+    atLeast(max, min);
+    atLeast(own, min);
+    atMost(own, max);
+  };
+  for (const kind of ["consumer", "share", "streams"]) {
+    for (const what of intervals) within(kind, what);
+    const [heartbeat, session] = intervals.map((what) => `group.${kind}.${what}`);
+    if (reader.number(heartbeat!) >= reader.number(session!)) {
+      report(heartbeat!, "less than", session!);
+    }
+  }
+  for (const what of shareLimits) within("share", what);
+  atLeast("group.share.max.share.sessions", "group.share.max.size");
+  atMost("group.streams.num.standby.replicas", "group.streams.max.standby.replicas");
+  if (!reader.list("group.coordinator.rebalance.protocols").includes("classic")) {
+    problems.push("Disabling the 'classic' protocol is not supported.");
+  }
+  return problems;
 }

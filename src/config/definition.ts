@@ -31,6 +31,8 @@ export type ConfigDefinition = {
   /** Internal keys are for tests and development. They're accepted, but listed only when set. */
   readonly internal: boolean;
   readonly bounds: Bounds;
+  /** For a topic key, the broker key that provides its default (`ServerTopicConfigSynonyms`). */
+  readonly brokerKey: string | undefined;
 };
 
 export type Bounds = {
@@ -48,7 +50,11 @@ export type Bounds = {
   readonly check?: (value: string) => string | undefined;
 };
 
-type Options = Bounds & { readonly scope?: DynamicScope; readonly internal?: boolean };
+type Options = Bounds & {
+  readonly scope?: DynamicScope;
+  readonly internal?: boolean;
+  readonly brokerKey?: string;
+};
 
 function constructorOf(type: ConfigType) {
   return (
@@ -56,7 +62,7 @@ function constructorOf(type: ConfigType) {
     defaultValue: string | null,
     importance: Importance,
     documentation: string,
-    { scope = "read-only", internal = false, ...bounds }: Options = {},
+    { scope = "read-only", internal = false, brokerKey, ...bounds }: Options = {},
   ): ConfigDefinition => ({
     name,
     type,
@@ -66,6 +72,7 @@ function constructorOf(type: ConfigType) {
     scope,
     internal,
     bounds,
+    brokerKey,
   });
 }
 

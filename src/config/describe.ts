@@ -6,7 +6,7 @@ import type { ConfigDefinition, ConfigType } from "./definition.ts";
 import { brokerKeyOf, brokerKeyOfGroupKey, brokerKeys, groupKeys, topicKeys } from "./keys.ts";
 import { brokerDefinitionOf } from "./known-keys.ts";
 import type { BrokerLevels, Properties, Sourced } from "./sources.ts";
-import { brokerSources, ConfigSource, groupSources, topicSources } from "./sources.ts";
+import { brokerSources, ConfigSource, groupSources, textOf, topicSources } from "./sources.ts";
 import { dynamicDefinitionOf } from "./stored-configs.ts";
 
 /** `DescribeConfigsResponse.ConfigType`. */
@@ -50,11 +50,16 @@ export function describeTopicConfigs(
   overrides: Properties,
   keys: readonly string[] | null,
 ): readonly DescribedConfig[] {
-  return chosen(topicKeys, keys, overrides).map((definition) => {
+  return selectKeys(topicKeys, keys, overrides).map((definition) => {
     const sources = topicSources(levels, overrides, definition.name);
     const [first] = sources;
-    const text = first === undefined ? definition.defaultValue : inUnits(first);
-    return described(definition, told(sources, brokerKeyOf(definition.name)), text, false);
+    const text = first === undefined ? definition.defaultValue : textOf(first);
+    return described(
+      definition,
+      synonymsToList(sources, brokerKeyOf(definition.name)),
+      text,
+      false,
+    );
   });
 }
 
@@ -63,11 +68,11 @@ export function describeGroupConfigs(
   overrides: Properties,
   keys: readonly string[] | null,
 ): readonly DescribedConfig[] {
-  return chosen(groupKeys, keys, overrides).map((definition) => {
+  return selectKeys(groupKeys, keys, overrides).map((definition) => {
     const { name, defaultValue } = definition;
     const sources = groupSources(levels, overrides, name);
     const text = sources[0]?.value ?? defaultValue;
-    return described(definition, told(sources, brokerKeyOfGroupKey(name)), text, false);
+    return described(definition, synonymsToList(sources, brokerKeyOfGroupKey(name)), text, false);
   });
 }
 
@@ -80,13 +85,13 @@ export function describeBrokerConfigs(
     ...levels.dynamicDefaultProperties,
     ...levels.dynamicProperties,
   };
-  return chosen(brokerKeys, keys, set).map((definition) => {
+  return selectKeys(brokerKeys, keys, set).map((definition) => {
     const sources = brokerSources(levels, definition.name);
     // A broker key shows only its own value, in its own units. Its synonyms get their own entries.
     const text = sources.find(({ name }) => name === definition.name)?.value;
     const readOnly = definition.scope === "read-only";
     const value = text ?? definition.defaultValue;
-    const config = described(definition, told(sources, definition.name), value, readOnly);
+    const config = described(definition, synonymsToList(sources, definition.name), value, readOnly);
     const isKnown = brokerDefinitionOf(definition.name) !== undefined;
     return isKnown ? config : { ...config, readOnly: true, type: UNKNOWN_TYPE };
   });
@@ -115,7 +120,7 @@ export function describeBrokerDefaults(
 /**
  * Selects the keys to describe. Internal, per-listener and unknown keys are listed only when set.
  */
-function chosen(
+function selectKeys(
   definitions: ReadonlyMap<string, ConfigDefinition>,
   keys: readonly string[] | null,
   set: Properties,
@@ -135,11 +140,14 @@ function chosen(
 }
 
 /** Lists a key's synonyms only after a source for the key itself (`ConfigHelper`). */
-function told(sources: readonly Sourced[], brokerKey: string | undefined): readonly Sourced[] {
+function synonymsToList(
+  sources: readonly Sourced[],
+  brokerKey: string | undefined,
+): readonly Sourced[] {
   const first = sources.findIndex(({ name, source }) => name === brokerKey || isOverride(source));
   if (first < 0) return [];
   if (!isOverride(sources[first]!.source)) return sources.slice(first);
-  return [...sources.slice(0, first + 1), ...told(sources.slice(first + 1), brokerKey)];
+  return [...sources.slice(0, first + 1), ...synonymsToList(sources.slice(first + 1), brokerKey)];
 }
 
 function isOverride(source: ConfigSource): boolean {
@@ -167,12 +175,6 @@ function described(
     type: typeCodes[definition.type],
     documentation: definition.documentation,
   };
-}
-
-function inUnits({ value, factor }: Sourced): string {
-  if (factor === 1) return value;
-  const own = Number(value.trim());
-  return String(own < 0 ? own : own * factor);
 }
 
 /** Formats a value as Kafka prints it: without whitespace, and with booleans in lowercase. */

@@ -4,22 +4,71 @@
 // The tables in definitions/ hold Kafka's defaults. Gofka's differences are all listed here.
 
 import type { ConfigDefinition } from "./definition.ts";
-import { groupDefinitions } from "./definitions/group.ts";
-import { groupKeyDefinitions } from "./definitions/group-keys.ts";
-import { gofkaBrokerDefinitions, gofkaTopicDefinitions } from "./definitions/gofka.ts";
-import { logDefinitions } from "./definitions/log.ts";
+import { gofkaBrokerDefinitions } from "./definitions/gofka.ts";
+import { groupDefinitions, groupKeyDefinitions, shareDefinitions } from "./definitions/group.ts";
 import { networkDefinitions } from "./definitions/network.ts";
 import { nodeDefinitions } from "./definitions/node.ts";
 import { quorumDefinitions } from "./definitions/quorum.ts";
 import { replicationDefinitions } from "./definitions/replication.ts";
-import { saslDefinitions } from "./definitions/sasl.ts";
-import { shareDefinitions } from "./definitions/share.ts";
+import { saslDefinitions, tlsDefinitions } from "./definitions/security.ts";
 import { tieredDefinitions } from "./definitions/tiered.ts";
-import { tlsDefinitions } from "./definitions/tls.ts";
-import { topicDefaultDefinitions } from "./definitions/topic-defaults.ts";
-import { topicKeyDefinitions } from "./definitions/topic-keys.ts";
+import {
+  gofkaTopicDefinitions,
+  logDefinitions,
+  topicDefaultDefinitions,
+  topicKeyDefinitions,
+} from "./definitions/topics.ts";
 import { transactionDefinitions } from "./definitions/transaction.ts";
-import { deviations } from "./deviations.ts";
+
+// ------------------------------------------------------------------ defaults that differ from
+// Kafka's
+
+export type Deviation = { readonly key: string; readonly value: string; readonly why: string };
+
+export const deviations: readonly Deviation[] = [
+  {
+    key: "node.id",
+    value: "1",
+    why: "Required in Kafka. A single node should start without a config file.",
+  },
+  {
+    key: "process.roles",
+    value: "broker,controller",
+    why: "Required in Kafka. A single node has both roles.",
+  },
+  {
+    key: "controller.listener.names",
+    value: "CONTROLLER",
+    why: "Required in Kafka. Gofka provides a default.",
+  },
+  {
+    key: "listeners",
+    value: "PLAINTEXT://127.0.0.1:9092",
+    why: "Kafka listens on every interface. Without authentication, only loopback is safe.",
+  },
+  {
+    key: "log.dir",
+    value: "gofka-data",
+    why: "Kafka's /tmp/kafka-logs doesn't survive a reboot.",
+  },
+  {
+    key: "queued.max.request.bytes",
+    value: "134217728",
+    why: "Kafka's -1 lets requests exhaust memory. Gofka bounds every buffer.",
+  },
+  {
+    key: "sasl.server.max.receive.size",
+    value: "65536",
+    why: "Kafka accepts 512 KiB from unauthenticated clients. No login needs more than 64 KiB.",
+  },
+  {
+    key: "socket.listen.backlog.size",
+    value: "511",
+    why: "Kafka's 50 suits its dedicated acceptor thread. In Gofka, clients that all reconnect at once would overflow it and wait a second for TCP to retry.",
+  },
+];
+
+// ------------------------------------------------------------------ keys by name
 
 function byName(definitions: readonly ConfigDefinition[]): ReadonlyMap<string, ConfigDefinition> {
   const sorted = [...definitions].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -103,45 +152,9 @@ export function synonymsOf(brokerKey: string): readonly Synonym[] {
   return family ?? [{ name: brokerKey, factor: 1 }];
 }
 
-const sameName = [
-  "compression.gzip.level",
-  "compression.lz4.level",
-  "compression.type",
-  "compression.zstd.level",
-  "gofka.flush.policy",
-  "min.insync.replicas",
-  "unclean.leader.election.enable",
-];
-
-/** The broker key that provides a topic key's default (`ServerTopicConfigSynonyms`). */
-const topicToBroker: ReadonlyMap<string, string> = new Map([
-  ...sameName.map((name) => [name, name] as const),
-  ["cleanup.policy", "log.cleanup.policy"],
-  ["delete.retention.ms", "log.cleaner.delete.retention.ms"],
-  ["file.delete.delay.ms", "log.segment.delete.delay.ms"],
-  ["flush.messages", "log.flush.interval.messages"],
-  ["flush.ms", "log.flush.interval.ms"],
-  ["index.interval.bytes", "log.index.interval.bytes"],
-  ["local.retention.bytes", "log.local.retention.bytes"],
-  ["local.retention.ms", "log.local.retention.ms"],
-  ["max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"],
-  ["max.message.bytes", "message.max.bytes"],
-  ["message.timestamp.after.max.ms", "log.message.timestamp.after.max.ms"],
-  ["message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms"],
-  ["message.timestamp.type", "log.message.timestamp.type"],
-  ["min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"],
-  ["min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"],
-  ["preallocate", "log.preallocate"],
-  ["retention.bytes", "log.retention.bytes"],
-  ["retention.ms", "log.retention.ms"],
-  ["segment.bytes", "log.segment.bytes"],
-  ["segment.index.bytes", "log.index.size.max.bytes"],
-  ["segment.jitter.ms", "log.roll.jitter.ms"],
-  ["segment.ms", "log.roll.ms"],
-]);
-
+/** The broker key that provides a topic key's default . */
 export function brokerKeyOf(topicKey: string): string | undefined {
-  return topicToBroker.get(topicKey);
+  return topicKeys.get(topicKey)?.brokerKey;
 }
 
 /** The broker key that provides a group key's default. */

@@ -2,11 +2,10 @@
 // rejects misspelled ones, and ignores those of other distributions and plugins with a warning.
 
 import { editDistance } from "../../protocol/src/base/nearest-name.ts";
-import { isOfAuthorizer } from "./authorizer-config.ts";
+import { isAuthorizerKey } from "./authorizer-config.ts";
 import type { ConfigDefinition } from "./definition.ts";
 import { password } from "./definition.ts";
 import { brokerKeyOf, brokerKeys, topicKeys } from "./keys.ts";
-import { whyRemoved } from "./definitions/removed.ts";
 
 /** Prefixes of keys that are passed to plugins, and so can't be listed. */
 const openFamilies = ["config.providers.", "rlmm.config.", "rsm.config."];
@@ -31,7 +30,7 @@ export type KeyVerdict =
   | { readonly verdict: "removed"; readonly line: string }
   | { readonly verdict: "unknown"; readonly line: string };
 
-export function judgeBrokerKey(key: string): KeyVerdict {
+export function classifyBrokerKey(key: string): KeyVerdict {
   if (brokerDefinitionOf(key) !== undefined) return { verdict: "known" };
   if (isOpen(key)) return { verdict: "open" };
   const removed = whyRemoved(key);
@@ -42,11 +41,11 @@ export function judgeBrokerKey(key: string): KeyVerdict {
 }
 
 function isOpen(key: string): boolean {
-  return openFamilies.some((family) => key.startsWith(family)) || isOfAuthorizer(key);
+  return openFamilies.some((family) => key.startsWith(family)) || isAuthorizerKey(key);
 }
 
 /** A key within this edit distance of a known key is treated as a typo. */
-const SLIP_EDITS_MAX = 2;
+const TYPO_EDITS_MAX = 2;
 
 /**
  * Returns a definition for an unknown key that Gofka accepts anyway. Its value is treated as a
@@ -58,7 +57,7 @@ export function ignoredDefinitionOf(key: string): ConfigDefinition | undefined {
   if (!isWellFormed || brokerDefinitionOf(key) !== undefined || isOpen(key)) return undefined;
   if (whyRemoved(key) === undefined) {
     if (/^gofka[._-]/i.test(key) || topicKeys.has(key)) return undefined;
-    if (nearestBrokerKey(key, SLIP_EDITS_MAX) !== undefined) return undefined;
+    if (nearestBrokerKey(key, TYPO_EDITS_MAX) !== undefined) return undefined;
   }
   return password(key, null, "low", "", { scope: "cluster-wide" });
 }
@@ -101,7 +100,7 @@ export function nearestKey(
 ): string | undefined {
   const wanted = key.slice(0, 200).toLowerCase().replaceAll(/[_-]/g, ".");
   let best: string | undefined;
-  let bestDistance = (editsMax ?? Math.max(SLIP_EDITS_MAX, Math.floor(wanted.length / 4))) + 1;
+  let bestDistance = (editsMax ?? Math.max(TYPO_EDITS_MAX, Math.floor(wanted.length / 4))) + 1;
   for (const candidate of known) {
     if (Math.abs(candidate.length - wanted.length) >= bestDistance) continue;
     const distance = editDistance(wanted, candidate);
@@ -111,4 +110,43 @@ export function nearestKey(
     }
   }
   return best;
+}
+
+// Keys that Kafka 4 has removed. They're accepted with a warning, because an upgrade shouldn't fail
+// over a setting that has no effect.
+
+const zookeeper = "ZooKeeper is no longer used";
+const formats = "the record format is always v2";
+const levels = "the metadata version of the cluster decides";
+
+const removedKeys: ReadonlyMap<string, string> = new Map([
+  ["advertised.host.name", "see `advertised.listeners`"],
+  ["advertised.port", "see `advertised.listeners`"],
+  ["host.name", "see `listeners`"],
+  ["port", "see `listeners`"],
+  ["auto.include.jmx.reporter", "Gofka runs without Java, and so without JMX"],
+  ["broker.id.generation.enable", "set `node.id`"],
+  ["reserved.broker.max.id", "set `node.id`"],
+  ["control.plane.listener.name", "see `controller.listener.names`"],
+  ["controlled.shutdown.max.retries", zookeeper],
+  ["controlled.shutdown.retry.backoff.ms", zookeeper],
+  ["eligible.leader.replicas.enable", levels],
+  ["group.coordinator.new.enable", "the newer group coordinator is the only one"],
+  ["inter.broker.protocol.version", levels],
+  ["leader.imbalance.per.broker.percentage", zookeeper],
+  ["log.message.downconversion.enable", formats],
+  ["log.message.format.version", formats],
+  [
+    "log.message.timestamp.difference.max.ms",
+    "see `log.message.timestamp.before.max.ms` and `log.message.timestamp.after.max.ms`",
+  ],
+  ["offsets.commit.required.acks", "commits always wait for all in-sync replicas"],
+  ["quota.consumer.default", "quotas are set with AlterClientQuotas"],
+  ["quota.producer.default", "quotas are set with AlterClientQuotas"],
+]);
+
+/** Explains why a removed key has no effect. Returns undefined for any other key. */
+export function whyRemoved(key: string): string | undefined {
+  if (key.startsWith("zookeeper.") || key.startsWith("password.encoder.")) return zookeeper;
+  return removedKeys.get(key);
 }

@@ -9,7 +9,7 @@ import type {
 } from "../../protocol/src/base/tls-settings.ts";
 import { ConfigReader } from "./config-value.ts";
 import { brokerKeys } from "./keys.ts";
-import type { LoginSettings, Own } from "./login-config.ts";
+import type { LoginSettings, MechanismLookup } from "./login-config.ts";
 import { loginSettings } from "./login-config.ts";
 import { PrincipalRules } from "./principal-rules.ts";
 import type { BrokerLevels } from "./sources.ts";
@@ -97,7 +97,7 @@ export function listenerSecurity(
   const login = hasLogins
     ? loginSettings(reader, (mechanism) => {
         const its = `${prefix}${mechanism.toLowerCase()}.`;
-        const text: Own = Object.assign((name: string) => ownText(levels, its + name), {
+        const text: MechanismLookup = Object.assign((name: string) => ownText(levels, its + name), {
           prefix: its,
         });
         return { reader: readerWith(levels, [its, prefix]), own: text };

@@ -5,7 +5,6 @@ import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
 import type { ConfigReader } from "./config-value.ts";
 import type { GuardedProtocol, ListenerSecurity } from "./listener-security.ts";
 import { guardedProtocols, listenerSecurity } from "./listener-security.ts";
-import { interBrokerListener } from "./replication-config.ts";
 import type { BrokerLevels } from "./sources.ts";
 
 export type Endpoint = {
@@ -128,21 +127,19 @@ function areOfTwoFamilies(there: readonly Endpoint[]): boolean {
 
 type Notes = { readonly problems: string[]; readonly warnings: string[] };
 
-type Served = Endpoint & Pick<ListenerSettings, "security">;
+type UsableListener = Endpoint & Pick<ListenerSettings, "security">;
 
 /** Returns the listeners that can be opened as configured. */
 function servedListeners(
   forClients: readonly Endpoint[],
   levels: BrokerLevels,
   { problems, warnings }: Notes,
-): Served[] {
+): UsableListener[] {
   const [first] = forClients;
   if (first === undefined)
-    problems.push(
-      "listeners: all listeners are in controller.listener.names; add one for clients",
-    );
+    problems.push("listeners: all listeners are in controller.listener.names; add one for clients");
   const judged = forClients.map((each) => ({ each, security: securityOf(each, levels) }));
-  const served = judged.flatMap(({ each, security }): Served[] =>
+  const served = judged.flatMap(({ each, security }): UsableListener[] =>
     typeof security === "string" ? [] : [{ ...each, ...(security && { security }) }],
   );
   for (const { each, security } of judged) {
@@ -171,7 +168,7 @@ function securityOf(
  * Adds the addresses from `advertised.listeners`, which may name only some listeners (KafkaConfig).
  */
 function withAdvertised(
-  served: readonly Served[],
+  served: readonly UsableListener[],
   forClients: readonly Endpoint[],
   advertised: readonly Endpoint[] | undefined,
   { problems, warnings }: Notes,
@@ -187,7 +184,7 @@ function withAdvertised(
       );
     }
   }
-  const guarded = ({ security }: Served) => (security === undefined ? {} : { security });
+  const guarded = ({ security }: UsableListener) => (security === undefined ? {} : { security });
   if (advertised === undefined) {
     return served.map((each) => ({
       name: each.name,
@@ -196,8 +193,8 @@ function withAdvertised(
       ...guarded(each),
     }));
   }
-  const told = new Map(advertised.map((each) => [each.name, each]));
-  const missing = served.filter(({ name }) => !told.has(name)).map(({ name }) => name);
+  const byName = new Map(advertised.map((each) => [each.name, each]));
+  const missing = served.filter(({ name }) => !byName.has(name)).map(({ name }) => name);
   if (missing.length === served.length)
     problems.push(
       `${key}: ${missing.join(", ")} is missing; add the address that clients connect to`,
@@ -208,10 +205,10 @@ function withAdvertised(
     );
   }
   return served.map((each) => {
-    const { host = "", port = 0 } = told.get(each.name) ?? {};
+    const { host = "", port = 0 } = byName.get(each.name) ?? {};
     const place = host === "" ? { host: reachable(each).host, port } : { host, port };
-    const toldOf = told.has(each.name) ? place : null;
-    return { name: each.name, ...bound(each), advertised: toldOf, ...guarded(each) };
+    const address = byName.has(each.name) ? place : null;
+    return { name: each.name, ...bound(each), advertised: address, ...guarded(each) };
   });
 }
 
@@ -225,9 +222,9 @@ function checkInterBroker(
   if (name === null) return;
   const isNamed = reader.stringOrNull("inter.broker.listener.name") !== null;
   const key = isNamed ? "inter.broker.listener.name" : "security.inter.broker.protocol";
-  const told = advertised.map((each) => each.name);
-  if (!told.includes(name)) {
-    problems.push(`${key}: ${name} is not among the advertised listeners, ${told.join(", ")}`);
+  const byName = advertised.map((each) => each.name);
+  if (!byName.includes(name)) {
+    problems.push(`${key}: ${name} is not among the advertised listeners, ${byName.join(", ")}`);
   }
 }
 
@@ -261,21 +258,33 @@ export function resolveListeners(
   const forClients = all.filter(isForClients);
   const served = servedListeners(forClients, levels, notes);
   if (isWrong()) return undefined;
-  const told = advertised.length === 0 ? undefined : advertised.filter(isForClients);
-  const listeners = withAdvertised(served, forClients, told, notes);
+  const byName = advertised.length === 0 ? undefined : advertised.filter(isForClients);
+  const listeners = withAdvertised(served, forClients, byName, notes);
   if (isWrong()) return undefined;
-  checkInterBroker(reader, told ?? forClients, notes);
+  checkInterBroker(reader, byName ?? forClients, notes);
 
   const controller = all.find(({ name }) => controllers.has(name));
   const controllerName = controller?.name ?? [...controllers][0] ?? "";
   const theirs = controllerProtocol(protocols, controllerName, problems);
   if (isWrong()) return undefined;
-  const toldOfIt = advertised.find(({ name }) => name === controller?.name) ?? controller;
+  const advertisedController =
+    advertised.find(({ name }) => name === controller?.name) ?? controller;
   return {
     listeners,
     controller: controller === undefined ? null : bound(controller),
     controllerName,
     controllerTls: theirs === "SSL",
-    advertisedController: toldOfIt === undefined ? null : reachable(toldOfIt),
+    advertisedController:
+      advertisedController === undefined ? null : reachable(advertisedController),
   };
+}
+
+/**
+ * The listener may also be selected by protocol. PLAINTEXT is that key's default, so it selects
+ * nothing.
+ */
+export function interBrokerListener(reader: ConfigReader): string | null {
+  const named = reader.stringOrNull("inter.broker.listener.name")?.toUpperCase();
+  const protocol = reader.string("security.inter.broker.protocol");
+  return named ?? (protocol === "PLAINTEXT" ? null : protocol);
 }

@@ -1,10 +1,10 @@
 // A listener's SASL settings, from Kafka's `sasl.*` keys: mechanisms, PLAIN users and OAuth token
 // validation. Also parses `gofka.initial.users`.
 
-import type { ConfigReader } from "./config-value.ts";
 import { parseJaas } from "../../protocol/src/properties/jaas.ts";
+import type { ConfigReader } from "./config-value.ts";
 
-export const scramMechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
+const scramMechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-512"] as const;
 export type ScramMechanism = (typeof scramMechanisms)[number];
 export type Mechanism = "PLAIN" | "OAUTHBEARER" | ScramMechanism;
 
@@ -36,16 +36,16 @@ export type TokenSettings = {
   readonly userClaim: string;
 };
 
-const KAFKAS = "org.apache.kafka.common.security";
+const KAFKA_SECURITY = "org.apache.kafka.common.security";
 const modules: Readonly<Record<Mechanism, string>> = {
-  PLAIN: `${KAFKAS}.plain.PlainLoginModule`,
-  "SCRAM-SHA-256": `${KAFKAS}.scram.ScramLoginModule`,
-  "SCRAM-SHA-512": `${KAFKAS}.scram.ScramLoginModule`,
-  OAUTHBEARER: `${KAFKAS}.oauthbearer.OAuthBearerLoginModule`,
+  PLAIN: `${KAFKA_SECURITY}.plain.PlainLoginModule`,
+  "SCRAM-SHA-256": `${KAFKA_SECURITY}.scram.ScramLoginModule`,
+  "SCRAM-SHA-512": `${KAFKA_SECURITY}.scram.ScramLoginModule`,
+  OAUTHBEARER: `${KAFKA_SECURITY}.oauthbearer.OAuthBearerLoginModule`,
 };
 const JAAS = "sasl.jaas.config";
 const USER = "user_";
-export const jwksKey = "sasl.oauthbearer.jwks.endpoint.url";
+const jwksKey = "sasl.oauthbearer.jwks.endpoint.url";
 
 /** An attacker who can alter the signing keys in transit can impersonate any user. */
 const TRUSTED_URL = /^(https:\/\/|file:\/\/\/|http:\/\/(localhost|127\.0\.0\.1)[:/])/;
@@ -61,7 +61,7 @@ function isServed(mechanism: string): mechanism is Mechanism {
  */
 export function loginSettings(
   reader: ConfigReader,
-  of: (mechanism: string) => { readonly reader: ConfigReader; readonly own: Own },
+  of: (mechanism: string) => { readonly reader: ConfigReader; readonly own: MechanismLookup },
 ): LoginSettings | string {
   const enabled = reader.list("sasl.enabled.mechanisms").map((name) => name.toUpperCase());
   const unknown = enabled.filter((name) => !isServed(name));
@@ -100,7 +100,7 @@ export function loginSettings(
   };
 }
 
-export type Own = ((name: string) => string | undefined) & { readonly prefix: string };
+export type MechanismLookup = ((name: string) => string | undefined) & { readonly prefix: string };
 
 function tokenSettings(reader: ConfigReader): TokenSettings | string {
   const jwksUrl = reader.stringOrNull(jwksKey);
@@ -119,4 +119,44 @@ function tokenSettings(reader: ConfigReader): TokenSettings | string {
     scopeClaim: reader.string("sasl.oauthbearer.scope.claim.name"),
     userClaim: reader.string("sasl.oauthbearer.sub.claim.name"),
   };
+}
+
+// `gofka.initial.users` holds SCRAM credentials for a cluster that has none yet, so that an
+// administrator can log in and create more. `gofka secure` writes them. They contain keys, not
+// passwords:
+//
+//   SCRAM-SHA-512=[name=admin,iterations=8192,salt=...,stored=...,server=...]; ...
+
+/** The salt and keys are in base64. */
+export type InitialUser = {
+  readonly mechanism: ScramMechanism;
+  readonly name: string;
+  readonly iterations: number;
+  readonly salt: string;
+  readonly stored: string;
+  readonly server: string;
+};
+
+const ENTRY =
+  /^(?<mechanism>[A-Z0-9-]+)=\[name=(?<name>[^,;\]]+),iterations=(?<iterations>\d{4,5}),salt=(?<salt>[\w+/=]+),stored=(?<stored>[\w+/=]+),server=(?<server>[\w+/=]+)\]$/;
+
+/** Returns the users or an error message. The message never quotes the secret text. */
+export function parseInitialUsers(text: string): readonly InitialUser[] | string {
+  const users: InitialUser[] = [];
+  for (const entry of text.split(";").map((each) => each.trim())) {
+    if (entry === "") continue;
+    const groups = ENTRY.exec(entry)?.groups;
+    const mechanism = scramMechanisms.find((each) => each === groups?.["mechanism"]);
+    if (groups === undefined || mechanism === undefined) {
+      return "it must be in the format that `gofka secure` writes";
+    }
+    const { name = "", iterations, salt = "", stored = "", server = "" } = groups;
+    users.push({ mechanism, name, iterations: Number(iterations), salt, stored, server });
+  }
+  return users;
+}
+
+export function initialUserText(user: InitialUser): string {
+  const { mechanism, name, iterations, salt, stored, server } = user;
+  return `${mechanism}=[name=${name},iterations=${iterations},salt=${salt},stored=${stored},server=${server}]`;
 }

@@ -6,7 +6,7 @@
 import { bracketsAdvice } from "../../protocol/src/base/bootstrap-address.ts";
 import { fnv1a32 } from "../../protocol/src/base/hash.ts";
 import { uuidText } from "../../protocol/src/base/uuid.ts";
-import type { QuorumTls } from "./quorum-tls.ts";
+import type { QuorumTls } from "./tls-config.ts";
 import type { ResolvedListeners } from "./listeners.ts";
 import type { ConfigReader } from "./config-value.ts";
 

@@ -2,6 +2,7 @@
 // cluster defaults, then the startup settings, then its built-in default. Topic and group overrides
 // come before all of these (KIP-226).
 
+import { ConfigReader } from "./config-value.ts";
 import { brokerKeyOf, brokerKeyOfGroupKey, brokerKeys, synonymsOf, topicKeys } from "./keys.ts";
 
 /** `DescribeConfigsResponse.ConfigSource`. */
@@ -84,7 +85,7 @@ function overriddenSources(
 }
 
 /** The value in the unit of the requested key. */
-function textOf({ value, factor }: Sourced): string {
+export function textOf({ value, factor }: Sourced): string {
   if (factor === 1) return value;
   const own = Number(value.trim());
   // -1 means "no limit" in every unit.
@@ -108,4 +109,39 @@ export function topicText(
 /** Whether the broker key is set at any level, rather than using its built-in default. */
 export function isBrokerKeySet(levels: BrokerLevels, name: string): boolean {
   return brokerSources(levels, name)[0]?.source !== ConfigSource.DEFAULT;
+}
+
+// ------------------------------------------------------------------ typed broker values
+
+export function readerOf(levels: BrokerLevels): ConfigReader {
+  return new ConfigReader(
+    (name) => brokerKeys.get(name),
+    (name) => brokerText(levels, name),
+  );
+}
+
+export function nodeIdOf(reader: ConfigReader, levels: BrokerLevels): number {
+  const older = !isBrokerKeySet(levels, "node.id") && isBrokerKeySet(levels, "broker.id");
+  return reader.number(older ? "broker.id" : "node.id");
+}
+
+export function logDirectories(reader: ConfigReader): readonly string[] {
+  const several = reader.list("log.dirs");
+  const given = several.length > 0 ? several : reader.list("log.dir");
+  const paths = given.map((path) => path.replace(/(?<=.)\/+$/, ""));
+  return [...new Set(paths)].filter((path) => path !== "");
+}
+
+/** Parses `max.connections.per.ip.overrides`. Returns the limits or an error message. */
+export function perIpOverrides(reader: ConfigReader): Readonly<Record<string, number>> | string {
+  const limits: [string, number][] = [];
+  for (const pair of reader.string("max.connections.per.ip.overrides").split(",")) {
+    if (pair.trim() === "") continue;
+    const match = /^\s*(?<address>.+?)\s*:\s*(?<count>\d{1,9})\s*$/.exec(pair);
+    if (match?.groups === undefined) {
+      return `max.connections.per.ip.overrides: ${pair.trim()} is not of the form address:count`;
+    }
+    limits.push([match.groups["address"] ?? "", Number(match.groups["count"])]);
+  }
+  return Object.fromEntries(limits);
 }

@@ -7,7 +7,7 @@ import { contradictions } from "./contradictions.ts";
 import type { ConfigDefinition } from "./definition.ts";
 import { brokerDefinitionOf, ignoredDefinitionOf } from "./known-keys.ts";
 import type { BrokerLevels, Properties } from "./sources.ts";
-import { neglectOf } from "./without-effect.ts";
+import { unsupportedSetting } from "./without-effect.ts";
 
 type DynamicLevel = "dynamicProperties" | "dynamicDefaultProperties";
 
@@ -15,13 +15,13 @@ type Stored = { readonly level: DynamicLevel; readonly name: string; readonly va
 
 export type UnusableConfig = Stored & { readonly why: string };
 
-export type Heeded = {
+export type UsableConfigs = {
   /** The levels without the unusable values. */
   readonly levels: BrokerLevels;
   readonly unusable: readonly UnusableConfig[];
 };
 
-export function heedStored(stored: BrokerLevels): Heeded {
+export function usableDynamicConfigs(stored: BrokerLevels): UsableConfigs {
   const sound: Stored[] = [];
   const unusable: UnusableConfig[] = [];
   for (const level of ["dynamicDefaultProperties", "dynamicProperties"] as const) {
@@ -47,8 +47,7 @@ function problemAlone(name: string, value: string): string | undefined {
   const definition = dynamicDefinitionOf(name);
   if (definition === undefined) return "Gofka has no config with this name";
   if (definition.scope === "read-only") return "this config cannot change while a node runs";
-  if (startOnlyKeys.has(name))
-    return "listeners can only be set in a node's startup settings";
+  if (startOnlyKeys.has(name)) return "listeners can only be set in a node's startup settings";
   return dynamicValueProblem(name, definition, value);
 }
 
@@ -66,10 +65,10 @@ export function dynamicValueProblem(
 ): string | undefined {
   const checked = parseConfigValue({ ...definition, name }, value);
   if ("problem" in checked) return checked.problem;
-  const neglect = neglectOf(name, definition, value);
+  const unsupported = unsupportedSetting(name, definition, value);
   // Kafka loads these classes immediately, and rejects those it can't load.
-  const isRefused = neglect?.isRefused === true || definition.name === "metric.reporters";
-  return isRefused ? neglect?.line : undefined;
+  const isRefused = unsupported?.isRefused === true || definition.name === "metric.reporters";
+  return isRefused ? unsupported?.line : undefined;
 }
 
 function levelsOf(staticProperties: Properties, entries: readonly Stored[]): BrokerLevels {
@@ -85,7 +84,7 @@ function levelsOf(staticProperties: Properties, entries: readonly Stored[]): Bro
 }
 
 /** Keeps as many entries as are compatible with each other and with the startup settings. */
-function compatible(staticProperties: Properties, entries: readonly Stored[]): Heeded {
+function compatible(staticProperties: Properties, entries: readonly Stored[]): UsableConfigs {
   const known = new Set(contradictions(levelsOf(staticProperties, [])));
   const newProblem = (chosen: readonly Stored[]): string | undefined =>
     contradictions(levelsOf(staticProperties, chosen)).find((line) => !known.has(line));

@@ -7,9 +7,9 @@
 import { ConfigReader, parseConfigValue } from "./config-value.ts";
 import type { FlushKeys, FlushPolicy } from "./flush-policy.ts";
 import { resolveFlushPolicy } from "./flush-policy.ts";
-import { brokerKeys, topicKeys } from "./keys.ts";
+import { topicKeys } from "./keys.ts";
 import type { BrokerLevels, Properties } from "./sources.ts";
-import { brokerText, isBrokerKeySet, topicText } from "./sources.ts";
+import { isBrokerKeySet, readerOf, topicText } from "./sources.ts";
 
 export type { FlushPolicy } from "./flush-policy.ts";
 
@@ -76,10 +76,7 @@ export function resolveTopicSettings(
     (name) => topicKeys.get(name),
     (name) => topicText(levels, good, name),
   );
-  const broker = new ConfigReader(
-    (name) => brokerKeys.get(name),
-    (name) => brokerText(levels, name),
-  );
+  const broker = readerOf(levels);
   return {
     segmentBytes: topic.numberOrNull("internal.segment.bytes") ?? topic.number("segment.bytes"),
     segmentMs: topic.number("segment.ms"),

@@ -20,8 +20,8 @@ export function slipIn(key: string, value: string, rawValue?: string): string | 
   if (definition === undefined || definition.type === "password") return undefined;
   const trimmed = value.trim();
   if (rawValue !== undefined) {
-    const slip = fileSlip(rawValue);
-    if (slip !== undefined) return `${key}: ${slip}`;
+    const mistake = fileMistake(rawValue);
+    if (mistake !== undefined) return `${key}: ${mistake}`;
   }
   if (QUOTES.test(trimmed)) {
     return `${key}: quotes would be part of the value; remove them from ${trimmed}`;
@@ -32,14 +32,14 @@ export function slipIn(key: string, value: string, rawValue?: string): string | 
     return `${key}: ${variable} isn't expanded; set config.providers=env and write \${env:${name}}`;
   }
   if (directoryKeys.has(key)) {
-    const slip = trimmed.split(/\s*,\s*/).map(directorySlip);
-    const found = slip.find((each) => each !== undefined);
+    const mistake = trimmed.split(/\s*,\s*/).map(directorySlip);
+    const found = mistake.find((each) => each !== undefined);
     if (found !== undefined) return `${key}: ${found}`;
   }
   return undefined;
 }
 
-function fileSlip(rawValue: string): string | undefined {
+function fileMistake(rawValue: string): string | undefined {
   const comment = /(?:^|\s)#.*$/.exec(rawValue)?.[0].trim();
   if (comment !== undefined) {
     return `"${comment}" would be part of the value; put the comment on its own line`;

@@ -8,10 +8,10 @@ import { brokerKeys } from "./keys.ts";
 import { brokerDefinitionOf } from "./known-keys.ts";
 import type { Properties } from "./sources.ts";
 
-export type Neglect = { readonly isRefused: boolean; readonly line: string };
+export type UnsupportedSetting = { readonly isRefused: boolean; readonly line: string };
 
 /** Rejected keys, with the protection that would silently be missing. */
-const guards: ReadonlyMap<string, string> = new Map([
+const rejectedKeys: ReadonlyMap<string, string> = new Map([
   ["create.topic.policy.class.name", "the policy wouldn't check new topics"],
   ["alter.config.policy.class.name", "the policy wouldn't check config changes"],
   [
@@ -26,7 +26,7 @@ const guards: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Keys that produce a warning, with what Gofka does instead. */
-const others: ReadonlyMap<string, string> = new Map([
+const ignoredKeys: ReadonlyMap<string, string> = new Map([
   ["replica.selector.class", "consumers read from the leader"],
   ["leader.replication.throttled.rate", "replication isn't throttled"],
   ["follower.replication.throttled.rate", "replication isn't throttled"],
@@ -47,14 +47,14 @@ const others: ReadonlyMap<string, string> = new Map([
  * Returns undefined if the value takes effect or changes nothing. `name` may have a listener
  * prefix.
  */
-export function neglectOf(
+export function unsupportedSetting(
   name: string,
   definition: ConfigDefinition,
   text: string,
-): Neglect | undefined {
+): UnsupportedSetting | undefined {
   const value = text.trim();
-  if (value === "" || saysNothing(definition, value)) return undefined;
-  const missing = guards.get(definition.name);
+  if (value === "" || isHarmless(definition, value)) return undefined;
+  const missing = rejectedKeys.get(definition.name);
   if (missing !== undefined) {
     const line = `${name}=${value} is not supported: ${missing}; remove the setting to run without it`;
     return { isRefused: true, line };
@@ -67,7 +67,7 @@ export function neglectOf(
   const isListeners = name !== definition.name && definition.name.startsWith("max.connection");
   const instead = isListeners
     ? `per-listener limits aren't supported; set ${definition.name} for the whole node`
-    : others.get(definition.name);
+    : ignoredKeys.get(definition.name);
   if (instead === undefined) return undefined;
   return { isRefused: false, line: `${name}=${value} has no effect: ${instead}` };
 }
@@ -97,7 +97,7 @@ function limitsByName(value: string): string {
 const TOKEN_CHECK =
   "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler";
 
-function saysNothing({ name, type, defaultValue }: ConfigDefinition, value: string): boolean {
+function isHarmless({ name, type, defaultValue }: ConfigDefinition, value: string): boolean {
   if (name === "sasl.server.callback.handler.class") return value === TOKEN_CHECK;
   if (value === defaultValue) return true;
   if (name === "authorizer.class.name") return value === STANDARD_AUTHORIZER;
@@ -108,19 +108,19 @@ function saysNothing({ name, type, defaultValue }: ConfigDefinition, value: stri
 const tlsChoices = ["ssl.protocol", "ssl.enabled.protocols", "ssl.cipher.suites"];
 
 /** Which connections use TLS: those between controllers, and those from clients. */
-export type TlsSpeakers = { readonly controllers: boolean; readonly clients: boolean };
+export type TlsUse = { readonly controllers: boolean; readonly clients: boolean };
 
-export function tlsWarnings(properties: Properties, speak: TlsSpeakers): readonly string[] {
+export function tlsWarnings(properties: Properties, uses: TlsUse): readonly string[] {
   return Object.entries(properties).flatMap(([name, text]) => {
     const key = name.slice(Math.max(0, name.lastIndexOf("ssl.")));
     const value = text.trim();
-    const told = (why: string): readonly string[] => [`${name}=${value} has no effect: ${why}`];
-    if (speak.clients) return [];
-    if (key === "ssl.client.auth" && value !== "none" && !speak.controllers) {
-      return told("no listener uses SSL, and clients are not asked for certificates");
+    const warn = (why: string): readonly string[] => [`${name}=${value} has no effect: ${why}`];
+    if (uses.clients) return [];
+    if (key === "ssl.client.auth" && value !== "none" && !uses.controllers) {
+      return warn("no listener uses SSL, and clients are not asked for certificates");
     }
-    if (!speak.controllers || !tlsChoices.includes(key) || value === "") return [];
+    if (!uses.controllers || !tlsChoices.includes(key) || value === "") return [];
     if (value === brokerKeys.get(key)?.defaultValue) return [];
-    return told("nodes negotiate the protocol and ciphers automatically, using TLS 1.2 or later");
+    return warn("nodes negotiate the protocol and ciphers automatically, using TLS 1.2 or later");
   });
 }

@@ -8,7 +8,7 @@ import { hostname } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import { lengthOf } from "../../protocol/src/base/bytes.ts";
 import { errorText } from "../../protocol/src/base/error-text.ts";
-import type { HttpSettings } from "../config/http-config.ts";
+import type { HttpSettings } from "../config/monitoring-config.ts";
 import type { AskNode } from "./node-link.ts";
 import { linkToNode } from "./node-link.ts";
 import type { HttpResponse, Route } from "./route.ts";

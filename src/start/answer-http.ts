@@ -7,7 +7,7 @@ import { success } from "../../protocol/src/base/outcome.ts";
 import type { Steps } from "../base/steps.ts";
 import { runSteps } from "../base/steps.ts";
 import type { BrokerSettings } from "../config/broker-config.ts";
-import type { HttpSettings } from "../config/http-config.ts";
+import type { HttpSettings } from "../config/monitoring-config.ts";
 import type { NodeAnswers } from "../http/node-link.ts";
 import type { HttpThread } from "../http/thread.ts";
 import { startHttp } from "../http/thread.ts";

@@ -8,7 +8,7 @@ import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { errorText } from "../../protocol/src/base/error-text.ts";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
-import type { TracingSettings } from "../config/tracing-config.ts";
+import type { TracingSettings } from "../config/monitoring-config.ts";
 import type { Logger } from "../runtime/ports.ts";
 import type { Span, SpanPlace, Spans } from "../runtime/spans.ts";
 

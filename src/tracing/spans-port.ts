@@ -2,7 +2,7 @@
 //
 // Runs on: every worker thread that has clients.
 
-import type { TracingSettings } from "../config/tracing-config.ts";
+import type { TracingSettings } from "../config/monitoring-config.ts";
 import type { Logger } from "../runtime/ports.ts";
 import type { Span, Spans } from "../runtime/spans.ts";
 

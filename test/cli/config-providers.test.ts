@@ -110,7 +110,7 @@ describe("config.providers", () => {
     ["${env:a:DATA}", env, /it has to be of the form \$\{env:NAME\}/],
     ["${vault:a:b}", env, /there is no config provider "vault"/],
     ["${env:DATA}", {}, /there is no config provider "env"; add it to config\.providers/],
-    ["${DATA}", env, /\$\{DATA\} is not replaced by its value; .* \$\{env:DATA\}/],
+    ["${DATA}", env, /\$\{DATA\} isn't expanded; .* \$\{env:DATA\}/],
     ["${file:rack}", file, /\$\{file:PATH:KEY\}/],
     ["${file:/none/such:rack}", file, /cannot read \/none\/such: ENOENT/],
     ["${directory:/none:rack}", directory, /cannot read \/none\/rack: ENOENT/],

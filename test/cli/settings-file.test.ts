@@ -117,16 +117,12 @@ describe("a file of settings", () => {
     [
       "a Windows path",
       "log.dirs=C:\\kafka\\data",
-      /a backslash begins an escape .* C:\/kafka\/data$/,
+      /a backslash starts an escape .* C:\/kafka\/data$/,
     ],
-    ["a path of another system", "log.dirs=C:/kafka/data", /C:\/kafka\/data is a path of Windows/],
-    ["a tab from an escape", "log.dirs=/a\\temp", /log\.dirs: \/a<U\+0009>emp holds a control/],
-    ["the home directory", "log.dirs=/a, ~/d", /log\.dirs: ~\/d: ~ and \$HOME are not replaced/],
-    [
-      "a shell's variable",
-      "log.dirs=${HOME}/d",
-      /\$\{HOME\} is not replaced by its value; .* \$\{env:HOME\}$/,
-    ],
+    ["a path of another system", "log.dirs=C:/kafka/data", /C:\/kafka\/data is a Windows path/],
+    ["a tab from an escape", "log.dirs=/a\\temp", /log\.dirs: \/a<U\+0009>emp contains a control/],
+    ["the home directory", "log.dirs=/a, ~/d", /log\.dirs: ~\/d: ~ and \$HOME aren't expanded/],
+    ["a shell's variable", "log.dirs=${HOME}/d", /\$\{HOME\} isn't expanded; .* \$\{env:HOME\}$/],
     ["a URL", "log.dirs=file:///d", /file:\/\/\/d is a URL; write only the path/],
     ["numbers as in programs", "num.partitions=1_000", /Invalid value 1_000 .*: Not a number/],
     ["numbers of a calculator", "num.partitions=1e3", /Invalid value 1e3 .*: Not a number/],
@@ -144,7 +140,7 @@ describe("a file of settings", () => {
   it("names everything that is wrong, once", (t) => {
     const { problems } = started(t, 'num.partition=1\nnum.io.threads="8"\nnode.id=x');
     assert.deepEqual(problems, [
-      'line 2: num.io.threads: quotes would be part of the value; leave them out of "8"',
+      'line 2: num.io.threads: quotes would be part of the value; remove them from "8"',
       "line 1: unknown configuration num.partition; did you mean num.partitions?",
       "line 3: Invalid value x for configuration node.id: Not a number of type INT",
     ]);

@@ -141,7 +141,7 @@ describe("broker settings", () => {
       { listeners: "127.0.0.1:9092" },
       /not of the form NAME:\/\/host:port/,
     ],
-    ["a port beyond the last", { listeners: "PLAINTEXT://h:70000" }, /no port number/],
+    ["a port beyond the last", { listeners: "PLAINTEXT://h:70000" }, /not a valid port/],
     ["a name without protocol", { listeners: "OUTSIDE://h:1" }, /no security protocol/],
     ["TLS without a key", { listeners: "SSL://h:1" }, /SSL uses SSL: set ssl\.keystore\.location/],
     ["no listener for clients", { listeners: "CONTROLLER://h:1" }, /add one for clients/],

@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import type { BrokerSettings } from "../../src/config/broker-config.ts";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
 import { describeGroupConfigs } from "../../src/config/describe.ts";
-import { groupOverridesProblem, withGroupOverrides } from "../../src/config/group-overrides.ts";
+import { groupOverridesProblem, withGroupOverrides } from "../../src/config/group-config.ts";
 
 function broker(properties: Record<string, string> = {}): BrokerSettings {
   const resolved = resolveBrokerSettings(properties);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { brokerOverridesProblem } from "../../src/config/broker-changes.ts";
 import { resolveBrokerSettings } from "../../src/config/broker-config.ts";
-import { groupOverridesProblem } from "../../src/config/group-overrides.ts";
+import { groupOverridesProblem } from "../../src/config/group-config.ts";
 import { topicOverridesProblem } from "../../src/config/topic-config.ts";
 // The settings of the Kafka broker that the results were recorded from.
 import { usual } from "../released/settings-judge.ts";
@@ -51,7 +51,11 @@ const stricter: readonly (readonly [key: RegExp, value: RegExp, why: string])[] 
 /** Values that Gofka accepts and Kafka rejects, with the reason. */
 const broader: readonly (readonly [key: RegExp, value: RegExp, why: string])[] = [
   [/^log\.cleaner\.threads$/, /^0$/, "switches compaction off"],
-  [/^log\.cleaner\.(threads|dedupe\.buffer\.size)$/, /^\d+$/, "a small map works, with more passes"],
+  [
+    /^log\.cleaner\.(threads|dedupe\.buffer\.size)$/,
+    /^\d+$/,
+    "a small map works, with more passes",
+  ],
   [/^min\.insync\.replicas$/, /./, "Kafka rejects it because of a feature that Gofka doesn't have"],
   [/^sasl\..*class$/, /^no\.such\.Class$/, "has no effect without a SASL listener"],
   [/^group\.share\.assignors$/, /./, "there are no share groups"],

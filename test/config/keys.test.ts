@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
 import type { ConfigDefinition } from "../../src/config/definition.ts";
 import { parseConfigValue } from "../../src/config/config-value.ts";
-import { deviations } from "../../src/config/deviations.ts";
 import {
   brokerKeyOf,
   brokerKeys,
+  deviations,
   kafkaBrokerKeys,
   kafkaTopicKeys,
   synonymsOf,

@@ -39,7 +39,7 @@ describe("a SASL listener", () => {
     [
       "Kerberos, which is the default",
       {},
-      /GSSAPI is not supported; there are PLAIN, SCRAM-SHA-256/,
+      /GSSAPI is not supported; use one of PLAIN, SCRAM-SHA-256/,
     ],
     [
       "PLAIN without users",

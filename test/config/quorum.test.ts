@@ -56,7 +56,7 @@ describe("controller.quorum.voters", () => {
     assert.match(wrong("1@one:9093,1@two:9093"), /each voter must have a different id/);
     assert.match(wrong(three, "9"), /does not name node 9, which is a controller/);
     const broker = { "process.roles": "broker", "controller.quorum.voters": three };
-    assert.match(problemsOf(broker), /names node 1, which is no controller/);
+    assert.match(problemsOf(broker), /names node 1, which isn't a controller/);
   });
 
   test("doesn't have to name a controller that joins automatically", () => {

@@ -9,9 +9,9 @@ import { Cluster } from "../../clients/node/src/cluster.ts";
 import { Producer } from "../../clients/node/src/producer.ts";
 import { resolveBrokerSettings, withDynamicConfigs } from "../../src/config/broker-config.ts";
 import { parseConfigValue } from "../../src/config/config-value.ts";
-import { withGroupOverrides } from "../../src/config/group-overrides.ts";
+import { withGroupOverrides } from "../../src/config/group-config.ts";
 import { brokerKeys, groupKeys, topicKeys } from "../../src/config/keys.ts";
-import { heedStored } from "../../src/config/stored-configs.ts";
+import { usableDynamicConfigs } from "../../src/config/stored-configs.ts";
 import { resolveTopicSettings } from "../../src/config/topic-config.ts";
 import { ResourceType } from "../../src/metadata/image.ts";
 import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
@@ -72,7 +72,7 @@ describe("settings resolve for any value in the metadata log", () => {
 
 test("keeps as many conflicting values as are compatible", () => {
   const [least, most] = ["log.cleaner.min.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms"];
-  const { levels, unusable } = heedStored({
+  const { levels, unusable } = usableDynamicConfigs({
     staticProperties: { [most]: "50" },
     dynamicProperties: { "max.connections": "0", "log.retention.ms": "7" },
     dynamicDefaultProperties: { [least]: "100", [most]: "200" },
@@ -151,7 +151,7 @@ function isBad({ type, resource, name }: Stored, value: string): boolean {
   const { staticProperties } = config;
   const [own, every] = resource === "" ? [{}, one] : [one, {}];
   const levels = { staticProperties, dynamicProperties: own, dynamicDefaultProperties: every };
-  return heedStored(levels).unusable.length > 0;
+  return usableDynamicConfigs(levels).unusable.length > 0;
 }
 
 test("a node keeps running, and restarts, with an invalid value for every key in its metadata log", () => {

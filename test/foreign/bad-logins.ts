@@ -17,7 +17,7 @@ import { parseArgs } from "node:util";
 import { freePort } from "../../bench/broker.ts";
 import type { Broker } from "../../bench/broker.ts";
 import { startGofka } from "../../bench/gofka.ts";
-import { initialUserText } from "../../src/config/initial-users.ts";
+import { initialUserText } from "../../src/config/login-config.ts";
 import { keyPem, makeIdentity } from "../../src/cli/secure/certificates.ts";
 import { credentialOf, saltedPassword } from "../../protocol/src/sasl/scram-keys.ts";
 import { base64Of } from "../../protocol/src/base/base64.ts";

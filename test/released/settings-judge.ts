@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type * as Changes from "../../src/config/broker-changes.ts";
 import type * as Broker from "../../src/config/broker-config.ts";
 import type * as Values from "../../src/config/config-value.ts";
-import type * as Groups from "../../src/config/group-overrides.ts";
+import type * as Groups from "../../src/config/group-config.ts";
 import type * as Keys from "../../src/config/keys.ts";
 import type * as Known from "../../src/config/known-keys.ts";
 import type * as Topics from "../../src/config/topic-config.ts";

@@ -145,7 +145,7 @@ export const layers: readonly Layer[] = [
     [
       ...base,
       "src/metrics",
-      "type src/config/http-config.ts",
+      "type src/config/monitoring-config.ts",
       `${kafka}/history-query.ts`,
       "type src/node/health.ts",
       "type src/node/node-report.ts",
@@ -155,7 +155,7 @@ export const layers: readonly Layer[] = [
   ),
   layer(
     "src/tracing",
-    [...base, "type src/config/tracing-config.ts", "type src/runtime"],
+    [...base, "type src/config/monitoring-config.ts", "type src/runtime"],
     node("http", "https"),
   ),
   layer("src/actors", [

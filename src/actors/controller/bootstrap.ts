@@ -11,7 +11,7 @@ import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadat
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerDefinitionOf } from "../../config/known-keys.ts";
 import { topicText } from "../../config/sources.ts";
-import { heedStored } from "../../config/stored-configs.ts";
+import { usableDynamicConfigs } from "../../config/stored-configs.ts";
 import { topicOverridesProblem } from "../../config/topic-config.ts";
 import {
   epochMarks,
@@ -421,7 +421,7 @@ export function brokerConfigs(
         ([name]) => brokerDefinitionOf(name)?.scope === "cluster-wide",
       ),
     );
-  const { levels } = heedStored({
+  const { levels } = usableDynamicConfigs({
     staticProperties: config.staticProperties,
     dynamicProperties: clusterWide(cluster?.ownConfigs),
     dynamicDefaultProperties: clusterWide(cluster?.allBrokersConfigs),

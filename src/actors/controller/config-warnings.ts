@@ -6,8 +6,8 @@ import { parseConfigValue } from "../../config/config-value.ts";
 import { brokerKeyOfGroupKey, groupKeys, topicKeys } from "../../config/keys.ts";
 import { brokerDefinitionOf } from "../../config/known-keys.ts";
 import { brokerText, topicText } from "../../config/sources.ts";
-import { heedStored } from "../../config/stored-configs.ts";
-import { neglectOf, whyChangeIsIgnored } from "../../config/without-effect.ts";
+import { usableDynamicConfigs } from "../../config/stored-configs.ts";
+import { unsupportedSetting, whyChangeIsIgnored } from "../../config/without-effect.ts";
 import type { ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
@@ -63,18 +63,18 @@ export class ConfigWarnings {
     const dynamicProperties = image.configsOf(ResourceType.BROKER, this.#nodeName);
     const dynamicDefaultProperties = image.configsOf(ResourceType.BROKER, "");
     const stored = { staticProperties, dynamicProperties, dynamicDefaultProperties };
-    const { levels, unusable } = heedStored(stored);
+    const { levels, unusable } = usableDynamicConfigs(stored);
     for (const { level, name, value, why } of unusable) {
       const resource = level === "dynamicProperties" ? `broker ${this.#nodeName}` : "all brokers";
       const instead = brokerDefinitionOf(name) === undefined ? null : brokerText(levels, name);
       this.#warnInvalid({ resource, name, value, why, instead });
     }
-    const heeded = { ...levels.dynamicDefaultProperties, ...levels.dynamicProperties };
-    for (const [name, value] of Object.entries(heeded)) {
+    const applied = { ...levels.dynamicDefaultProperties, ...levels.dynamicProperties };
+    for (const [name, value] of Object.entries(applied)) {
       const ignored = whyChangeIsIgnored(name);
       const why =
         ignored === undefined
-          ? neglectOf(name, brokerDefinitionOf(name)!, value)?.line
+          ? unsupportedSetting(name, brokerDefinitionOf(name)!, value)?.line
           : `${name} has no effect: ${ignored}`;
       if (why === undefined) continue;
       this.#once(why, () => this.#out.log("warn", "a dynamic config has no effect", { why }));

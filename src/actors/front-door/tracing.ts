@@ -5,7 +5,7 @@ import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ProduceRequest } from "../../../protocol/src/kafka/messages/00-produce.ts";
 import { batchSizeAt, codecOf, recordsOf } from "../../../protocol/src/kafka/record-batch.ts";
-import type { TracingSettings } from "../../config/tracing-config.ts";
+import type { TracingSettings } from "../../config/monitoring-config.ts";
 import type { Environment, Outbox, Protocol } from "../../runtime/actor.ts";
 import type { SpanPlace } from "../../runtime/spans.ts";
 import type { ProduceReply, ProduceTimes } from "../partition/messages.ts";

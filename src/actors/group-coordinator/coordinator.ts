@@ -4,7 +4,7 @@
 // nothing left of it.
 
 import type { GroupSettings } from "../../config/group-config.ts";
-import { withGroupOverrides } from "../../config/group-overrides.ts";
+import { withGroupOverrides } from "../../config/group-config.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
   ActorKind,

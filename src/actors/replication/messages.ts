@@ -3,7 +3,7 @@
 // partitions of this node have, and changes of in-sync sets go to the controller through it.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { ReplicationSettings } from "../../config/replication-config.ts";
+import type { ReplicationSettings } from "../../config/broker-config.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 

@@ -2,7 +2,7 @@
 // other nodes: leader/ serves their followers, follower/ follows for the partitions of this worker.
 
 import type { ActorKind, Environment, Handlers, ReplyTo } from "../../runtime/actor.ts";
-import type { ReplicationSettings } from "../../config/replication-config.ts";
+import type { ReplicationSettings } from "../../config/broker-config.ts";
 import { Alterations } from "./alterations.ts";
 import type { Limits } from "./conversation.ts";
 import { CHANNEL, isOfFollower, readMessage } from "./conversation.ts";

@@ -4,7 +4,7 @@
 // transactional id with something under way; whose key is that of the coordinator, a slash and the id. Requests are
 // sent to the coordinator, which passes them on.
 
-import type { TransactionSettings as Config } from "../../config/transaction-config.ts";
+import type { TransactionSettings as Config } from "../../config/broker-config.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";

@@ -5,7 +5,7 @@ import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.t
 import { StartRefused } from "../../base/start-refused.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerKeys } from "../../config/keys.ts";
-import { brokerDefinitionOf, judgeBrokerKey } from "../../config/known-keys.ts";
+import { brokerDefinitionOf, classifyBrokerKey } from "../../config/known-keys.ts";
 import { brokerSources, brokerText } from "../../config/sources.ts";
 import { visible } from "../../config/value-slips.ts";
 import { machineName } from "../../net/machine-name.ts";
@@ -151,7 +151,7 @@ function sorted(rows: readonly Row[]): readonly Row[] {
 /** Hides passwords, and the values of unknown keys, which could be passwords. */
 function shownValue(key: string, value: string | null): string {
   if (value === null) return UNSET;
-  if (judgeBrokerKey(key).verdict === "removed") return REMOVED;
+  if (classifyBrokerKey(key).verdict === "removed") return REMOVED;
   const isOpen = brokerDefinitionOf(key) === undefined && !key.startsWith("config.providers");
   if (isOpen || brokerDefinitionOf(key)?.type === "password") return HIDDEN;
   return value === "" ? "(empty)" : visible(value.trim());

@@ -1,7 +1,7 @@
 // The settings files that `gofka secure` writes: one for the node, and one per client library.
 
-import type { InitialUser } from "../../config/initial-users.ts";
-import { initialUserText } from "../../config/initial-users.ts";
+import type { InitialUser } from "../../config/login-config.ts";
+import { initialUserText } from "../../config/login-config.ts";
 import type { SecureArguments } from "./arguments.ts";
 
 export type Admin = { readonly name: string; readonly password: string };

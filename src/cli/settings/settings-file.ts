@@ -2,8 +2,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
-import { whyRemoved } from "../../config/definitions/removed.ts";
-import { brokerDefinitionOf } from "../../config/known-keys.ts";
+import { brokerDefinitionOf, whyRemoved } from "../../config/known-keys.ts";
 import type { PropertyEntry } from "../../../protocol/src/properties/server-properties.ts";
 import { parseProperties } from "../../../protocol/src/properties/server-properties.ts";
 import type { SettingEntry } from "./resolve.ts";

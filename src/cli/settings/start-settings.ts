@@ -3,7 +3,7 @@
 
 import { unescape } from "../../../protocol/src/properties/server-properties.ts";
 import { brokerKeys } from "../../config/keys.ts";
-import { brokerDefinitionOf, judgeBrokerKey, nearestKey } from "../../config/known-keys.ts";
+import { brokerDefinitionOf, classifyBrokerKey, nearestKey } from "../../config/known-keys.ts";
 import { directorySlip } from "../../config/value-slips.ts";
 import type { StartArguments } from "../arguments.ts";
 import { readSettingsFile } from "./settings-file.ts";
@@ -79,7 +79,7 @@ const CLUSTER_ID = "CLUSTER_ID";
 /** Returns the setting that a variable maps to, if any. */
 export function settingForVariable(variable: string): string | undefined {
   const key = keyOf(variable);
-  return key === undefined || judgeBrokerKey(key).verdict === "unknown" ? undefined : key;
+  return key === undefined || classifyBrokerKey(key).verdict === "unknown" ? undefined : key;
 }
 
 function keyOf(variable: string): string | undefined {

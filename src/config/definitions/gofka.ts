@@ -1,20 +1,10 @@
 // Broker keys that exist only in Gofka. Gofka's own topic configs are in topics.ts.
 
 import type { ConfigDefinition } from "../definition.ts";
-import { boolean, double, int, list, long, password, string } from "../definition.ts";
-import { parseInitialUsers } from "../initial-users.ts";
-import { endpointProblem, headersIn } from "../tracing-config.ts";
-import { flushPolicyDefault, flushPolicyProblem } from "../flush-policy.ts";
-
-const flushPolicy = string(
-  "gofka.flush.policy",
-  flushPolicyDefault,
-  "high",
-  "When a record is acknowledged: `os` (once it's in the page cache, as in Kafka), `interval:MS` (the same, with a sync " +
-    "every MS milliseconds), `group` (after a sync shared by all pending writes), `each` (after a sync per batch), or `auto` (`group` " +
-    "for topics with one replica, otherwise `os`).",
-  { scope: "cluster-wide", check: flushPolicyProblem },
-);
+import { boolean, double, int, list, password, string } from "../definition.ts";
+import { parseInitialUsers } from "../login-config.ts";
+import { endpointProblem, headersIn } from "../monitoring-config.ts";
+import { flushPolicy } from "./topics.ts";
 
 /**
  * Checked as text, as in Kafka. Many Compose files use an id whose last character no 16-byte value
@@ -157,13 +147,3 @@ export const gofkaBrokerDefinitions: readonly ConfigDefinition[] = [
   tracingHeaders,
   gofkaVersionMax,
 ];
-
-const partitionBytesMax = long(
-  "gofka.partition.bytes.max",
-  "-1",
-  "medium",
-  "Partition size above which producers get a retriable error until retention frees space; -1 means no limit.",
-  { atLeast: -1 },
-);
-
-export const gofkaTopicDefinitions: readonly ConfigDefinition[] = [flushPolicy, partitionBytesMax];

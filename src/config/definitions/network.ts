@@ -34,9 +34,15 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "Security protocol for traffic between nodes when no listener name is given.",
     { oneOf: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"] },
   ),
-  int("socket.listen.backlog.size", "50", "medium", "Maximum number of connections waiting to be accepted.", {
-    atLeast: 1,
-  }),
+  int(
+    "socket.listen.backlog.size",
+    "50",
+    "medium",
+    "Maximum number of connections waiting to be accepted.",
+    {
+      atLeast: 1,
+    },
+  ),
   int(
     "socket.receive.buffer.bytes",
     "102400",
@@ -93,10 +99,16 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     atLeast: 0,
     scope: "cluster-wide",
   }),
-  int("max.connections.per.ip", intMax, "medium", "Maximum number of connections from one address.", {
-    atLeast: 0,
-    scope: "cluster-wide",
-  }),
+  int(
+    "max.connections.per.ip",
+    intMax,
+    "medium",
+    "Maximum number of connections from one address.",
+    {
+      atLeast: 0,
+      scope: "cluster-wide",
+    },
+  ),
   string(
     "max.connections.per.ip.overrides",
     "",
@@ -104,10 +116,16 @@ export const networkDefinitions: readonly ConfigDefinition[] = [
     "Connection limits for individual addresses, as `address:count` pairs.",
     { scope: "cluster-wide" },
   ),
-  int("max.connection.creation.rate", intMax, "medium", "Maximum number of new connections per second.", {
-    atLeast: 0,
-    scope: "cluster-wide",
-  }),
+  int(
+    "max.connection.creation.rate",
+    intMax,
+    "medium",
+    "Maximum number of new connections per second.",
+    {
+      atLeast: 0,
+      scope: "cluster-wide",
+    },
+  ),
   int(
     "queued.max.requests",
     "500",

@@ -32,9 +32,15 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "high",
     "How long a follower's fetch may wait at the leader.",
   ),
-  int("replica.fetch.backoff.ms", "1000", "medium", "How long a follower waits after a failed fetch.", {
-    atLeast: 0,
-  }),
+  int(
+    "replica.fetch.backoff.ms",
+    "1000",
+    "medium",
+    "How long a follower waits after a failed fetch.",
+    {
+      atLeast: 0,
+    },
+  ),
   long(
     "replica.lag.time.max.ms",
     "30000",
@@ -127,9 +133,15 @@ export const replicationDefinitions: readonly ConfigDefinition[] = [
     "Length of one time window of the quota for moves between directories.",
     { atLeast: 1 },
   ),
-  int("quota.window.num", "11", "low", "Number of time windows over which a client quota is measured.", {
-    atLeast: 1,
-  }),
+  int(
+    "quota.window.num",
+    "11",
+    "low",
+    "Number of time windows over which a client quota is measured.",
+    {
+      atLeast: 1,
+    },
+  ),
   int("quota.window.size.seconds", "1", "low", "Length of one time window of a client quota.", {
     atLeast: 1,
   }),

@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 import { Prng } from "../../../src/base/prng.ts";
-import type { ReplicationSettings } from "../../../src/config/replication-config.ts";
+import type { ReplicationSettings } from "../../../src/config/broker-config.ts";
 import type { PeerCommand } from "../../../src/runtime/actor.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";
 import { ModelPartition } from "./model-partition.ts";

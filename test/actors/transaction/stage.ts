@@ -9,7 +9,7 @@ import type {
 } from "../../../src/actors/transaction/messages.ts";
 import { transactionCoordinatorRef } from "../../../src/actors/transaction/messages.ts";
 import { transactionActor } from "../../../src/actors/transaction/transaction.ts";
-import type { TransactionSettings } from "../../../src/config/transaction-config.ts";
+import type { TransactionSettings } from "../../../src/config/broker-config.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Disk } from "../../../src/runtime/ports.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";

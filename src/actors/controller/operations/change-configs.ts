@@ -3,7 +3,7 @@
 // resource is changed completely or not at all.
 
 import { brokerOverridesProblem } from "../../../config/broker-changes.ts";
-import { groupOverridesProblem } from "../../../config/group-overrides.ts";
+import { groupOverridesProblem } from "../../../config/group-config.ts";
 import { groupKeys, topicKeys } from "../../../config/keys.ts";
 import { brokerDefinitionOf } from "../../../config/known-keys.ts";
 import type { Properties } from "../../../config/sources.ts";

@@ -1,0 +1,601 @@
+// Topic configs, followed by the broker keys that provide their defaults.
+//
+// To add a topic config, define it here and read it into `TopicSettings` in ../topic-config.ts.
+// Validation, DescribeConfigs and the generated docs follow from the definition. Set `brokerKey` if
+// a broker key provides the default.
+
+import type { ConfigDefinition } from "../definition.ts";
+import { boolean, double, int, list, long, longMax, string } from "../definition.ts";
+import { flushPolicyDefault, flushPolicyProblem } from "../flush-policy.ts";
+
+/** Kafka's topic configs. A test compares them with the table recorded from Kafka. */
+export const topicKeyDefinitions: readonly ConfigDefinition[] = [
+  list(
+    "cleanup.policy",
+    "delete",
+    "medium",
+    "Cleanup of old segments: `delete`, `compact`, both, or neither.",
+    { oneOf: ["compact", "delete"], brokerKey: "log.cleanup.policy" },
+  ),
+  long(
+    "retention.ms",
+    "604800000",
+    "medium",
+    "Age at which records may be deleted; -1 means never.",
+    { atLeast: -1, brokerKey: "log.retention.ms" },
+  ),
+  long(
+    "retention.bytes",
+    "-1",
+    "medium",
+    "Size of a partition beyond which its oldest segments are deleted; -1 means no limit.",
+    { brokerKey: "log.retention.bytes" },
+  ),
+  int(
+    "segment.bytes",
+    "1073741824",
+    "medium",
+    "Size at which a segment is closed and a new one is started.",
+    { atLeast: 1048576, brokerKey: "log.segment.bytes" },
+  ),
+  long(
+    "segment.ms",
+    "604800000",
+    "medium",
+    "Age at which a segment is closed even if it is not full.",
+    { atLeast: 1, brokerKey: "log.roll.ms" },
+  ),
+  long(
+    "segment.jitter.ms",
+    "0",
+    "medium",
+    "Maximum random jitter subtracted from the age limit, so that segments don't all roll at once.",
+    { atLeast: 0, brokerKey: "log.roll.jitter.ms" },
+  ),
+  int(
+    "segment.index.bytes",
+    "10485760",
+    "medium",
+    "Maximum size of a segment's offset index; the segment rolls when the index is full.",
+    { atLeast: 4, brokerKey: "log.index.size.max.bytes" },
+  ),
+  int(
+    "index.interval.bytes",
+    "4096",
+    "medium",
+    "Bytes of records between two entries of the offset index.",
+    { atLeast: 0, brokerKey: "log.index.interval.bytes" },
+  ),
+  int(
+    "internal.segment.bytes",
+    null,
+    "medium",
+    "Segment size without the lower bound of `segment.bytes`, for tests.",
+    { internal: true },
+  ),
+  boolean(
+    "preallocate",
+    "false",
+    "medium",
+    "Whether a new segment's file is preallocated at its full size.",
+    { brokerKey: "log.preallocate" },
+  ),
+  long(
+    "file.delete.delay.ms",
+    "60000",
+    "medium",
+    "Delay between removing a segment from its log and deleting its files.",
+    { atLeast: 0, brokerKey: "log.segment.delete.delay.ms" },
+  ),
+  int(
+    "max.message.bytes",
+    "1048588",
+    "medium",
+    "Maximum size of a record batch as received (after any compression by the producer).",
+    { atLeast: 0, brokerKey: "message.max.bytes" },
+  ),
+  string(
+    "compression.type",
+    "producer",
+    "medium",
+    "Codec of stored batches; `producer` keeps the producer's codec.",
+    {
+      oneOf: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"],
+      brokerKey: "compression.type",
+    },
+  ),
+  int(
+    "compression.gzip.level",
+    "-1",
+    "medium",
+    "Level used when batches are stored with gzip; -1 is gzip's own default.",
+    { atLeast: 1, atMost: 9, orEqual: -1, brokerKey: "compression.gzip.level" },
+  ),
+  int("compression.lz4.level", "9", "medium", "Level used when batches are stored with lz4.", {
+    atLeast: 1,
+    atMost: 17,
+    brokerKey: "compression.lz4.level",
+  }),
+  int("compression.zstd.level", "3", "medium", "Level used when batches are stored with zstd.", {
+    atLeast: -131072,
+    atMost: 22,
+    brokerKey: "compression.zstd.level",
+  }),
+  string(
+    "message.timestamp.type",
+    "CreateTime",
+    "medium",
+    "Whether records keep their producer's time or get the time of the append.",
+    { oneOf: ["CreateTime", "LogAppendTime"], brokerKey: "log.message.timestamp.type" },
+  ),
+  long(
+    "message.timestamp.before.max.ms",
+    longMax,
+    "medium",
+    "How much older than the broker's clock a record's timestamp may be.",
+    { atLeast: 0, brokerKey: "log.message.timestamp.before.max.ms" },
+  ),
+  long(
+    "message.timestamp.after.max.ms",
+    "3600000",
+    "medium",
+    "How far ahead of the broker's clock a record's timestamp may be.",
+    { atLeast: 0, brokerKey: "log.message.timestamp.after.max.ms" },
+  ),
+  long(
+    "flush.messages",
+    longMax,
+    "medium",
+    "Number of records after which a log is synced to disk; 1 makes every acknowledgement wait for the sync.",
+    { atLeast: 1, brokerKey: "log.flush.interval.messages" },
+  ),
+  long("flush.ms", longMax, "medium", "Maximum time that a record stays unsynced.", {
+    atLeast: 0,
+    brokerKey: "log.flush.interval.ms",
+  }),
+  int(
+    "min.insync.replicas",
+    "1",
+    "medium",
+    "Replicas that must have a write before it's acknowledged with `acks=all`.",
+    { atLeast: 1, brokerKey: "min.insync.replicas" },
+  ),
+  boolean(
+    "unclean.leader.election.enable",
+    "false",
+    "medium",
+    "Whether a replica that missed writes may lead when no other is left.",
+    { brokerKey: "unclean.leader.election.enable" },
+  ),
+  long(
+    "delete.retention.ms",
+    "86400000",
+    "medium",
+    "How long a tombstone stays readable after compaction has seen it.",
+    { atLeast: 0, brokerKey: "log.cleaner.delete.retention.ms" },
+  ),
+  long(
+    "min.compaction.lag.ms",
+    "0",
+    "medium",
+    "Age below which a record is never compacted away.",
+    { atLeast: 0, brokerKey: "log.cleaner.min.compaction.lag.ms" },
+  ),
+  long(
+    "max.compaction.lag.ms",
+    longMax,
+    "medium",
+    "Maximum time that a record may remain uncompacted.",
+    { atLeast: 1, brokerKey: "log.cleaner.max.compaction.lag.ms" },
+  ),
+  double(
+    "min.cleanable.dirty.ratio",
+    "0.5",
+    "medium",
+    "Fraction of a log that must be uncompacted before compaction starts.",
+    { atLeast: 0, atMost: 1, brokerKey: "log.cleaner.min.cleanable.ratio" },
+  ),
+  list(
+    "leader.replication.throttled.replicas",
+    "",
+    "medium",
+    "Replicas that leaders send to at the throttled rate, as `partition:broker` pairs, or `*` for all.",
+    { replicaList: true },
+  ),
+  list(
+    "follower.replication.throttled.replicas",
+    "",
+    "medium",
+    "Replicas that fetch at the throttled rate, as `partition:broker` pairs, or `*` for all.",
+    { replicaList: true },
+  ),
+  boolean(
+    "remote.storage.enable",
+    "false",
+    "medium",
+    "Whether closed segments are moved to remote storage.",
+  ),
+  boolean(
+    "remote.log.copy.disable",
+    "false",
+    "medium",
+    "Whether tiered data is only read and expired, and nothing new is copied.",
+  ),
+  boolean(
+    "remote.log.delete.on.disable",
+    "false",
+    "medium",
+    "Whether tiered data is deleted when tiering of the topic is turned off.",
+  ),
+  long(
+    "local.retention.ms",
+    "-2",
+    "medium",
+    "Age at which tiered segments leave the local disk; -2 follows `retention.ms`.",
+    { atLeast: -2, brokerKey: "log.local.retention.ms" },
+  ),
+  long(
+    "local.retention.bytes",
+    "-2",
+    "medium",
+    "Local size beyond which tiered segments leave the local disk; -2 follows `retention.bytes`.",
+    { atLeast: -2, brokerKey: "log.local.retention.bytes" },
+  ),
+];
+
+/** Also a broker key of the same name. */
+export const flushPolicy = string(
+  "gofka.flush.policy",
+  flushPolicyDefault,
+  "high",
+  "When a record is acknowledged: `os` (once it's in the page cache, as in Kafka), `interval:MS` (the same, with a sync " +
+    "every MS milliseconds), `group` (after a sync shared by all pending writes), `each` (after a sync per batch), or `auto` (`group` " +
+    "for topics with one replica, otherwise `os`).",
+  { scope: "cluster-wide", check: flushPolicyProblem, brokerKey: "gofka.flush.policy" },
+);
+
+const partitionBytesMax = long(
+  "gofka.partition.bytes.max",
+  "-1",
+  "medium",
+  "Partition size above which producers get a retriable error until retention frees space; -1 means no limit.",
+  { atLeast: -1 },
+);
+
+/** Topic configs that exist only in Gofka. */
+export const gofkaTopicDefinitions: readonly ConfigDefinition[] = [flushPolicy, partitionBytesMax];
+
+// Broker keys for logs: segments, retention, flushing, timestamps and compaction. Most are the
+// default for a topic config.
+
+export const logDefinitions: readonly ConfigDefinition[] = [
+  int(
+    "log.segment.bytes",
+    "1073741824",
+    "high",
+    "Size at which a segment is closed and a new one is started.",
+    { atLeast: 1048576, scope: "cluster-wide" },
+  ),
+  long(
+    "log.roll.ms",
+    null,
+    "high",
+    "Age at which a segment is closed even if it is not full; defaults to `log.roll.hours`.",
+    { scope: "cluster-wide" },
+  ),
+  int(
+    "log.roll.hours",
+    "168",
+    "high",
+    "Age in hours at which a segment is closed even if it is not full.",
+    { atLeast: 1 },
+  ),
+  long(
+    "log.roll.jitter.ms",
+    null,
+    "high",
+    "Maximum random jitter subtracted from the age limit, so that segments don't all roll at once; defaults to `log.roll.jitter.hours`.",
+    { scope: "cluster-wide" },
+  ),
+  int(
+    "log.roll.jitter.hours",
+    "0",
+    "high",
+    "Maximum random jitter in hours subtracted from the age limit of segments.",
+    { atLeast: 0 },
+  ),
+  int(
+    "log.index.size.max.bytes",
+    "10485760",
+    "medium",
+    "Maximum size of a segment's offset index; the segment rolls when the index is full.",
+    { atLeast: 4, scope: "cluster-wide" },
+  ),
+  int(
+    "log.index.interval.bytes",
+    "4096",
+    "medium",
+    "Bytes of records between two entries of the offset index.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  boolean(
+    "log.preallocate",
+    "false",
+    "medium",
+    "Whether a new segment's file is preallocated at its full size.",
+    { scope: "cluster-wide" },
+  ),
+  long(
+    "log.retention.ms",
+    null,
+    "high",
+    "Age at which records may be deleted; -1 means never. Defaults to `log.retention.minutes`.",
+    { scope: "cluster-wide" },
+  ),
+  int(
+    "log.retention.minutes",
+    null,
+    "high",
+    "Age in minutes at which records may be deleted; defaults to `log.retention.hours`.",
+  ),
+  int("log.retention.hours", "168", "high", "Age in hours at which records may be deleted."),
+  long(
+    "log.retention.bytes",
+    "-1",
+    "high",
+    "Size of a partition beyond which its oldest segments are deleted; -1 means no limit.",
+    { scope: "cluster-wide" },
+  ),
+  long(
+    "log.retention.check.interval.ms",
+    "300000",
+    "medium",
+    "How often logs are checked for segments to delete.",
+    { atLeast: 1 },
+  ),
+  long(
+    "log.local.retention.ms",
+    "-2",
+    "medium",
+    "Age at which tiered segments leave the local disk; -2 follows the full retention.",
+    { atLeast: -2, scope: "cluster-wide" },
+  ),
+  long(
+    "log.local.retention.bytes",
+    "-2",
+    "medium",
+    "Local size beyond which tiered segments leave the local disk; -2 follows the full retention.",
+    { atLeast: -2, scope: "cluster-wide" },
+  ),
+  long(
+    "log.segment.delete.delay.ms",
+    "60000",
+    "high",
+    "Delay between removing a segment from its log and deleting its files.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  list(
+    "log.cleanup.policy",
+    "delete",
+    "medium",
+    "Cleanup of old segments: `delete`, `compact`, both, or neither.",
+    { oneOf: ["compact", "delete"], scope: "cluster-wide" },
+  ),
+  string(
+    "log.message.timestamp.type",
+    "CreateTime",
+    "medium",
+    "Whether records keep their producer's time or get the time of the append.",
+    { oneOf: ["CreateTime", "LogAppendTime"], scope: "cluster-wide" },
+  ),
+  long(
+    "log.message.timestamp.before.max.ms",
+    longMax,
+    "medium",
+    "How much older than the broker's clock a record's timestamp may be.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  long(
+    "log.message.timestamp.after.max.ms",
+    "3600000",
+    "medium",
+    "How far ahead of the broker's clock a record's timestamp may be.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  long(
+    "log.flush.interval.messages",
+    longMax,
+    "high",
+    "Number of records after which a log is synced to disk.",
+    { atLeast: 1, scope: "cluster-wide" },
+  ),
+  long(
+    "log.flush.interval.ms",
+    null,
+    "high",
+    "Maximum time that a record stays unsynced; defaults to `log.flush.scheduler.interval.ms`.",
+    { scope: "cluster-wide" },
+  ),
+  long(
+    "log.flush.scheduler.interval.ms",
+    longMax,
+    "high",
+    "How often logs are checked for a pending sync.",
+  ),
+  int(
+    "log.flush.offset.checkpoint.interval.ms",
+    "60000",
+    "high",
+    "How often the recovery points of the logs are checkpointed.",
+    { atLeast: 0 },
+  ),
+  int(
+    "log.flush.start.offset.checkpoint.interval.ms",
+    "60000",
+    "high",
+    "How often the start offsets of the logs are checkpointed.",
+    { atLeast: 0 },
+  ),
+  long(
+    "log.initial.task.delay.ms",
+    "30000",
+    "low",
+    "Delay from startup to the first round of log housekeeping.",
+    { atLeast: 0, internal: true },
+  ),
+  int(
+    "message.max.bytes",
+    "1048588",
+    "high",
+    "Maximum size of a record batch as received (after any compression by the producer).",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  string(
+    "compression.type",
+    "producer",
+    "high",
+    "Codec of stored batches; `producer` keeps the producer's codec.",
+    { oneOf: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"], scope: "cluster-wide" },
+  ),
+  int(
+    "compression.gzip.level",
+    "-1",
+    "medium",
+    "Level used when batches are stored with gzip; -1 is gzip's own default.",
+    { atLeast: 1, atMost: 9, orEqual: -1, scope: "cluster-wide" },
+  ),
+  int("compression.lz4.level", "9", "medium", "Level used when batches are stored with lz4.", {
+    atLeast: 1,
+    atMost: 17,
+    scope: "cluster-wide",
+  }),
+  int("compression.zstd.level", "3", "medium", "Level used when batches are stored with zstd.", {
+    atLeast: -131072,
+    atMost: 22,
+    scope: "cluster-wide",
+  }),
+  boolean("log.cleaner.enable", "true", "medium", "Whether logs are compacted at all."),
+  int(
+    "log.cleaner.threads",
+    "1",
+    "medium",
+    "Number of logs that may be compacted at the same time.",
+    {
+      atLeast: 0,
+      scope: "cluster-wide",
+    },
+  ),
+  long(
+    "log.cleaner.backoff.ms",
+    "15000",
+    "medium",
+    "How long the cleaner waits after finding nothing to compact.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  long(
+    "log.cleaner.dedupe.buffer.size",
+    "134217728",
+    "medium",
+    "Total memory for the key maps of all compactions.",
+    { scope: "cluster-wide" },
+  ),
+  double(
+    "log.cleaner.io.buffer.load.factor",
+    "0.9",
+    "medium",
+    "How full the key map of a compaction may get.",
+    { scope: "cluster-wide" },
+  ),
+  int(
+    "log.cleaner.io.buffer.size",
+    "524288",
+    "medium",
+    "Total memory for the read and write buffers of all compactions.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  double(
+    "log.cleaner.io.max.bytes.per.second",
+    "1.7976931348623157E308",
+    "medium",
+    "Bytes per second that compaction may read and write.",
+    { scope: "cluster-wide" },
+  ),
+  long(
+    "log.cleaner.delete.retention.ms",
+    "86400000",
+    "medium",
+    "How long a tombstone stays readable after compaction has seen it.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  long(
+    "log.cleaner.min.compaction.lag.ms",
+    "0",
+    "medium",
+    "Age below which a record is never compacted away.",
+    { atLeast: 0, scope: "cluster-wide" },
+  ),
+  long(
+    "log.cleaner.max.compaction.lag.ms",
+    longMax,
+    "medium",
+    "Maximum time that a record may remain uncompacted.",
+    { atLeast: 1, scope: "cluster-wide" },
+  ),
+  double(
+    "log.cleaner.min.cleanable.ratio",
+    "0.5",
+    "medium",
+    "Fraction of a log that must be uncompacted before compaction starts.",
+    { atLeast: 0, atMost: 1, scope: "cluster-wide" },
+  ),
+];
+
+// Broker keys for creating and deleting topics, and for electing their leaders.
+
+export const topicDefaultDefinitions: readonly ConfigDefinition[] = [
+  int("num.partitions", "1", "medium", "Default number of partitions for a new topic.", {
+    atLeast: 1,
+  }),
+  int("default.replication.factor", "1", "medium", "Default number of replicas for a new topic."),
+  boolean(
+    "auto.create.topics.enable",
+    "true",
+    "high",
+    "Whether a metadata request for a missing topic creates it.",
+  ),
+  boolean("delete.topic.enable", "true", "high", "Whether clients may delete topics."),
+  int(
+    "min.insync.replicas",
+    "1",
+    "high",
+    "Replicas that must have a write before it's acknowledged with `acks=all`.",
+    { atLeast: 1, scope: "cluster-wide" },
+  ),
+  boolean(
+    "unclean.leader.election.enable",
+    "false",
+    "high",
+    "Whether a replica that missed writes may lead when no other is left.",
+    { scope: "cluster-wide" },
+  ),
+  long(
+    "unclean.leader.election.interval.ms",
+    "300000",
+    "medium",
+    "How often partitions without a leader are checked for an unclean election.",
+    { atLeast: 1, internal: true },
+  ),
+  boolean(
+    "auto.leader.rebalance.enable",
+    "true",
+    "high",
+    "Whether leadership moves back to the preferred replicas automatically.",
+  ),
+  long(
+    "leader.imbalance.check.interval.seconds",
+    "300",
+    "high",
+    "How often the leader balance is checked.",
+    { atLeast: 1 },
+  ),
+];
