@@ -2,7 +2,7 @@
 // that misbehaves, or one method of a production class that does something else for the length of a
 // run. Production code has no hook for any of it.
 
-import { Watches } from "../../src/actors/partition/leader/watches.ts";
+import { ConsumerWatches } from "../../src/actors/partition/watches.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
 import type { Prng } from "../../src/base/prng.ts";
 import type { Connection, WorkerPorts } from "../../src/runtime/ports.ts";
@@ -268,13 +268,13 @@ export const plantedBugs: readonly PlantedBug[] = [
     plant: () => {
       let count = 0;
       return replaceMethod(
-        Watches.prototype,
-        "tell",
+        ConsumerWatches.prototype,
+        "notify",
         (kept: (watch: object, visible: Visible, stable: number) => void) =>
-          function tell(this: Watches, watch: object, visible: Visible, stable: number) {
+          function notify(this: ConsumerWatches, watch: object, visible: Visible, stable: number) {
             count += 1;
             if (count % 3 !== 0) return kept.call(this, watch, visible, stable);
-            Object.assign(watch, { toldEnd: visible.offset, toldBytes: visible.bytes });
+            Object.assign(watch, { notifiedEnd: visible.offset, notifiedBytes: visible.bytes });
           },
       );
     },

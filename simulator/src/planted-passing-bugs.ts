@@ -1,6 +1,6 @@
 // Planted bugs that take what passes for final: planted-bugs.ts has the rest.
 
-import { PartitionState } from "../../src/actors/partition/state.ts";
+import { Lifecycle } from "../../src/actors/partition/lifecycle.ts";
 import { Patience } from "../../src/runtime/patient-disk.ts";
 import type { PlantedBug } from "./planted-bugs.ts";
 import { replaceMethod } from "./replace-method.ts";
@@ -16,6 +16,6 @@ export const passingBugs: readonly PlantedBug[] = [
     name: "opened-once",
     what: "a partition for which there was no room stays closed when there is",
     provoke: { faults: { diskFull: 20 }, grouped: "classic" },
-    plant: () => replaceMethod(PartitionState.prototype, "openLater", () => () => {}),
+    plant: () => replaceMethod(Lifecycle.prototype, "reopenLater", () => () => {}),
   },
 ];

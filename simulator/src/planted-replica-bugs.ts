@@ -5,12 +5,12 @@ import { alterPartition } from "../../src/actors/controller/operations/alter-par
 import { PartitionPlanner } from "../../src/actors/controller/partition-planner.ts";
 import type { PlanContext } from "../../src/actors/controller/plan.ts";
 import { Preparation } from "../../src/actors/log-directory/preparation.ts";
-import { FollowerAnswers } from "../../src/actors/partition/follower/answers.ts";
-import { HighWatermark } from "../../src/actors/partition/high-watermark.ts";
-import { Leadership } from "../../src/actors/partition/leader/leadership.ts";
+import type { Flusher } from "../../src/actors/partition/flusher.ts";
+import { Follower } from "../../src/actors/partition/follower.ts";
+import { Leadership } from "../../src/actors/partition/leadership.ts";
+import { Lifecycle } from "../../src/actors/partition/lifecycle.ts";
 import { partitionActor } from "../../src/actors/partition/partition.ts";
-import { PartitionState } from "../../src/actors/partition/state.ts";
-import { UnsyncedFiles } from "../../src/actors/partition/unsynced-files.ts";
+import { Replica } from "../../src/actors/partition/replica.ts";
 import type { Routine } from "../../src/runtime/routine.ts";
 import { sleep } from "../../src/runtime/routine.ts";
 import { LeaderEpochCache } from "../../src/storage/log/leader-epochs.ts";
@@ -31,12 +31,15 @@ const deadly = { kill: 1_500, powerCut: 2_500 };
 const parted = { cutBoth: 1_500, cutTo: 2_000, cutFrom: 2_000 };
 
 /** What is in the log from `end` on is gone, as after any truncation. */
-function* cutOff(p: PartitionState, end: number): Routine<void> {
-  if (p.phase !== "open" || p.fault !== undefined || end >= p.log.logEndOffset) return;
-  yield* p.log.truncateTo(Math.max(end, p.log.logStartOffset), p.environment.wallMs());
-  p.unsynced = new UnsyncedFiles(p.log.logEndOffset);
-  p.highWatermark = new HighWatermark(Math.min(p.highWatermark.offset, p.log.logEndOffset), 0);
+function* truncate({ replica, flusher }: PartitionParts, end: number): Routine<void> {
+  const { log } = replica;
+  if (!replica.isHealthy || end >= log.logEndOffset) return;
+  yield* log.truncateTo(Math.max(end, log.logStartOffset), replica.environment.wallMs());
+  flusher.reset();
+  replica.resetHighWatermark(Math.min(replica.highWatermark.offset, log.logEndOffset));
 }
+
+type PartitionParts = { readonly replica: Replica; readonly flusher: Flusher };
 
 type Alterations = Parameters<typeof alterPartition.plan>[1];
 
@@ -47,16 +50,17 @@ export const replicaBugs: readonly ClusterBug[] = [
     what: "a follower cuts its log off at the high watermark that it knows (KIP-101)",
     provoke: { ...three, means: deadly },
     plant: () => {
-      const cutIn = new WeakMap<PartitionState, number>();
+      const truncatedIn = new WeakMap<Replica, number>();
       return replaceMethod(
-        PartitionState.prototype,
-        "letIn",
-        (letIn: PartitionState["letIn"]) =>
-          function cutting(this: PartitionState) {
-            letIn.call(this);
-            if (this.role.leads || cutIn.get(this) === this.leaderEpoch) return;
-            cutIn.set(this, this.leaderEpoch);
-            this.queue.enter(() => cutOff(this, this.highWatermark.offset));
+        Lifecycle.prototype,
+        "releaseHeld",
+        (releaseHeld: Lifecycle["releaseHeld"]) =>
+          function truncating(this: Lifecycle) {
+            releaseHeld.call(this);
+            const { replica } = this["parts"];
+            if (replica.role.leads || truncatedIn.get(replica) === replica.leaderEpoch) return;
+            truncatedIn.set(replica, replica.leaderEpoch);
+            replica.queue.enter(() => truncate(this["parts"], replica.highWatermark.offset));
           },
       );
     },
@@ -155,11 +159,11 @@ export const replicaBugs: readonly ClusterBug[] = [
     provoke: { ...three, syncMs: 10, means: deadly },
     plant: () =>
       replaceMethod(
-        FollowerAnswers.prototype,
-        "settle",
-        (settle: FollowerAnswers["settle"]) =>
-          function hasty(this: FollowerAnswers, ...[, answer]: Parameters<typeof settle>) {
-            settle.call(this, Infinity, answer);
+        Follower.prototype,
+        "replyUpTo",
+        (replyUpTo: Follower["replyUpTo"]) =>
+          function hasty(this: Follower) {
+            replyUpTo.call(this, Infinity);
           },
       ),
   },
@@ -175,7 +179,7 @@ export const replicaBugs: readonly ClusterBug[] = [
         (create: typeof partitionActor.create) =>
           (...args: Parameters<typeof create>) => {
             const partition = create(...args);
-            const { p } = partition as unknown as { readonly p: PartitionState };
+            const parts = partition as unknown as PartitionParts;
             const replicate = partition.onReplicate.bind(partition);
             let appends = 0;
             partition.onReplicate = (message, replyTo) => {
@@ -184,7 +188,7 @@ export const replicaBugs: readonly ClusterBug[] = [
               const { from, batches, leaderEpoch } = message;
               if (batches.length === 0 || appends % 10 !== 0) return;
               // The stream breaks, and what was on its way on the old one comes behind the next few.
-              p.out.run(again(p, leaderEpoch, from + 1));
+              parts.replica.out.run(again(parts, leaderEpoch, from + 1));
             };
             return partition;
           },
@@ -213,14 +217,14 @@ export const replicaBugs: readonly ClusterBug[] = [
     what: "a new leader's epoch begins at the high watermark and not at the end of its log (KIP-279)",
     provoke: { ...three, means: deadly },
     plant: () => {
-      const states = new WeakMap<LeaderEpochCache, PartitionState>();
+      const states = new WeakMap<LeaderEpochCache, Replica>();
       const mends = [
         replaceMethod(
-          PartitionState.prototype,
-          "logOpened",
-          (logOpened: PartitionState["logOpened"]) =>
-            function noting(this: PartitionState, log: Log) {
-              logOpened.call(this, log);
+          Replica.prototype,
+          "markOpen",
+          (markOpen: Replica["markOpen"]) =>
+            function noting(this: Replica, log: Log) {
+              markOpen.call(this, log);
               states.set(log.epochs, this);
             },
         ),
@@ -230,7 +234,7 @@ export const replicaBugs: readonly ClusterBug[] = [
           (assign: LeaderEpochCache["assign"]) =>
             function early(this: LeaderEpochCache, epoch: number, startOffset: number) {
               const p = states.get(this);
-              const isElection = p?.role.leads === true && p.leading?.leaderEpoch !== epoch;
+              const isElection = p?.role.leads === true && p.leadership?.leaderEpoch !== epoch;
               const start = isElection
                 ? Math.min(p.highWatermark.offset, startOffset)
                 : startOffset;
@@ -249,10 +253,10 @@ export const replicaBugs: readonly ClusterBug[] = [
     plant: () =>
       replaceMethod(
         Leadership.prototype,
-        "take",
-        (take: Leadership["take"]) =>
-          function lenient(this: Leadership, role: Parameters<typeof take>[0]) {
-            take.call(this, { ...role, minInSync: 1 });
+        "applyRole",
+        (applyRole: Leadership["applyRole"]) =>
+          function lenient(this: Leadership, role: Parameters<typeof applyRole>[0]) {
+            applyRole.call(this, { ...role, minInSync: 1 });
           },
       ),
   },
@@ -269,8 +273,8 @@ export const replicaBugs: readonly ClusterBug[] = [
           function narrow(this: Leadership, isr: readonly number[]) {
             propose.call(this, isr);
             for (const follower of this.followers) {
-              follower.counts = this.isr.includes(follower.brokerId);
-              follower.joiningUntilMs = 0;
+              const isMember = this.isr.includes(follower.brokerId);
+              Object.assign(follower, { isMember, joiningUntilMs: 0 });
             }
           },
       ),
@@ -293,14 +297,15 @@ export const replicaBugs: readonly ClusterBug[] = [
     provoke: { ...three, latencyMs: 10, means: { ...deadly, ...parted } },
     plant: () =>
       replaceMethod(
-        PartitionState.prototype,
-        "letIn",
-        (letIn: PartitionState["letIn"]) =>
-          function forgetful(this: PartitionState) {
-            if (this.phase === "open" && this.role.leads && this.hasLog) {
-              this.log.producers.clear(this.log.logEndOffset);
+        Lifecycle.prototype,
+        "releaseHeld",
+        (releaseHeld: Lifecycle["releaseHeld"]) =>
+          function forgetful(this: Lifecycle) {
+            const { replica } = this["parts"];
+            if (replica.phase === "open" && replica.role.leads) {
+              replica.log.producers.clear(replica.log.logEndOffset);
             }
-            letIn.call(this);
+            releaseHeld.call(this);
           },
       ),
   },
@@ -344,8 +349,9 @@ export const replicaBugs: readonly ClusterBug[] = [
   },
 ];
 
-function* again(p: PartitionState, leaderEpoch: number, end: number): Routine<void> {
+function* again(parts: PartitionParts, leaderEpoch: number, end: number): Routine<void> {
   yield* sleep(20);
-  if (p.role.leads || p.leaderEpoch !== leaderEpoch) return;
-  p.queue.enter(() => cutOff(p, end));
+  const { replica } = parts;
+  if (replica.role.leads || replica.leaderEpoch !== leaderEpoch) return;
+  replica.queue.enter(() => truncate(parts, end));
 }

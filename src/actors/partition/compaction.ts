@@ -1,9 +1,7 @@
-// Compacting the partition's log (storage/log-compaction.ts), one pass when the broker asks for it. It
-// reads, thinks and writes beside appends and fetches; only putting a new segment in the place of old
-// ones is done in the write queue.
+// Runs one compaction pass when the broker asks for it. The algorithm is in storage/compaction/.
 //
-// Nothing of a pass outlives the log being open: closing and removing wait for its end, and it ends
-// soon when the partition is not to be compacted any more.
+// A pass runs alongside appends and fetches. Only the swap of a new segment for old ones uses the write
+// queue. Closing or removing the log waits for the pass, which then stops at its next step.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, need } from "../../../protocol/src/base/outcome.ts";
@@ -11,145 +9,157 @@ import { INFLATED_BYTES_MAX } from "../../../protocol/src/kafka/record-batch.ts"
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, fire, newSignal, waitFor } from "../../runtime/routine.ts";
 import type { Compaction, CompactionLimits, CompactionReport } from "../../storage/log.ts";
-import { failPartition } from "./commit.ts";
-import { isPassing } from "./device-faults.ts";
-import { applyOwedRetention, segmentsGone } from "./maintenance.ts";
-import type { ArgsOf, PartitionState, ReplyOf } from "./state.ts";
+import type { Flusher } from "./flusher.ts";
+import type { Replica, ReplyOf } from "./replica.ts";
+import { isDiskFull } from "./replica.ts";
+import type { Retention } from "./retention.ts";
 
 const NOTHING_DUE = { isDue: false, dirtyRatio: 0 };
 
-function mayGoOn(p: PartitionState): boolean {
-  const { cleanupPolicy } = p.config;
-  return p.phase === "open" && p.fault === undefined && cleanupPolicy.includes("compact");
-}
+export class Compactor {
+  private readonly replica: Replica;
+  private readonly flusher: Flusher;
+  private readonly retention: Retention;
+  private readonly passEnded = newSignal();
+  private isRunning = false;
+  private hasFailed = false;
 
-function mayBegin(p: PartitionState): boolean {
-  return mayGoOn(p) && !p.isCompacting && !p.uncleanable;
-}
-
-/** What compaction may look at: nobody is to miss a record of what was never on disk, or may be aborted yet. */
-function* cleanableNow(p: PartitionState) {
-  const end = Math.min(p.lastStableOffset, p.durableEnd);
-  return yield* p.log.cleanable(p.config, end, p.environment.wallMs());
-}
-
-export function tellCleanable(p: PartitionState, replyTo: ReplyOf<"cleanable">): void {
-  if (!mayBegin(p)) return p.out.reply(replyTo, NOTHING_DUE);
-  p.out.run(
-    (function* () {
-      const found = yield* attempt(cleanableNow(p));
-      p.out.reply(replyTo, found.ok ? found.value : NOTHING_DUE);
-    })(),
-  );
-}
-
-export function compact(
-  p: PartitionState,
-  limits: ArgsOf<"compact">,
-  replyTo: ReplyOf<"compact">,
-): void {
-  if (!mayBegin(p)) return p.out.reply(replyTo, failure("refused", "not to be compacted now"));
-  p.isCompacting = true;
-  p.out.run(
-    (function* () {
-      const ended = yield* attempt(onePass(p, limits));
-      p.isCompacting = false;
-      fire(p.compactionEnd);
-      tell(p, ended);
-      applyOwedRetention(p);
-      p.out.reply(replyTo, ended);
-    })(),
-  );
-}
-
-/** For whoever is about to put an end to the log, in its write queue. */
-export function* compactionEnded(p: PartitionState): Routine<void> {
-  // The signal may be of an earlier end.
-  while (p.isCompacting) yield* waitFor(p.compactionEnd, Infinity);
-}
-
-function* onePass(p: PartitionState, limits: CompactionLimits): Routine<CompactionReport> {
-  const cleanable = yield* cleanableNow(p);
-  if (!cleanable.isDue) need(failure("refused", "there is nothing to compact"));
-  const random = (): number => p.environment.uint32();
-  const compaction = p.log.compaction({
-    ...limits,
-    ...cleanable,
-    // Whatever the topic takes today, what is stored has been taken.
-    inflatedBytesMax: INFLATED_BYTES_MAX,
-    deleteRetentionMs: p.config.deleteRetentionMs,
-    nowMs: p.environment.wallMs(),
-    hashKeys: [
-      [random(), random()],
-      [random(), random()],
-    ],
-    mayGoOn: () => mayGoOn(p),
-  });
-  const done = yield* attempt(throughAllSegments(p, compaction));
-  if (done.ok) return done.value;
-  yield* compaction.discard();
-  throw new FaultRaised(compaction.isOutdated ? { ...done, fault: "refused" } : done);
-}
-
-function* throughAllSegments(p: PartitionState, compaction: Compaction): Routine<CompactionReport> {
-  yield* compaction.mapKeys();
-  while (compaction.hasMore) {
-    if (!(yield* compaction.prepareNext())) continue;
-    yield* inWriteQueue(p, () => swap(p, compaction));
+  constructor(replica: Replica, flusher: Flusher, retention: Retention) {
+    this.replica = replica;
+    this.flusher = flusher;
+    this.retention = retention;
   }
-  // oxlint-disable-next-line require-yield
-  return yield* inWriteQueue(p, function* () {
-    return compaction.finish();
-  });
-}
 
-function* swap(p: PartitionState, compaction: Compaction): Routine<void> {
-  const swapped = yield* attempt(compaction.swap(p.environment.wallMs()));
-  segmentsGone(p);
-  if (swapped.ok) return;
-  // Which of the two is on disk is not known then.
-  if (swapped.fault !== "refused" && !isPassing(swapped)) failPartition(p, swapped, "compaction");
-  need(swapped);
-}
+  /** True after a pass has failed permanently. Compaction stays off until the node restarts. */
+  get isUncleanable(): boolean {
+    return this.hasFailed;
+  }
 
-/** The outcome of work that waits for its turn in the write queue. */
-function* inWriteQueue<T>(p: PartitionState, work: () => Routine<T>): Routine<T> {
-  const done = newSignal();
-  let outcome: Outcome<T> = failure("stopped", "the log is not to be compacted any more");
-  // Whoever closes the log is in the queue already, and waits for us.
-  if (mayGoOn(p)) {
-    p.queue.enter(function* () {
-      if (mayGoOn(p)) outcome = yield* attempt(work());
-      fire(done);
+  private isEnabled(): boolean {
+    return this.replica.isHealthy && this.replica.config.cleanupPolicy.includes("compact");
+  }
+
+  private canStart(): boolean {
+    return this.isEnabled() && !this.isRunning && !this.hasFailed;
+  }
+
+  reportCleanable(replyTo: ReplyOf<"cleanable">): void {
+    const { out } = this.replica;
+    if (this.canStart()) out.run(this.replyCleanable(replyTo));
+    else out.reply(replyTo, NOTHING_DUE);
+  }
+
+  private *replyCleanable(replyTo: ReplyOf<"cleanable">): Routine<void> {
+    const cleanable = yield* attempt(this.cleanableRange());
+    this.replica.out.reply(replyTo, cleanable.ok ? cleanable.value : NOTHING_DUE);
+  }
+
+  /** A record that could still be lost or aborted must not replace an older one. */
+  private *cleanableRange() {
+    const { log, config, lastStableOffset, environment } = this.replica;
+    const end = Math.min(lastStableOffset, this.flusher.durableEnd);
+    return yield* log.cleanable(config, end, environment.wallMs());
+  }
+
+  compact(limits: CompactionLimits, replyTo: ReplyOf<"compact">): void {
+    const { out } = this.replica;
+    if (!this.canStart()) return out.reply(replyTo, failure("refused", "cannot compact right now"));
+    this.isRunning = true;
+    this.retention.pause();
+    out.run(this.runAndReply(limits, replyTo));
+  }
+
+  *waitUntilIdle(): Routine<void> {
+    // The signal may still be set by an earlier pass.
+    while (this.isRunning) yield* waitFor(this.passEnded, Infinity);
+  }
+
+  private *runAndReply(limits: CompactionLimits, replyTo: ReplyOf<"compact">): Routine<void> {
+    const result = yield* attempt(this.runPass(limits));
+    this.isRunning = false;
+    fire(this.passEnded);
+    this.recordResult(result);
+    this.retention.resume();
+    this.replica.out.reply(replyTo, result);
+  }
+
+  private *runPass(limits: CompactionLimits): Routine<CompactionReport> {
+    const cleanable = yield* this.cleanableRange();
+    if (!cleanable.isDue) need(failure("refused", "there is nothing to compact"));
+    const { log, config, environment } = this.replica;
+    const compaction = log.compaction({
+      ...limits,
+      ...cleanable,
+      // Not the topic's current limit: stored batches may have been accepted under a higher one.
+      inflatedBytesMax: INFLATED_BYTES_MAX,
+      deleteRetentionMs: config.deleteRetentionMs,
+      nowMs: environment.wallMs(),
+      hashKeys: [
+        [environment.uint32(), environment.uint32()],
+        [environment.uint32(), environment.uint32()],
+      ],
+      mayGoOn: () => this.isEnabled(),
     });
-    yield* waitFor(done, Infinity);
+    const done = yield* attempt(this.rewriteSegments(compaction));
+    if (done.ok) return done.value;
+    yield* compaction.discard();
+    throw new FaultRaised(compaction.isOutdated ? { ...done, fault: "refused" } : done);
   }
-  return need(outcome);
-}
 
-function tell(p: PartitionState, ended: Outcome<CompactionReport>): void {
-  const { directory } = p;
-  if (ended.ok) {
-    const { cleanedTo, keysMapped, bytesRead, bytesWritten } = ended.value;
-    const fields = { directory, cleanedTo, keysMapped, bytesRead, bytesWritten };
-    return p.out.log("info", "log compacted", fields);
-  }
-  if (!mayGoOn(p)) return;
-  const { fault, detail } = ended;
-  if (isForNow(ended))
-    return p.out.log("warn", "log compaction failed, and is tried again later", {
-      directory,
-      detail,
+  private *rewriteSegments(compaction: Compaction): Routine<CompactionReport> {
+    yield* compaction.mapKeys();
+    while (compaction.hasMore) {
+      if (yield* compaction.prepareNext()) yield* this.inWriteQueue(() => this.swap(compaction));
+    }
+    return yield* this.inWriteQueue(function* () {
+      return compaction.finish();
     });
-  p.uncleanable = true;
-  p.out.log(
-    "error",
-    "log compaction failed, and is off for this partition until the node restarts",
-    { directory, fault, detail },
-  );
+  }
+
+  private *swap(compaction: Compaction): Routine<void> {
+    const swapped = yield* attempt(compaction.swap(this.replica.environment.wallMs()));
+    this.retention.segmentsDeleted();
+    if (swapped.ok) return;
+    // After a disk error, it's unknown whether the old or the new segments are on disk.
+    if (swapped.fault !== "refused" && !isDiskFull(swapped))
+      this.replica.fail(swapped, "compaction");
+    need(swapped);
+  }
+
+  private *inWriteQueue<T>(work: () => Routine<T>): Routine<T> {
+    const done = newSignal();
+    const isEnabled = (): boolean => this.isEnabled();
+    let outcome: Outcome<T> = failure("stopped", "compaction was stopped");
+    // Entering the queue behind a close would deadlock, because the close waits for this pass.
+    if (isEnabled()) {
+      this.replica.queue.enter(function* () {
+        if (isEnabled()) outcome = yield* attempt(work());
+        fire(done);
+      });
+      yield* waitFor(done, Infinity);
+    }
+    return need(outcome);
+  }
+
+  private recordResult(result: Outcome<CompactionReport>): void {
+    const { out, directory } = this.replica;
+    if (result.ok) {
+      const { cleanedTo, keysMapped, bytesRead, bytesWritten } = result.value;
+      const fields = { directory, cleanedTo, keysMapped, bytesRead, bytesWritten };
+      return out.log("info", "log compacted", fields);
+    }
+    if (!this.isEnabled()) return;
+    const { fault, detail } = result;
+    if (isRetriable(result)) {
+      return out.log("warn", "log compaction failed and will be retried", { directory, detail });
+    }
+    this.hasFailed = true;
+    const message = "log compaction failed, and is off for this partition until the node restarts";
+    out.log("error", message, { directory, fault, detail });
+  }
 }
 
-/** Whether the same may succeed later: the disk is full, the job pool busy, the log has changed. */
-function isForNow(fault: Fault): boolean {
-  return isPassing(fault) || ["refused", "stopped", "mailboxFull"].includes(fault.fault);
+/** The disk is full, the job pool is busy, or the log changed during the pass. */
+function isRetriable(fault: Fault): boolean {
+  return isDiskFull(fault) || ["refused", "stopped", "mailboxFull"].includes(fault.fault);
 }

@@ -1,14 +1,15 @@
-// What a partition actor hears: the public face of actors/partition. The key of a partition is
-// `<topic id>-<index>`, its place follows from it: worker = (hash(topic id) + index) mod workers.
+// Messages of the partition actor. This is the only file in this folder that other actors may
+// import. A partition's key is `<topic id>-<index>`.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
+import { failure } from "../../../protocol/src/base/outcome.ts";
 import { fnv1a32 } from "../../../protocol/src/base/hash.ts";
 import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { FrontDoorProtocol } from "../front-door/messages.ts";
 import type { LogPosition, ReplicatorProtocol } from "../replication/messages.ts";
 import type { TransactionMarker } from "../transaction-link/messages.ts";
-import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import type { Timestamp } from "../../../protocol/src/kafka/record-batch.ts";
 import type { CompactionLimits, CompactionReport } from "../../storage/log.ts";
@@ -19,31 +20,33 @@ export function partitionRef(topicId: string, index: number): ActorRef<Partition
   return refTo(partitionKind, `${topicId}-${index}`);
 }
 
-/** worker = (hash(topic id) + partition) mod workers, so a topic's partitions spread evenly. */
+/**
+ * Returns the partition's worker. Consecutive partitions of a topic land on consecutive workers.
+ */
 export function placePartition(key: string, workerCount: number): number {
   const dash = key.lastIndexOf("-");
   return (fnv1a32(key.slice(0, dash)) + Number(key.slice(dash + 1))) % workerCount;
 }
 
-/** What the committed metadata makes of this node's replica. */
+/** The role of this node's replica in the committed metadata. */
 export type Role = LeaderRole | FollowerRole;
 
 export type LeaderRole = {
   readonly leads: true;
   readonly leaderEpoch: number;
-  /** Goes up with every change of the partition: the later one is right. */
+  /** Increases with every change to the partition's registration. */
   readonly partitionEpoch: number;
-  /** Node ids, this node's among them. */
+  /** Node ids, including this node's. */
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
-  /** `min.insync.replicas`, at most as many as there are replicas. */
+  /** `min.insync.replicas`, capped at the number of replicas. */
   readonly minInSync: number;
 };
 
 export type FollowerRole = {
   readonly leads: false;
   readonly leaderEpoch: number;
-  /** -1: nobody leads. */
+  /** -1 if the partition has no leader. */
   readonly leaderId: number;
   readonly isInSync: boolean;
 };
@@ -53,59 +56,58 @@ export type PartitionSettings = {
   readonly topicId: string;
   readonly topicName: string;
   readonly index: number;
-  /** The data directory (log dir); the partition's own is `<it>/<topic>-<index>`. */
+  /** The data directory. The log is in its subdirectory `<topic>-<index>`. */
   readonly logDirectory: string;
-  /** Why it is not opened; null: it is. */
+  /** The reason not to open the log, or null to open it. */
   readonly offline: string | null;
   readonly role: Role;
-  /** Other nodes have replicas of it. */
+  /** True if other nodes have replicas. */
   readonly hasCopies: boolean;
-  /** The image that says that it lives here. */
+  /** Offset of the metadata image that assigned the partition to this node. */
   readonly imageOffset: number;
   readonly config: TopicSettings;
-  /** Whether the node stopped in good order before this start. */
+  /** True if the node's last shutdown was clean. */
   readonly cleanStart: boolean;
-  /** As the checkpoints of the log directory tell (hints). */
+  /** This field and the next three come from the checkpoint files, and may be stale. */
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly firstDirtyOffset: number;
-  /** A follower that has lagged behind for longer leaves the in-sync set. */
+  /** A follower that lags for longer is removed from the in-sync set. */
   readonly replicaLagTimeMaxMs: number;
-  /** When the worker first checks retention (monotonic time), and how often after that. */
+  /** Monotonic time of the worker's first retention check, and the interval between checks. */
   readonly retentionChecks: { readonly firstMs: number; readonly intervalMs: number };
   readonly producerIdExpirationCheckIntervalMs: number;
-  /** No transaction is open for longer, or nobody will end it. */
+  /** A transaction that stays open for longer may be abandoned. */
   readonly transactionMaxTimeoutMs: number;
-  /** How often the log directory's checkpoints are written. */
+  /** Interval between writes of the checkpoint files. */
   readonly checkpointIntervalMs: number;
-  /** The partition puts itself there. */
+  /** The partition registers itself here. */
   readonly gauge: PartitionGauge;
 };
 
-/** For the broker, which creates the partitions of its worker. */
 export const spawnablePartition: Spawnable<PartitionSettings> = { kind: partitionKind };
 
-/** What the checkpoints of the log directory say of a partition. */
+/** A partition's entries in the checkpoint files of its data directory. */
 export type PartitionCheckpoint = {
-  /** Everything below is surely on disk. */
+  /** Everything below this offset is on disk. */
   readonly recoveryPoint: number;
   readonly logStartOffset: number;
   readonly highWatermark: number;
-  /** Compaction has looked at everything below. */
+  /** Everything below this offset has been compacted. */
   readonly firstDirtyOffset: number;
 };
 
-/** One record that was refused: its index in the batch and why (KIP-467). */
+/** A rejected record: its index in the batch, and the reason (KIP-467). */
 export type RecordError = { readonly batchIndex: number; readonly message: string | null };
 
-/** Where its time went, in milliseconds. */
+/** Time that a batch spent in each stage, in milliseconds. */
 export type ProduceTimes = {
   readonly queueMs: number;
   readonly appendMs: number;
-  /** Until it counted here. */
+  /** From the write until the leader had stored it. */
   readonly syncMs: number;
-  /** Until it counted everywhere. */
+  /** From then until all in-sync replicas had stored it. */
   readonly replicationMs: number;
 };
 
@@ -117,20 +119,23 @@ export type ProduceReply = {
   readonly logStartOffset: number;
   readonly recordErrors: readonly RecordError[];
   readonly errorMessage: string | null;
-  /** Of a batch that is traced. */
+  /** Only set for a traced batch. */
   readonly times?: ProduceTimes;
-  /** A follower that has fallen behind may still be sent the batch from the request's buffer. */
+  /**
+   * The request's buffer may still be in use, for example to send the batch to a slow follower.
+   * Don't reuse it.
+   */
   readonly isBeingSent?: true;
 };
 
 export type FetchArgs = {
   readonly fetchOffset: number;
   readonly maxBytes: number;
-  /** The first batch is returned whole even if it is larger than `maxBytes` (KIP-74). */
+  /** Return the first batch whole, even if it's larger than `maxBytes` (KIP-74). */
   readonly wholeFirstBatch: boolean;
-  /** -1: not checked. */
+  /** -1 skips the check. */
   readonly currentLeaderEpoch: number;
-  /** -1: not known. */
+  /** -1 if unknown. */
   readonly lastFetchedEpoch: number;
   readonly readCommitted: boolean;
 };
@@ -142,12 +147,12 @@ export type FetchReply = {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  /** Whole batches in a buffer of their own; empty when there is nothing to read. */
+  /** Whole batches. Empty if there's nothing to read. */
   readonly records: Uint8Array;
-  /** They come from another worker's disk, and their buffer has moved along. */
+  /** Set if `records` was read on another worker and its buffer was transferred. */
   readonly hasMoved?: true;
   readonly divergingEpoch: { readonly epoch: number; readonly endOffset: number } | null;
-  /** null for read_uncommitted. */
+  /** null for `read_uncommitted`. */
   readonly abortedTransactions: readonly AbortedTransaction[] | null;
 };
 
@@ -160,38 +165,41 @@ export type ProducerDescription = {
   readonly currentTransactionStartOffset: number;
 };
 
-/** What the leader's log has from an offset on, for a follower. */
 export type ReplicaFetchReply = {
   readonly errorCode: ErrorCode;
-  /** Whole batches, also above the high watermark; the first whatever its size. Empty: there is no more. */
+  /**
+   * Whole batches, including those above the high watermark. The first one may exceed `maxBytes`.
+   * Empty at the log end.
+   */
   readonly records: Uint8Array;
-  /** As in `FetchReply`. */
+  /** See `FetchReply`. */
   readonly hasMoved?: true;
-  /** The follower's log has parted from this one: it has to cut its own there, and to ask again. */
+  /** Set if the follower's log has diverged. The follower must truncate it and fetch again. */
   readonly divergingEpoch: FetchReply["divergingEpoch"];
-  /** The next three are told with OFFSET_OUT_OF_RANGE, too. */
+  /** These three offsets are also set with OFFSET_OUT_OF_RANGE. */
   readonly highWatermark: number;
   readonly logStartOffset: number;
   readonly logEndOffset: number;
 };
 
 /**
- * Where a follower's log stands when everything in it counts by the topic's flush policy: written under `os`
- * and `auto`, synced under `group` and `each`. Also told beside an error.
+ * The position of a follower's log. The reply is sent once everything before that position is
+ * stored: written under `os` and `auto`, synced under `group` and `each`. An error reply has the
+ * position too, or -1 if the replica can't follow.
  */
 export type FollowerReply = LogPosition & {
   readonly errorCode: ErrorCode;
   readonly logStartOffset: number;
 };
 
-/** Whose transaction a batch is to be part of. */
+/** The transaction that a batch belongs to. */
 export type TransactionOfBatch = {
   readonly transactionalId: string;
-  /** The partition becomes part of the transaction by this batch, if it is not yet (KIP-890). */
+  /** True if the batch adds the partition to the transaction implicitly (KIP-890). */
   readonly adds: boolean;
 };
 
-/** Of one whose log is not open all is 0. */
+/** A partition's metrics. All zero if the log isn't open. */
 export type PartitionReading = {
   readonly isOpen: boolean;
   readonly logStartOffset: number;
@@ -201,31 +209,35 @@ export type PartitionReading = {
   readonly sizeBytes: number;
   readonly segments: number;
   readonly producerIds: number;
-  /** Records that the follower lacks which is furthest behind; told by a leader. */
+  /** Lag of the slowest follower, in offsets. 0 unless this replica is the leader. */
   readonly followerLag: number;
   readonly hasLateTransaction: boolean;
   readonly isUncleanable: boolean;
 };
 
 /**
- * Through it the broker of a worker reads the numbers of a partition at any time, between two turns. There may be ten
- * thousand, and a message to each would take so much longer.
+ * Lets the worker's broker read a partition's metrics directly, between turns. Sending a message to
+ * each of 10,000 partitions would be far slower.
  */
 export type PartitionGauge = {
-  /** Undefined: the partition is not there yet. */
+  /** Undefined until the actor has been created. */
   partition:
     | {
         reading(): PartitionReading;
-        /** A number that changes while the disk serves what the partition waits for. Undefined: it waits for nothing. */
+        /**
+         * Returns a number that changes whenever the disk makes progress, or undefined if nothing
+         * is waiting for the disk.
+         */
         diskProgress(): number | undefined;
       }
     | undefined;
 };
 
 export type PartitionProtocol = {
-  /** One v2 batch, checked, stamped in place and appended. The bytes are the partition's from now
-   * on. `acks` 0 and 1 and -1 as in Kafka; the reply waits for what the flush policy promises.
-   * `transaction`: with transactional batches only. */
+  /**
+   * Validates one v2 batch, stamps it in place and appends it. The partition takes over the bytes.
+   * `acks` is 0, 1 or -1, as in Kafka. `transaction` is only set for transactional batches.
+   */
   produce: Call<
     {
       batch: Uint8Array;
@@ -236,7 +248,7 @@ export type PartitionProtocol = {
     },
     ProduceReply
   >;
-  /** Writes the marker. Answered when all that are in sync have it. */
+  /** Appends the marker, and replies once all in-sync replicas have it. */
   endTransaction: Call<TransactionMarker, { errorCode: ErrorCode }>;
   fetch: Call<FetchArgs, FetchReply>;
   /** `timestamp` may be one of Kafka's special values (-1 latest, -2 earliest, -3 ... -6). */
@@ -248,7 +260,7 @@ export type PartitionProtocol = {
     { leaderEpoch: number; currentLeaderEpoch: number },
     { errorCode: ErrorCode; leaderEpoch: number; endOffset: number }
   >;
-  /** -1: up to the high watermark. */
+  /** An offset of -1 deletes everything below the high watermark. */
   deleteRecords: Call<{ offset: number }, { errorCode: ErrorCode; lowWatermark: number }>;
   describeProducers: Call<
     Record<string, never>,
@@ -260,9 +272,9 @@ export type PartitionProtocol = {
   >;
 
   /**
-   * A standing watch for all parked fetches of a front door: `watcher` hears `partitionReadable` once
-   * each time the high watermark passes what it was told last, or when the partition can no longer serve
-   * it. It is heard at once when the high watermark is already past `afterOffset`.
+   * Sends `partitionReadable` to `watcher` each time the high watermark advances, and when the
+   * partition can no longer serve it. Sends one at once if the high watermark is already past
+   * `afterOffset`. One watch covers all parked fetches of a front door.
    */
   watch: Cast<{
     watcher: ActorRef<FrontDoorProtocol>;
@@ -271,12 +283,12 @@ export type PartitionProtocol = {
   }>;
   unwatch: Cast<{ watcher: ActorRef<FrontDoorProtocol>; readCommitted: boolean }>;
 
-  // To a follower, from the replicator of its worker.
+  // From the worker's replicator to a follower.
 
   /**
-   * Batches as the leader has them, from `from` on, which must be where this log ends; checked and appended,
-   * never encoded anew. Several may be under way; they are answered in order. Without batches it moves the
-   * high watermark and the log start and answers when it has.
+   * Validates the leader's batches and appends them unchanged. `from` must be the log end offset.
+   * Calls may be pipelined, and are answered in order. A call without batches only moves the high
+   * watermark and the log start.
    */
   replicate: Call<
     {
@@ -289,9 +301,9 @@ export type PartitionProtocol = {
     FollowerReply
   >;
   /**
-   * The leader's log has parted from ours: it is cut by epoch, never by high watermark. `startAt`: the
-   * leader's log begins behind our end, and ours is to begin there, empty. `at`: where our log stood when the
-   * leader said so. One that has changed since has nothing to cut.
+   * Truncates a diverged log by leader epoch. If `startAt` is set, the leader's log starts past the
+   * end of this one, which is emptied and restarts there. `at` is the position that the leader saw:
+   * if the log has changed since, nothing is truncated.
    */
   truncate: Call<
     {
@@ -302,24 +314,24 @@ export type PartitionProtocol = {
     },
     FollowerReply
   >;
-  /** The leader's high watermark and log start have moved. */
+  /** Reports the leader's new high watermark and log start offset. */
   leaderAt: Cast<{ leaderEpoch: number; highWatermark: number; logStartOffset: number }>;
 
-  // To a leader, from the replicators of its node.
+  // From this node's replicators to a leader.
 
-  /** Up to the log's end, at once. Says nothing of what the follower has. */
+  /** Reads up to the log end, without waiting for new records. Doesn't acknowledge anything. */
   replicaFetch: Call<
     {
       brokerId: number;
       leaderEpoch: number;
       offset: number;
-      /** Of the last batch before `offset`; -1: there is none. */
+      /** Leader epoch of the last batch before `offset`, or -1 if there's no such batch. */
       lastEpoch: number;
       maxBytes: number;
     },
     ReplicaFetchReply
   >;
-  /** The follower has everything before `endOffset`, and it counts there (`FollowerReply`). */
+  /** Reports that the follower has stored everything before `endOffset`. */
   replicaAt: Cast<{
     brokerId: number;
     brokerEpoch: number;
@@ -327,32 +339,82 @@ export type PartitionProtocol = {
     endOffset: number;
     logStartOffset: number;
   }>;
-  /** `logGrown` is heard at once, and whenever the log's end or the high watermark has moved past what was told. */
+  /**
+   * Sends `logGrown` to `watcher` at once, and again whenever the log end, log start or high
+   * watermark moves.
+   */
   watchLog: Cast<{ watcher: ActorRef<ReplicatorProtocol>; leaderEpoch: number }>;
   unwatchLog: Cast<{ watcher: ActorRef<ReplicatorProtocol> }>;
 
-  /** The data directory it lies in has failed. */
+  /** The partition's data directory has failed. */
   takeOffline: Cast<{ detail: string }>;
-  /** Its data directory has begun or ceased to hang. */
+  /** The partition's data directory has started or stopped hanging. */
   diskHangs: Cast<{ hangs: boolean }>;
   configure: Cast<{ config: TopicSettings; role: Role }>;
-  /** Answered when the log is open and recovered (or has failed). */
+  /** Replies once the log is open and recovered, or has failed to open. */
   opened: Call<Record<string, never>, Outcome<{ logEndOffset: number }>>;
-  /** Syncs everything, writes snapshots and indexes, refuses all that comes after. `clean`: the
-   * next start may trust all that is there. */
+  /**
+   * Syncs the log, writes its snapshots and indexes, and rejects all later requests. If `clean` is
+   * true, the next start can skip recovery.
+   */
   close: Call<Record<string, never>, PartitionCheckpoint & { clean: boolean }>;
-  /** Refuses everything, removes the directory (renamed to `.…-delete` first). */
+  /** Rejects all requests and deletes the directory, after renaming it to `.…-delete`. */
   remove: Call<Record<string, never>, Outcome<null>>;
   checkpoint: Call<Record<string, never>, PartitionCheckpoint>;
 
-  /** For metrics. Answered at once, whatever it is doing. */
+  /** Returns metrics at once, without waiting for the write queue. */
   read: Call<Record<string, never>, PartitionReading>;
 
-  /** How much there is for compaction to do, and whether it is to be done by the topic's settings. */
+  /** Returns the dirty ratio, and whether the topic's config makes a compaction due. */
   cleanable: Call<Record<string, never>, { isDue: boolean; dirtyRatio: number }>;
   /**
-   * One pass of compaction, answered when it has ended. A fault is no reason to ask again at once;
-   * what cannot be mended makes the log count as not cleanable from then on.
+   * Runs one compaction pass and replies when it ends. Don't retry a failure right away. After a
+   * permanent error, the log is no longer reported as cleanable.
    */
   compact: Call<CompactionLimits, Outcome<CompactionReport>>;
+};
+
+const noRecords = new Uint8Array(0);
+const noPosition = { endOffset: -1, lastEpoch: -1, logStartOffset: -1 };
+
+/** Builds the error reply for each call. The other fields have the values that Kafka returns with an error. */
+export const errorReplies = {
+  produce: (errorCode, errorMessage: string | null = null): ProduceReply => ({
+    errorCode,
+    baseOffset: -1,
+    logAppendTimeMs: -1,
+    logStartOffset: -1,
+    recordErrors: [],
+    errorMessage,
+  }),
+  endTransaction: (errorCode) => ({ errorCode }),
+  fetch: (errorCode): FetchReply => ({
+    errorCode,
+    highWatermark: -1,
+    lastStableOffset: -1,
+    logStartOffset: -1,
+    records: noRecords,
+    divergingEpoch: null,
+    abortedTransactions: null,
+  }),
+  listOffset: (errorCode) => ({ errorCode, timestamp: -1, offset: -1, leaderEpoch: -1 }),
+  offsetForLeaderEpoch: (errorCode) => ({ errorCode, leaderEpoch: -1, endOffset: -1 }),
+  deleteRecords: (errorCode) => ({ errorCode, lowWatermark: -1 }),
+  describeProducers: (errorCode) => ({ errorCode, producers: [] }),
+  describeLog: (errorCode) => ({ errorCode, logDirectory: "", sizeBytes: 0, offsetLag: 0 }),
+  replicate: (errorCode) => ({ errorCode, ...noPosition }),
+  replicaFetch: (errorCode) => ({
+    errorCode,
+    records: noRecords,
+    divergingEpoch: null,
+    highWatermark: -1,
+    logStartOffset: -1,
+    logEndOffset: -1,
+  }),
+  opened: (errorCode) =>
+    errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+      ? failure("stopped", "the partition is removed")
+      : failure("EIO", "the log could not be opened"),
+} satisfies {
+  [K in keyof PartitionProtocol]?: (errorCode: ErrorCode) => PartitionProtocol[K]["reply"];
 };

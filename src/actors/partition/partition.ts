@@ -1,275 +1,357 @@
-// The partition actor: one partition of one topic, and the only one who touches its log. It checks
-// and appends what producers send, serves what consumers ask for, and tells watchers when there is
-// more. Each message is answered in a file of its own kind:
+// The partition actor: this node's replica of one partition, and the only code that touches its log. This file
+// wires the parts together and routes each message to one of them.
 //
-//   opening.ts      from the directory to a log that serves
-//   produce.ts      a batch: checked, stamped, appended      commit.ts   ... and acknowledged
-//   fetch.ts        reading                                  watches.ts  parked fetches
-//   offsets.ts      offsets by time and by epoch
-//   maintenance.ts  retention, settings, DeleteRecords       closing.ts  close and remove
-//   compaction.ts   compacting the log, beside all else
+// Each part is a class that owns its state, and only uses parts above it in this list:
 //
-// Whatever changes the log passes the write queue, one at a time; reads run beside it.
+//   replica.ts       the log, role, high watermark and health; leadership.ts has the followers' progress
+//   flusher.ts       syncs, flush policies, the recovery point
+//   watches.ts       wake-ups for parked fetches and replicators
+//   leader.ts        acknowledgements, advancing the high watermark, proposals for the in-sync set
+//   retention.ts     retention and DeleteRecords
+//   compaction.ts    compaction passes
+//   follower.ts      appending the leader's batches, truncation
+//   transactions.ts  verifying transactions, aborting abandoned ones
+//   produce.ts       appending producers' batches and markers; check-batch.ts validates them
+//   fetch.ts         fetches and offset lookups
+//   lifecycle.ts     opening, role changes, failure, closing
+//
+// Two callbacks go the other way, both set up in the constructor: the disk has failed, and more is stored.
 
-import type { ActorKind, Handlers, Environment } from "../../runtime/actor.ts";
-import { checkpointOf, close, remove } from "./closing.ts";
-import { failPartition, flushDue, syncAnswered, waitsForSync } from "./commit.ts";
-import { compact, tellCleanable } from "./compaction.ts";
-import { leaderAt, replicate, truncate } from "./follower/replicate.ts";
-import { transactionsDue } from "./leader/abandoned-transactions.ts";
-import { endTransaction } from "./leader/end-transaction.ts";
-import { fetch } from "./leader/fetch.ts";
-import { isrAnswered, isrDue, replicaAt } from "./leader/in-sync-set.ts";
-import { watchesDue } from "./leader/progress.ts";
-import { replicaFetch, watchLog } from "./leader/replica-fetch.ts";
-import {
-  configure,
-  deleteRecords,
-  describeLog,
-  describeProducers,
-  namesSynced,
-  producerExpiryDue,
-  recoveryPointDue,
-  segmentsSynced,
-  retentionDue,
-  unlinkDue,
-} from "./maintenance.ts";
-import type { PartitionReading, PartitionSettings } from "./messages.ts";
-import { partitionKind, placePartition } from "./messages.ts";
-import { listOffset, offsetForLeaderEpoch } from "./leader/offsets.ts";
-import { holdOrRefuse, open, openDue } from "./opening.ts";
-import { diskHangs, produce } from "./leader/produce.ts";
-import { readingOf } from "./reading.ts";
-import type { ArgsOf, PartitionOutbox, ReplyOf, Self } from "./state.ts";
-import { PartitionState } from "./state.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { ActorKind, Environment, Handlers } from "../../runtime/actor.ts";
+import { Compactor } from "./compaction.ts";
+import { Reader } from "./fetch.ts";
+import { Flusher } from "./flusher.ts";
+import { Follower } from "./follower.ts";
+import { Leader } from "./leader.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import type { PartitionReading, PartitionSettings } from "./messages.ts";
+import { errorReplies, partitionKind, placePartition } from "./messages.ts";
+import { Appender } from "./produce.ts";
+import type { ArgsOf, PartitionOutbox, ReplyOf, Self } from "./replica.ts";
+import { Replica } from "./replica.ts";
+import { Retention } from "./retention.ts";
+import { Transactions } from "./transactions.ts";
+import { Watches } from "./watches.ts";
 
 type Nothing = Record<string, never>;
 
+/** As in Kafka, a transaction is late once it has been open this long past the maximum timeout. */
+const LATE_TRANSACTION_MS = 5 * 60_000;
+
+const notOpen: PartitionReading = {
+  isOpen: false,
+  logStartOffset: 0,
+  logEndOffset: 0,
+  highWatermark: 0,
+  lastStableOffset: 0,
+  sizeBytes: 0,
+  segments: 0,
+  producerIds: 0,
+  followerLag: 0,
+  hasLateTransaction: false,
+  isUncleanable: false,
+};
+
 class Partition implements Handlers<Self> {
-  private readonly p: PartitionState;
+  private readonly replica: Replica;
+  private readonly flusher: Flusher;
+  private readonly watches: Watches;
+  private readonly leader: Leader;
+  private readonly retention: Retention;
+  private readonly compactor: Compactor;
+  private readonly follower: Follower;
+  private readonly transactions: Transactions;
+  private readonly appender: Appender;
+  private readonly reader: Reader;
+  private readonly lifecycle: Lifecycle;
 
   constructor(settings: PartitionSettings, out: PartitionOutbox, environment: Environment) {
-    this.p = new PartitionState(settings, out, environment);
+    const replica = new Replica(settings, out, environment, (fault, during) =>
+      this.lifecycle.failed(fault, during),
+    );
+    const flusher = new Flusher(replica, (storedEnd) => {
+      if (replica.leadership === undefined) this.follower.replyUpTo(storedEnd);
+      else this.leader.advanceHighWatermark(replica.leadership, storedEnd);
+    });
+    this.replica = replica;
+    this.flusher = flusher;
+    this.watches = new Watches(replica);
+    this.leader = new Leader(replica, flusher, this.watches);
+    this.retention = new Retention(replica, flusher, this.watches, this.leader);
+    this.compactor = new Compactor(replica, flusher, this.retention);
+    this.follower = new Follower(replica, flusher, this.retention);
+    this.transactions = new Transactions(replica);
+    const { watches, leader, retention, compactor, follower, transactions } = this;
+    this.appender = new Appender(replica, flusher, leader, follower, transactions);
+    this.reader = new Reader(replica, flusher, leader);
+    const parts = {
+      replica,
+      flusher,
+      watches,
+      leader,
+      retention,
+      compactor,
+      follower,
+      transactions,
+    };
+    this.lifecycle = new Lifecycle(parts);
     settings.gauge.partition = this;
-    this.p.queue.enter(() => open(this.p));
+    this.lifecycle.open();
   }
 
-  /** Clients are answered by whoever leads. */
-  private get serves(): boolean {
-    return this.p.phase === "open" && this.p.leading !== undefined;
+  private get isServing(): boolean {
+    return this.replica.phase === "open" && this.replica.leadership !== undefined;
   }
 
-  // ------------------------------------------------------------ clients' requests
+  /** Holds a call until the partition has started, or rejects it if that wouldn't help. */
+  private holdOrReject<K extends keyof typeof errorReplies>(
+    kind: K,
+    replyTo: ReplyOf<K>,
+    retry: () => void,
+  ): void {
+    if (this.lifecycle.canHold) this.lifecycle.hold(retry);
+    else this.replica.out.reply(replyTo as never, errorReplies[kind](this.replica.serveError));
+  }
+
+  // ------------------------------------------------------------ client requests
 
   onProduce(args: ArgsOf<"produce">, replyTo: ReplyOf<"produce">): void {
-    if (this.serves) produce(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "produce", replyTo, () => this.onProduce(args, replyTo));
+    if (this.isServing) this.appender.produce(args, replyTo);
+    else this.holdOrReject("produce", replyTo, () => this.onProduce(args, replyTo));
   }
 
   onEndTransaction(args: ArgsOf<"endTransaction">, replyTo: ReplyOf<"endTransaction">): void {
-    const again = (): void => this.onEndTransaction(args, replyTo);
-    if (this.serves) endTransaction(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "endTransaction", replyTo, again);
+    if (this.isServing) this.appender.endTransaction(args, replyTo);
+    else this.holdOrReject("endTransaction", replyTo, () => this.onEndTransaction(args, replyTo));
   }
 
   onFetch(args: ArgsOf<"fetch">, replyTo: ReplyOf<"fetch">): void {
-    if (this.serves) fetch(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "fetch", replyTo, () => this.onFetch(args, replyTo));
+    if (this.isServing) this.reader.fetch(args, replyTo);
+    else this.holdOrReject("fetch", replyTo, () => this.onFetch(args, replyTo));
   }
 
   onListOffset(args: ArgsOf<"listOffset">, replyTo: ReplyOf<"listOffset">): void {
-    if (this.serves) listOffset(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "listOffset", replyTo, () => this.onListOffset(args, replyTo));
+    if (this.isServing) this.reader.listOffset(args, replyTo);
+    else this.holdOrReject("listOffset", replyTo, () => this.onListOffset(args, replyTo));
   }
 
   onOffsetForLeaderEpoch(
     args: ArgsOf<"offsetForLeaderEpoch">,
     replyTo: ReplyOf<"offsetForLeaderEpoch">,
   ): void {
-    const again = (): void => this.onOffsetForLeaderEpoch(args, replyTo);
-    if (this.serves) offsetForLeaderEpoch(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "offsetForLeaderEpoch", replyTo, again);
+    if (this.isServing) return this.reader.offsetForLeaderEpoch(args, replyTo);
+    const retry = (): void => this.onOffsetForLeaderEpoch(args, replyTo);
+    this.holdOrReject("offsetForLeaderEpoch", replyTo, retry);
   }
 
   onDeleteRecords(args: ArgsOf<"deleteRecords">, replyTo: ReplyOf<"deleteRecords">): void {
-    if (this.serves) deleteRecords(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "deleteRecords", replyTo, () => this.onDeleteRecords(args, replyTo));
+    if (this.isServing) this.retention.deleteRecords(args, replyTo);
+    else this.holdOrReject("deleteRecords", replyTo, () => this.onDeleteRecords(args, replyTo));
   }
 
   onDescribeProducers(args: Nothing, replyTo: ReplyOf<"describeProducers">): void {
-    const again = (): void => this.onDescribeProducers(args, replyTo);
-    if (this.p.phase === "open") describeProducers(this.p, replyTo);
-    else holdOrRefuse(this.p, "describeProducers", replyTo, again);
+    const { phase, log, out, environment } = this.replica;
+    if (phase !== "open") {
+      const retry = (): void => this.onDescribeProducers(args, replyTo);
+      return this.holdOrReject("describeProducers", replyTo, retry);
+    }
+    const producers = log.producers.describe(environment.wallMs());
+    out.reply(replyTo, { errorCode: ErrorCode.NONE, producers });
   }
 
   onDescribeLog(args: Nothing, replyTo: ReplyOf<"describeLog">): void {
-    if (this.p.phase === "open") describeLog(this.p, replyTo);
-    else holdOrRefuse(this.p, "describeLog", replyTo, () => this.onDescribeLog(args, replyTo));
+    const { phase, log, out, settings } = this.replica;
+    if (phase !== "open") {
+      return this.holdOrReject("describeLog", replyTo, () => this.onDescribeLog(args, replyTo));
+    }
+    const { logDirectory } = settings;
+    const { sizeBytes } = log;
+    out.reply(replyTo, { errorCode: ErrorCode.NONE, logDirectory, sizeBytes, offsetLag: 0 });
   }
 
   // ------------------------------------------------------------ parked fetches
 
   onWatch(args: ArgsOf<"watch">): void {
-    const { p } = this;
-    if (this.serves && p.fault === undefined) {
-      return p.watches.add(args, p.highWatermark, p.lastStableOffset);
-    }
-    if (p.isUndecided && !p.heldIsFull) p.held.push(() => this.onWatch(args));
-    else p.watches.refuse(args, p.phase === "open" ? p.writeError : p.serveError);
+    const { replica, lifecycle } = this;
+    const { consumers } = this.watches;
+    if (this.isServing && replica.fault === undefined) {
+      consumers.add(args, replica.highWatermark, replica.lastStableOffset);
+    } else if (lifecycle.canHold) lifecycle.hold(() => this.onWatch(args));
+    else consumers.reject(args, replica.phase === "open" ? replica.writeError : replica.serveError);
   }
 
-  /** Held beyond the bound, too: there is one for each watch that was held. */
+  /** Ignores the limit on held requests, because it has to cancel a watch that was held. */
   onUnwatch(args: ArgsOf<"unwatch">): void {
-    const { p } = this;
-    if (p.isUndecided) p.held.push(() => this.onUnwatch(args));
-    else p.watches.remove(args);
+    if (this.lifecycle.isStarting) this.lifecycle.hold(() => this.onUnwatch(args));
+    else this.watches.consumers.remove(args);
   }
 
-  onWatchesDue(): void {
-    watchesDue(this.p);
-  }
-
-  // ------------------------------------------------------------ replicators
+  // ------------------------------------------------------------ replication
 
   onReplicate(args: ArgsOf<"replicate">, replyTo: ReplyOf<"replicate">): void {
-    replicate(this.p, args, replyTo);
+    this.follower.replicate(args, replyTo);
   }
 
   onTruncate(args: ArgsOf<"truncate">, replyTo: ReplyOf<"truncate">): void {
-    truncate(this.p, args, replyTo);
+    this.follower.truncate(args, replyTo);
   }
 
   onLeaderAt(args: ArgsOf<"leaderAt">): void {
-    leaderAt(this.p, args);
+    this.follower.leaderAt(args);
   }
 
   onReplicaFetch(args: ArgsOf<"replicaFetch">, replyTo: ReplyOf<"replicaFetch">): void {
-    if (this.serves) replicaFetch(this.p, args, replyTo);
-    else holdOrRefuse(this.p, "replicaFetch", replyTo, () => this.onReplicaFetch(args, replyTo));
+    if (this.isServing) this.reader.replicaFetch(args, replyTo);
+    else this.holdOrReject("replicaFetch", replyTo, () => this.onReplicaFetch(args, replyTo));
   }
 
   onReplicaAt(args: ArgsOf<"replicaAt">): void {
-    replicaAt(this.p, args);
+    this.leader.followerReported(args);
   }
 
   onWatchLog(args: ArgsOf<"watchLog">): void {
-    watchLog(this.p, args);
+    this.watches.watchLog(args);
   }
 
   onUnwatchLog({ watcher }: ArgsOf<"unwatchLog">): void {
-    this.p.logWatches.remove(watcher);
+    this.watches.replicators.remove(watcher);
   }
 
-  onIsrDue(): void {
-    isrDue(this.p);
-  }
-
-  onIsrAnswered(event: ArgsOf<"isrAnswered">): void {
-    isrAnswered(this.p, event);
-  }
-
-  // ------------------------------------------------------------ the broker of this worker
+  // ------------------------------------------------------------ this worker's broker
 
   onOpened(args: Nothing, replyTo: ReplyOf<"opened">): void {
-    const { p } = this;
-    if (p.phase === "open") p.out.reply(replyTo, success({ logEndOffset: p.log.logEndOffset }));
-    else if (p.phase === "failed") p.out.reply(replyTo, p.fault!);
-    else holdOrRefuse(p, "opened", replyTo, () => this.onOpened(args, replyTo));
+    const { phase, log, out, fault } = this.replica;
+    if (phase === "open") out.reply(replyTo, success({ logEndOffset: log.logEndOffset }));
+    else if (phase === "failed") out.reply(replyTo, fault!);
+    else this.holdOrReject("opened", replyTo, () => this.onOpened(args, replyTo));
   }
 
   onConfigure(args: ArgsOf<"configure">): void {
-    configure(this.p, args);
+    this.lifecycle.configure(args);
   }
 
   onTakeOffline({ detail }: ArgsOf<"takeOffline">): void {
-    const { p } = this;
-    if (p.phase === "open") failPartition(p, failure("EIO", detail), "data directory went offline");
+    if (this.replica.phase !== "open") return;
+    this.replica.fail(failure("EIO", detail), "data directory went offline");
   }
 
   onDiskHangs({ hangs }: ArgsOf<"diskHangs">): void {
-    diskHangs(this.p, hangs);
-  }
-
-  diskProgress(): number | undefined {
-    const { p } = this;
-    if (p.fault !== undefined) return undefined;
-    const awaitsSync = p.phase === "open" && waitsForSync(p) && p.durableEnd < p.log.logEndOffset;
-    if (awaitsSync) return p.durableEnd;
-    return p.queue.isBusy ? -1 - p.queue.finished : undefined;
+    this.appender.setDiskHung(hangs);
   }
 
   onCheckpoint(_: Nothing, replyTo: ReplyOf<"checkpoint">): void {
-    this.p.out.reply(replyTo, checkpointOf(this.p));
-  }
-
-  reading(): PartitionReading {
-    return readingOf(this.p);
-  }
-
-  onRead(_: Nothing, replyTo: ReplyOf<"read">): void {
-    this.p.out.reply(replyTo, this.reading());
+    this.replica.out.reply(replyTo, this.lifecycle.checkpoint());
   }
 
   onCleanable(_: Nothing, replyTo: ReplyOf<"cleanable">): void {
-    tellCleanable(this.p, replyTo);
+    this.compactor.reportCleanable(replyTo);
   }
 
   onCompact(args: ArgsOf<"compact">, replyTo: ReplyOf<"compact">): void {
-    compact(this.p, args, replyTo);
+    this.compactor.compact(args, replyTo);
   }
 
-  onClose(args: Nothing, replyTo: ReplyOf<"close">): void {
-    this.p.out.stopTimer("open");
-    if (this.p.phase === "opening") this.p.held.push(() => this.onClose(args, replyTo));
-    else close(this.p, replyTo);
+  onClose(_: Nothing, replyTo: ReplyOf<"close">): void {
+    this.lifecycle.close(replyTo);
   }
 
-  onRemove(args: Nothing, replyTo: ReplyOf<"remove">): void {
-    if (this.p.phase === "opening") this.p.held.push(() => this.onRemove(args, replyTo));
-    else remove(this.p, replyTo);
+  onRemove(_: Nothing, replyTo: ReplyOf<"remove">): void {
+    this.lifecycle.remove(replyTo);
   }
 
-  // ------------------------------------------------------------ its own events
+  // ------------------------------------------------------------ metrics
+
+  onRead(_: Nothing, replyTo: ReplyOf<"read">): void {
+    this.replica.out.reply(replyTo, this.reading());
+  }
+
+  /** Keep this cheap: one scrape may call it for 10,000 partitions. */
+  reading(): PartitionReading {
+    const { replica } = this;
+    if (replica.phase !== "open") return notOpen;
+    const { log, leadership, environment, settings } = replica;
+    const highWatermark = replica.highWatermark.offset;
+    const oldest = log.producers.transactions.firstOpen;
+    const lateMs = settings.transactionMaxTimeoutMs + LATE_TRANSACTION_MS;
+    return {
+      isOpen: true,
+      logStartOffset: log.logStartOffset,
+      logEndOffset: log.logEndOffset,
+      highWatermark,
+      lastStableOffset: leadership === undefined ? highWatermark : replica.lastStableOffset,
+      sizeBytes: log.sizeBytes,
+      segments: log.segmentCount,
+      producerIds: log.producers.size,
+      followerLag: leadership?.maxLag(log.logEndOffset) ?? 0,
+      hasLateTransaction: oldest !== undefined && environment.wallMs() - oldest.heardOfMs > lateMs,
+      isUncleanable: this.compactor.isUncleanable,
+    };
+  }
+
+  diskProgress(): number | undefined {
+    const { flusher } = this;
+    const { fault, phase, log, queue } = this.replica;
+    if (fault !== undefined) return undefined;
+    if (phase === "open" && flusher.waitsForSync && flusher.durableEnd < log.logEndOffset) {
+      return flusher.durableEnd;
+    }
+    return queue.isBusy ? -1 - queue.finished : undefined;
+  }
+
+  // ------------------------------------------------------------ timers and replies
 
   onOpenDue(): void {
-    openDue(this.p);
+    this.lifecycle.reopen();
   }
 
-  onSyncAnswered(args: ArgsOf<"syncAnswered">): void {
-    syncAnswered(this.p, args);
-  }
-
-  onFlushDue(): void {
-    flushDue(this.p);
-  }
-
-  onRetentionDue(): void {
-    retentionDue(this.p);
-  }
-
-  onUnlinkDue(): void {
-    unlinkDue(this.p);
-  }
-
-  onRecoveryPointDue(): void {
-    recoveryPointDue(this.p);
+  onSyncAnswered(event: ArgsOf<"syncAnswered">): void {
+    this.flusher.syncAnswered(event);
   }
 
   onNamesSynced(event: ArgsOf<"namesSynced">): void {
-    namesSynced(this.p, event);
+    if (this.flusher.namesSynced(event)) this.retention.namesSynced();
   }
 
   onSegmentsSynced(): void {
-    segmentsSynced(this.p);
+    this.flusher.segmentsSynced();
+  }
+
+  onFlushDue(): void {
+    this.flusher.flushDue();
+  }
+
+  onRecoveryPointDue(): void {
+    this.flusher.recoveryPointDue();
+  }
+
+  onWatchesDue(): void {
+    this.watches.notifyAll();
+  }
+
+  onRetentionDue(): void {
+    this.retention.checkDue();
+  }
+
+  onUnlinkDue(): void {
+    this.retention.unlinkDue();
   }
 
   onProducerExpiryDue(): void {
-    producerExpiryDue(this.p);
+    this.retention.expireProducers();
   }
 
   onTransactionsDue(): void {
-    transactionsDue(this.p);
+    this.transactions.checkOverdue();
+  }
+
+  onIsrDue(): void {
+    this.leader.checkIsr();
+  }
+
+  onIsrAnswered(event: ArgsOf<"isrAnswered">): void {
+    this.leader.isrAnswered(event);
   }
 }
 
@@ -277,6 +359,6 @@ export const partitionActor: ActorKind<Self, PartitionSettings> = {
   kind: partitionKind,
   create: (settings, out, environment) => new Partition(settings, out, environment),
   placeOn: placePartition,
-  // Client data is bounded by the front doors, which reserve room before they read it.
+  // Front doors bound client data: they reserve memory before they read a request.
   mailbox: { messagesMax: 1_000_000, bytesMax: Number.MAX_SAFE_INTEGER },
 };

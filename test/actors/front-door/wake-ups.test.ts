@@ -5,8 +5,8 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import * as fc from "fast-check";
-import { HighWatermark } from "../../../src/actors/partition/high-watermark.ts";
-import { Watches } from "../../../src/actors/partition/leader/watches.ts";
+import { HighWatermark } from "../../../src/actors/partition/replica.ts";
+import { ConsumerWatches } from "../../../src/actors/partition/watches.ts";
 import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { Heard } from "../../support/actor-harness.ts";
 import { door, fetchRequest } from "./fetch-steps.ts";
@@ -16,13 +16,16 @@ import { batch, fetched, topicId } from "./test-door.ts";
 const PARTITIONS = 3;
 const VERSION = 12;
 
-type WatchArgs = Parameters<Watches["add"]>[0];
+type WatchArgs = Parameters<ConsumerWatches["add"]>[0];
 
 /** The worker where the partitions live. */
 class Elsewhere {
   readonly partitions = Array.from({ length: PARTITIONS }, (_, index) => {
     const out = { tell: (_: object, __: string, args: unknown) => this.#say(args) };
-    return { end: new HighWatermark(5, 0), watches: new Watches(out, `${topicId("a")}-${index}`) };
+    return {
+      end: new HighWatermark(5, 0),
+      watches: new ConsumerWatches(out, `${topicId("a")}-${index}`),
+    };
   });
   readonly #door: TestDoor;
   readonly #toHere: Heard[] = [];
@@ -35,7 +38,7 @@ class Elsewhere {
   produce(index: number): void {
     const { end, watches } = this.partitions[index]!;
     end.advance(end.offset + 1, 70);
-    watches.tellAll(end, end.offset);
+    watches.notifyAll(end, end.offset);
   }
 
   /** Hears the next word, if there is one. */

@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
-import { HighWatermark } from "../../../src/actors/partition/high-watermark.ts";
+import { HighWatermark } from "../../../src/actors/partition/replica.ts";
 
 test("it only moves forward", () => {
   const highWatermark = new HighWatermark(10, 1_000);

@@ -1,19 +1,19 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import fc from "fast-check";
-import { UnsyncedFiles } from "../../../src/actors/partition/unsynced-files.ts";
+import { UnsyncedFiles } from "../../../src/actors/partition/flusher.ts";
 
 test("what is written is not durable before its sync has been answered", () => {
   const files = new UnsyncedFiles(10);
   assert.equal(files.durableEnd, 10);
   files.wrote("a", 12);
-  assert.deepEqual(files.syncsToAsk(), [{ path: "a", end: 12 }]);
+  assert.deepEqual(files.takeSyncsToRequest(), [{ path: "a", end: 12 }]);
   files.wrote("a", 15);
   assert.equal(files.durableEnd, 10);
   files.synced("a", 12);
   assert.equal(files.durableEnd, 12);
-  assert.deepEqual(files.syncsToAsk(), [{ path: "a", end: 15 }]);
-  assert.deepEqual(files.syncsToAsk(), []);
+  assert.deepEqual(files.takeSyncsToRequest(), [{ path: "a", end: 15 }]);
+  assert.deepEqual(files.takeSyncsToRequest(), []);
   files.synced("a", 15);
   assert.equal(files.durableEnd, 15);
 });
@@ -22,7 +22,7 @@ test("a rolled file must be synced too, in whatever order the answers come", () 
   const files = new UnsyncedFiles(0);
   files.wrote("a", 5);
   files.wrote("b", 9);
-  assert.deepEqual(files.syncsToAsk(), [
+  assert.deepEqual(files.takeSyncsToRequest(), [
     { path: "a", end: 5 },
     { path: "b", end: 9 },
   ]);
@@ -51,7 +51,7 @@ test("removed files need no sync", () => {
   files.removedBelow(9);
   assert.equal(files.durableEnd, 9);
   files.synced("a", 5);
-  assert.deepEqual(files.syncsToAsk(), [{ path: "c", end: 11 }]);
+  assert.deepEqual(files.takeSyncsToRequest(), [{ path: "c", end: 11 }]);
 });
 
 test("storage that syncs by itself counts", () => {
@@ -60,7 +60,7 @@ test("storage that syncs by itself counts", () => {
   files.wrote("b", 9);
   files.syncedUpTo(5);
   assert.equal(files.durableEnd, 5);
-  assert.deepEqual(files.syncsToAsk(), [{ path: "b", end: 9 }]);
+  assert.deepEqual(files.takeSyncsToRequest(), [{ path: "b", end: 9 }]);
 });
 
 test("the durable end is that of a model which knows every byte", () => {
@@ -87,7 +87,7 @@ test("the durable end is that of a model which knows every byte", () => {
         } else if (it.act === "roll") {
           if (fileOf.at(-1) === `f${file}`) file += 1;
         } else if (it.act === "ask") {
-          asked.push(...files.syncsToAsk());
+          asked.push(...files.takeSyncsToRequest());
         } else if (asked.length > 0) {
           const [answer] = asked.splice(it.which % asked.length, 1);
           for (let offset = 0; offset < answer!.end; offset++) {

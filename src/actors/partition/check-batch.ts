@@ -1,20 +1,20 @@
-// Checks a produced batch and brings it into the form in which it is stored. Nearly all are done on
-// the spot; a large one that has to be inflated or compressed anew goes to the job pool, for it would
-// hold up every other partition of the worker. The write queue keeps the order.
+// Validates a produced batch and converts it to its stored form. Almost all batches are checked
+// inline. A large one that must be decompressed or recompressed goes to the job pool, so that it
+// doesn't stall the worker's other partitions. The write queue preserves the order.
 //
-// Hot.
+// Hot path.
 
-import type { Fault, Outcome } from "../../../../protocol/src/base/outcome.ts";
-import type { TopicSettings } from "../../../config/topic-config.ts";
-import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { refuse } from "../../../../protocol/src/kafka/record-batch/check-result.ts";
+import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
+import type { TopicSettings } from "../../config/topic-config.ts";
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { refuse } from "../../../protocol/src/kafka/record-batch/check-result.ts";
 import type {
   BatchAccepted,
   BatchCheck,
   BatchRefusal,
   CodecName,
   ProduceRules,
-} from "../../../../protocol/src/kafka/record-batch.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
 import {
   checkHeader,
   checkRecords,
@@ -24,24 +24,24 @@ import {
   readBatchCheck,
   recompress,
   stampTimestamps,
-} from "../../../../protocol/src/kafka/record-batch.ts";
-import type { Routine } from "../../../runtime/routine.ts";
-import { runJob } from "../../../runtime/routine.ts";
+} from "../../../protocol/src/kafka/record-batch.ts";
+import type { Routine } from "../../runtime/routine.ts";
+import { runJob } from "../../runtime/routine.ts";
 
-/** Larger compressed batches are inflated elsewhere... */
-const ON_THE_SPOT_BYTES_MAX = 64 * 1024;
+/** Larger batches are decompressed in the job pool. */
+const INLINE_BYTES_MAX = 64 * 1024;
 /**
- * ...but for LZ4, which takes as long as the checksum and the walk of as many plain bytes. The way to a
- * job thread and back would cost more: 2.6 CPU s per GiB and not 1.8 (row `lz4`).
+ * LZ4 decompresses about as fast as plain bytes are checked, so a round trip to the job pool would
+ * cost more: 2.6 instead of 1.8 CPU seconds per GiB in the `lz4` benchmark.
  */
-const ON_THE_SPOT_LZ4_BYTES_MAX = 512 * 1024;
-/** ...and small ones that turn out to hold more than this. */
-const ON_THE_SPOT_INFLATED_BYTES_MAX = 1024 * 1024;
+const INLINE_LZ4_BYTES_MAX = 512 * 1024;
+/** A small batch that decompresses to more than this also goes to the job pool. */
+const INLINE_INFLATED_BYTES_MAX = 1024 * 1024;
 
-/** The batch as it will be stored, but for its offset and leader epoch. */
+/** The batch as it will be stored, except for its offset and leader epoch. */
 export type CheckedBatch = Uint8Array | BatchRefusal;
 
-export function isRefusal(checked: CheckedBatch): checked is BatchRefusal {
+export function isRejected(checked: CheckedBatch): checked is BatchRefusal {
   return "ok" in checked;
 }
 
@@ -65,8 +65,8 @@ export function rulesFor(
   };
 }
 
-/** Undefined: too much work for this thread. */
-export function checkOnTheSpot(
+/** Returns undefined if the batch needs the job pool. */
+export function checkInline(
   batch: Uint8Array,
   config: TopicSettings,
   rules: ProduceRules,
@@ -76,30 +76,30 @@ export function checkOnTheSpot(
   const codec = codecNameOf(batch);
   const target = targetCodec(config);
   const isPlain = codec === "none";
-  const isToChange = target !== undefined && target !== codec;
-  const isQuick = codec === "lz4" && !isToChange;
-  const bytesMax = isQuick ? ON_THE_SPOT_LZ4_BYTES_MAX : ON_THE_SPOT_BYTES_MAX;
+  const needsRecompression = target !== undefined && target !== codec;
+  const isQuick = codec === "lz4" && !needsRecompression;
+  const bytesMax = isQuick ? INLINE_LZ4_BYTES_MAX : INLINE_BYTES_MAX;
   const isLarge = batch.byteLength > bytesMax;
-  if (isLarge && (!isPlain || isToChange)) return undefined;
+  if (isLarge && (!isPlain || needsRecompression)) return undefined;
 
-  const inflatedBytesMax = ON_THE_SPOT_INFLATED_BYTES_MAX;
+  const inflatedBytesMax = INLINE_INFLATED_BYTES_MAX;
   const check = checkRecords(batch, isPlain ? rules : { ...rules, inflatedBytesMax });
   if (!check.ok) {
     return !isPlain && check.errorCode === ErrorCode.MESSAGE_TOO_LARGE ? undefined : check;
   }
-  if (!isToChange) return stamped(batch, check, config, rules);
+  if (!needsRecompression) return stamped(batch, check, config, rules);
   const stored = recompress(batch, target, inflatedBytesMax, levelOf(config));
   return inTopicCodec(stored, check, config, rules);
 }
 
-/** The same by way of the job pool. The header has been checked. */
-export function* checkElsewhere(
+/** Assumes that `checkInline` has already checked the header. */
+export function* checkInJobPool(
   batch: Uint8Array,
   config: TopicSettings,
   rules: ProduceRules,
 ): Routine<CheckedBatch> {
   const isPlain = codecNameOf(batch) === "none";
-  const check = isPlain ? checkRecords(batch, rules) : yield* inflateElsewhere(batch, rules);
+  const check = isPlain ? checkRecords(batch, rules) : yield* inflateInJobPool(batch, rules);
   if (!check.ok) return check;
   const codec = targetCodec(config);
   if (codec === undefined || codec === codecNameOf(batch)) {
@@ -112,12 +112,12 @@ export function* checkElsewhere(
   return inTopicCodec(stored, check, config, rules);
 }
 
-function* inflateElsewhere(batch: Uint8Array, rules: ProduceRules): Routine<BatchCheck> {
+function* inflateInJobPool(batch: Uint8Array, rules: ProduceRules): Routine<BatchCheck> {
   const answer = yield* runJob({ name: "checkRecords", input: batch, options: rules });
   return answer.ok ? readBatchCheck(answer.value) : jobFailed(answer);
 }
 
-/** `compression.type`: the codec that every batch of the topic has; undefined: its producer's. */
+/** Returns the codec that `compression.type` requires, or undefined to keep the producer's. */
 function targetCodec({ compressionType }: TopicSettings): CodecName | undefined {
   if (compressionType === "producer") return undefined;
   return compressionType === "uncompressed" ? "none" : compressionType;
@@ -128,7 +128,7 @@ function levelOf(config: TopicSettings): number | undefined {
   return config.compressionType === "zstd" ? config.compressionZstdLevel : undefined;
 }
 
-/** Another codec may have made it larger. */
+/** Checks the size again, because recompression can make a batch larger. */
 function inTopicCodec(
   stored: Outcome<Uint8Array>,
   check: BatchAccepted,
@@ -153,6 +153,6 @@ function stamped(
 function jobFailed({ fault, detail }: Fault): BatchRefusal {
   if (fault === "tooLarge") return refuse(ErrorCode.MESSAGE_TOO_LARGE, detail);
   if (fault === "corrupt") return refuse(ErrorCode.INVALID_RECORD, detail);
-  // The job pool is overloaded or going down: nothing was written, trying again is right.
+  // The job pool is overloaded or shutting down. Nothing was written, so the client can retry.
   return refuse(ErrorCode.REQUEST_TIMED_OUT, detail);
 }
