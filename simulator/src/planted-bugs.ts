@@ -160,11 +160,10 @@ export const plantedBugs: readonly PlantedBug[] = [
         "run",
         (kept: Recovery["run"]) =>
           function* run(this: Recovery, start: Parameters<Recovery["run"]>[0]) {
-            const { state } = this as never as {
-              state: { segments: { sizeBytes: number }[] };
-            };
-            const last = state.segments.at(-1);
-            if (last !== undefined && last.sizeBytes > start.position + 100) last.sizeBytes -= 1;
+            const last = this["state"].segments.at(-1);
+            if (last !== undefined && last.sizeBytes > start.position + 100) {
+              last.truncateTo(last.sizeBytes - 1);
+            }
             yield* kept.call(this, start);
           },
       ),

@@ -118,7 +118,7 @@ export const compactionBugs: readonly PlantedBug[] = [
             const state = this["state"];
             const { firstDirtyOffset } = state;
             const report = kept.call(this);
-            state.firstDirtyOffset = firstDirtyOffset;
+            state.setRecoveredEnd(state.logEndOffset, firstDirtyOffset);
             return report;
           },
       ),

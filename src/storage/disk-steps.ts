@@ -48,10 +48,15 @@ function restOf(chunks: readonly Uint8Array[], written: number): Uint8Array[] {
  * validated and rebuilt.
  */
 export function* writeDerivedFile(path: string, bytes: Uint8Array): Routine<void> {
+  yield* createEmpty(path);
+  if (bytes.length > 0) need(yield* writeAll(path, 0, [bytes]));
+}
+
+/** Creates the file, or truncates it if it exists. */
+export function* createEmpty(path: string): Routine<void> {
   const created = yield* tryDisk("create", { path });
   if (!created.ok && created.fault === "EEXIST") yield* disk("truncate", { path, size: 0 });
   else need(created);
-  if (bytes.length > 0) need(yield* writeAll(path, 0, [bytes]));
 }
 
 /** Returns null if the file is missing or larger than `bytesMax`. */

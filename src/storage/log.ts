@@ -15,12 +15,12 @@ import { cleanableOf } from "./compaction/cleanable.ts";
 import type { CompactionOptions } from "./compaction/compaction.ts";
 import { Compaction } from "./compaction/compaction.ts";
 import type { LeaderEpochCache } from "./log/leader-epochs.ts";
-import type { Batch, Wrote } from "./log/append.ts";
+import type { Batch, OnWritten } from "./log/append.ts";
 import { appendBatches, rollIfOld } from "./log/append.ts";
 import { createLog, openLog } from "./recovery/open.ts";
 import { readBatches } from "./log/read.ts";
 import type { LogState } from "./log/state.ts";
-import { syncNames } from "./log/state.ts";
+
 import { applyRetention, unlinkDue } from "./log/retention.ts";
 import {
   checkpointLog,
@@ -122,7 +122,7 @@ export class Log {
 
   /** Accepts the log as complete. Call this when the replica becomes leader. */
   makeSure(): void {
-    this.state.unsureFrom = Infinity;
+    this.state.clearUnsure();
   }
 
   /** Path of the active segment, for the durability actor to sync. */
@@ -141,8 +141,8 @@ export class Log {
   /**
    * Appends batches in order, with one write per segment. Batches written before a fault remain.
    */
-  appendAll(batches: readonly Batch[], nowMs: number, wrote?: Wrote): Routine<void> {
-    return appendBatches(this.state, batches, nowMs, wrote);
+  appendAll(batches: readonly Batch[], nowMs: number, onWritten?: OnWritten): Routine<void> {
+    return appendBatches(this.state, batches, nowMs, onWritten);
   }
 
   /**
@@ -217,7 +217,7 @@ export class Log {
    * Whether a power failure could still undo a roll or a segment removal. If so, call `syncNames`.
    */
   get owesNames(): boolean {
-    return this.state.owedNames.any;
+    return this.state.unsyncedNames.any;
   }
 
   /**
@@ -225,12 +225,12 @@ export class Log {
    * synced.
    */
   get namedEnd(): number {
-    return this.state.owedNames.begun?.baseOffset ?? Infinity;
+    return this.state.unsyncedNames.createdOffset ?? Infinity;
   }
 
   /** Syncs the directory. Can run outside the write queue. */
   syncNames(): Routine<void> {
-    return syncNames(this.state);
+    return this.state.unsyncedNames.sync();
   }
 
   /**
@@ -248,8 +248,10 @@ export class Log {
 
   /** Returns when the next deleted file can be unlinked, or null if no file is waiting. */
   nextUnlinkMs(): number | null {
-    const { setAside } = this.state;
-    return setAside.length === 0 ? null : Math.min(...setAside.map(({ dueMs }) => dueMs));
+    const { pendingDeletes } = this.state;
+    return pendingDeletes.length === 0
+      ? null
+      : Math.min(...pendingDeletes.map(({ dueMs }) => dueMs));
   }
 
   /**
@@ -266,8 +268,7 @@ export class Log {
 
   /** Takes effect at the next append, roll or retention check. */
   reconfigure(settings: LogSettings): void {
-    this.state.settings = settings;
-    this.state.producers.expirationMs = settings.producerIdExpirationMs;
+    this.state.reconfigure(settings);
   }
 
   /** Writes the leader epochs if they've changed. Needed for an epoch that has no records. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { Prng } from "../../src/base/prng.ts";
-import { looksRotten, looksUnwritten } from "../../src/storage/recovery/lost-write.ts";
+import { looksCorrupted, looksUnwritten } from "../../src/storage/recovery/lost-write.ts";
 import { batchOf } from "../support/log-fixtures.ts";
 
 /** Sectors of a batch at `position` that the disk never got. */
@@ -30,7 +30,7 @@ describe("a batch whose checksum is wrong", () => {
       const torn = without(bytes, position, [missing]);
       const suspect = { bytes: torn, position, baseOffset, isFileEnd: false };
       assert.ok(looksUnwritten(suspect), `at ${position}, sector ${missing} of ${first}-${last}`);
-      assert.ok(!looksRotten(suspect), `at ${position}, sector ${missing} of ${first}-${last}`);
+      assert.ok(!looksCorrupted(suspect), `at ${position}, sector ${missing} of ${first}-${last}`);
     }
   });
 
@@ -53,19 +53,22 @@ describe("a batch whose checksum is wrong", () => {
   it("has lost its end when the file ends before it does, unless its length is wrong", () => {
     const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
     const short = { bytes: bytes.slice(0, 300), position: 77, baseOffset: 5, isFileEnd: true };
-    assert.ok(looksUnwritten(short) && !looksRotten(short));
+    assert.ok(looksUnwritten(short) && !looksCorrupted(short));
     bytes[10]! ^= 4;
     const wrong = { bytes, position: 77, baseOffset: 5, isFileEnd: true };
-    assert.ok(!looksUnwritten(wrong) && looksRotten(wrong));
+    assert.ok(!looksUnwritten(wrong) && looksCorrupted(wrong));
   });
 
   it("is rotten when it is last and all of it is there", () => {
     for (const at of [13, 22, 40, 60, 200]) {
       const { bytes } = batchOf(5, { valueBytes: 500, fill: 7 });
       bytes[at]! ^= 2;
-      assert.ok(looksRotten({ bytes, position: 77, baseOffset: 5, isFileEnd: true }), `byte ${at}`);
+      assert.ok(
+        looksCorrupted({ bytes, position: 77, baseOffset: 5, isFileEnd: true }),
+        `byte ${at}`,
+      );
     }
     const garbage = new Prng(3).bytes(500);
-    assert.ok(!looksRotten({ bytes: garbage, position: 0, baseOffset: 5, isFileEnd: true }));
+    assert.ok(!looksCorrupted({ bytes: garbage, position: 0, baseOffset: 5, isFileEnd: true }));
   });
 });

@@ -30,7 +30,7 @@ function mapped(batch: Uint8Array, count: number, bytesMax: number) {
     const offset = FROM + index;
     const hasKey = (digests.flags[index]! & 1) !== 0;
     superseded.supersede(hasKey ? map.put(digests.words, index * 4, offset) : offset);
-    if ((digests.flags[index]! & 2) === 0) superseded.bury(offset);
+    if ((digests.flags[index]! & 2) === 0) superseded.markTombstone(offset);
   }
   const rules = {
     map,

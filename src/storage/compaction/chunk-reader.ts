@@ -68,7 +68,7 @@ export class ChunkReader {
 
   /** Reads as many whole batches from `position` as fit in a chunk, and at least one. */
   *read(segment: Segment, position: number): Routine<Uint8Array> {
-    this.checkGoingOn();
+    this.throwIfStopped();
     const path = segment.path(LOG_SUFFIX);
     const bytesLeft = segment.sizeBytes - position;
     const { chunkBytes } = this.limits;
@@ -100,7 +100,7 @@ export class ChunkReader {
     const [[key0, key1], [key2, key3]] = keys;
     const options = { key0, key1, key2, key3, bytesMax };
     const answer = yield* runJob({ name: "digestKeys", input: batches, options });
-    this.checkGoingOn();
+    this.throwIfStopped();
     return readKeyDigests(need(answer));
   }
 
@@ -108,20 +108,20 @@ export class ChunkReader {
   *pass(): Routine<undefined> {
     this.chunks += 1;
     yield* giveWay(this.chunks % CHUNKS_PER_REST === 0 ? REST_MS : 0);
-    this.checkGoingOn();
+    this.throwIfStopped();
     return undefined;
   }
 
   *rebuild(batches: Uint8Array, fates: Fates, deleteHorizonMs: number): Routine<Uint8Array> {
     const bytesMax = this.limits.inflatedBytesMax;
     const made = isAnyCompressed(batches)
-      ? yield* this.rebuildElsewhere(batches, fates, deleteHorizonMs)
+      ? yield* this.rebuildInJob(batches, fates, deleteHorizonMs)
       : rebuildBatches(batches, fates.bytes, deleteHorizonMs, bytesMax);
     yield* this.pace(made.length);
     return made;
   }
 
-  private *rebuildElsewhere(
+  private *rebuildInJob(
     batches: Uint8Array,
     fates: Fates,
     deleteHorizonMs: number,
@@ -132,11 +132,11 @@ export class ChunkReader {
     const bytesMax = this.limits.inflatedBytesMax;
     const options = { batchesBytes: batches.length, deleteHorizonMs, bytesMax };
     const answer = need(yield* runJob({ name: "rebuildBatches", input, options }));
-    this.checkGoingOn();
+    this.throwIfStopped();
     return answer;
   }
 
-  checkGoingOn(): void {
+  throwIfStopped(): void {
     if (!this.mayGoOn()) throw new FaultRaised(failure("stopped", "compaction was stopped"));
   }
 
@@ -146,7 +146,7 @@ export class ChunkReader {
       const pauseMs = Math.min(this.owedMs, PAUSE_MS_MAX);
       this.owedMs -= pauseMs;
       yield* sleep(pauseMs);
-      this.checkGoingOn();
+      this.throwIfStopped();
     }
   }
 }

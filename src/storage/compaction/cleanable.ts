@@ -2,9 +2,6 @@
 // `LogCleanerManager` and `LogToClean`). The active segment is never compacted.
 
 import type { Routine } from "../../runtime/routine.ts";
-import { disk } from "../../runtime/routine.ts";
-import { maxTimestampOf, recordsAt } from "../../../protocol/src/kafka/record-batch.ts";
-import { LOG_SUFFIX } from "../file-names.ts";
 import { indexesOf } from "../indexes/segment-indexes.ts";
 import type { LogState } from "../log/state.ts";
 import type { Segment } from "../log/segment.ts";
@@ -75,10 +72,6 @@ function* isTooYoung(
 
 /** Returns the first batch's timestamp, or `Infinity` if it has no timestamp. */
 function* firstTimestampOf(segment: Segment): Routine<number> {
-  if (segment.firstTimestamp === undefined) {
-    const path = segment.path(LOG_SUFFIX);
-    const header = yield* disk("read", { path, position: 0, length: recordsAt });
-    segment.firstTimestamp = header.length < recordsAt ? -1 : Number(maxTimestampOf(header));
-  }
-  return segment.firstTimestamp > 0 ? segment.firstTimestamp : Infinity;
+  const timestamp = segment.firstTimestamp ?? (yield* segment.loadFirstTimestamp());
+  return timestamp > 0 ? timestamp : Infinity;
 }

@@ -73,14 +73,14 @@ export class Compaction {
   private readonly reader: ChunkReader;
   private readonly map: KeyMap;
   private readonly superseded: SupersededOffsets;
-  private readonly cuts: number;
+  private readonly truncations: number;
   private readonly removals: number;
   private mappedEnd = 0;
   /** Transaction state of the current pass. Undefined until the first transactional batch. */
   private transactions: CompactionTransactions | undefined;
   private groups: Segment[][] = [];
   /** The compacted replacement for the first group. Undefined if that group stays unchanged. */
-  private made: Segment | undefined;
+  private cleaned: Segment | undefined;
   private bytesRead = 0;
   private bytesWritten = 0;
   private segmentsBefore = 0;
@@ -94,13 +94,13 @@ export class Compaction {
     this.map = new KeyMap(mapBytes, options.mapLoadFactor, endOffset - firstDirtyOffset);
     const bitsBytesMax = Math.floor(mapBytes / MAP_TO_BITS);
     this.superseded = new SupersededOffsets(firstDirtyOffset, endOffset, bitsBytesMax);
-    this.cuts = state.cuts;
+    this.truncations = state.truncations;
     this.removals = state.removals;
   }
 
   /** Whether the log was truncated or lost segments meanwhile, which can explain a fault. */
   get isOutdated(): boolean {
-    return this.state.cuts !== this.cuts || this.state.removals !== this.removals;
+    return this.state.truncations !== this.truncations || this.state.removals !== this.removals;
   }
 
   /** Builds the key map and groups the segments. Runs outside the write queue. */
@@ -137,10 +137,10 @@ export class Compaction {
    */
   *prepareNext(): Routine<boolean> {
     const [group] = this.groups;
-    this.made = yield* this.cleanGroup(group!);
-    this.segmentsAfter += this.made === undefined ? group!.length : 1;
-    if (this.made === undefined) this.groups.shift();
-    return this.made !== undefined;
+    this.cleaned = yield* this.cleanGroup(group!);
+    this.segmentsAfter += this.cleaned === undefined ? group!.length : 1;
+    if (this.cleaned === undefined) this.groups.shift();
+    return this.cleaned !== undefined;
   }
 
   /** Runs in the write queue. Fails with `refused`, and does nothing, if the log has changed. */
@@ -150,20 +150,20 @@ export class Compaction {
     const at = state.segments.indexOf(group[0]!);
     const isUnchanged =
       at >= 0 &&
-      state.cuts === this.cuts &&
+      state.truncations === this.truncations &&
       group.every((segment, i) => state.segments[at + i] === segment) &&
-      group.every((segment) => segment !== state.active && segment.rebuilders === 0);
+      group.every((segment) => segment !== state.active && !segment.isWritingIndexes);
     if (!isUnchanged)
       need(failure("refused", "segments of the log changed while they were compacted"));
-    yield* swapSegments(state, group, this.made!, nowMs);
-    this.made = undefined;
+    yield* swapSegments(state, group, this.cleaned!, nowMs);
+    this.cleaned = undefined;
   }
 
   /** Call after the last group, in the write queue. */
   finish(): CompactionReport {
     const { state, bytesRead, bytesWritten, segmentsBefore, segmentsAfter } = this;
-    if (state.cuts === this.cuts) {
-      state.firstDirtyOffset = Math.max(state.firstDirtyOffset, this.mappedEnd);
+    if (state.truncations === this.truncations) {
+      state.advanceFirstDirty(this.mappedEnd);
     }
     const cleanedTo = state.firstDirtyOffset;
     const keysMapped = this.map.size;
@@ -172,7 +172,7 @@ export class Compaction {
 
   /** Removes the unswapped output after a fault. Best effort. */
   *discard(): Routine<void> {
-    const base = this.made ?? this.groups[0]?.[0];
+    const base = this.cleaned ?? this.groups[0]?.[0];
     if (base === undefined || base.swapSuffix !== "") return;
     yield* attempt(unlinkIfThere(base.path(LOG_SUFFIX) + CLEANED_SUFFIX));
   }
@@ -204,7 +204,7 @@ export class Compaction {
               ? this.map.put(digests.words, index * WORDS_PER_DIGEST, offset)
               : offset;
             this.superseded.supersede(gone);
-            if ((flags & HAS_VALUE) === 0) this.superseded.bury(offset);
+            if ((flags & HAS_VALUE) === 0) this.superseded.markTombstone(offset);
           }
           this.mappedEnd = lastOffsetOf(batches, at) + 1;
         }
@@ -269,10 +269,9 @@ export class Compaction {
       nowMs: options.nowMs,
       lastOfProducers: state.producers.lastOfProducers(options.nowMs),
     };
-    const made = new Segment(state.directory, first.baseOffset, 0, first.createdMs);
-    made.startIndexes();
-    let isBegun = false;
-    if (group.length > 1) isBegun = yield* this.begin(made, first, 0);
+    const cleaned = Segment.empty(state.directory, first.baseOffset, first.createdMs);
+    let isStarted = false;
+    if (group.length > 1) isStarted = yield* this.begin(cleaned, first, 0);
     const lastWithBytes = group.findLast(({ sizeBytes }) => sizeBytes > 0);
     for (const segment of group) {
       let nextOffset = segment.baseOffset;
@@ -288,13 +287,13 @@ export class Compaction {
         // Keep the last offset, so that recovery can see which segments the output replaces.
         const keepLast = segment === lastWithBytes && end === segment.sizeBytes;
         const fates = decideFates(batches, digests, rules, keepLast);
-        if (!fates.areAllAsTheyWere && !isBegun) {
-          isBegun = yield* this.begin(made, first, position);
+        if (!fates.areAllUnchanged && !isStarted) {
+          isStarted = yield* this.begin(cleaned, first, position);
         }
-        if (isBegun && fates.areAllAsTheyWere) yield* this.write(made, batches);
-        else if (isBegun && !fates.areAllGone) {
+        if (isStarted && fates.areAllUnchanged) yield* this.write(cleaned, batches);
+        else if (isStarted && !fates.areAllRemoved) {
           const horizonMs = options.nowMs + options.deleteRetentionMs;
-          yield* this.write(made, yield* this.reader.rebuild(batches, fates, horizonMs));
+          yield* this.write(cleaned, yield* this.reader.rebuild(batches, fates, horizonMs));
         }
         position = end;
         this.bytesRead += batches.length;
@@ -302,51 +301,49 @@ export class Compaction {
       }
     }
     const aborted = this.transactions?.takeKept();
-    if (!isBegun) return undefined;
-    made.aborted = aborted;
-    made.isAbortedKnown = true;
-    yield* syncCleaned(made);
-    made.sealTimes();
-    made.trust(0, made.sizeBytes);
-    made.lastAppendedMs = group.at(-1)!.lastAppendedMs;
-    this.reader.checkGoingOn();
-    return made;
+    if (!isStarted) return undefined;
+    cleaned.setAborted(aborted);
+    yield* syncCleaned(cleaned);
+    cleaned.sealTimes();
+    cleaned.noteWritten(0, group.at(-1)!.lastAppendedMs);
+    this.reader.throwIfStopped();
+    return cleaned;
   }
 
   /** Creates the `.cleaned` file and copies the group's unchanged prefix into it. */
-  private *begin(made: Segment, first: Segment, unchangedBytes: number): Routine<true> {
-    yield* writeDerivedFile(made.path(LOG_SUFFIX) + CLEANED_SUFFIX, new Uint8Array(0));
+  private *begin(cleaned: Segment, first: Segment, unchangedBytes: number): Routine<true> {
+    yield* writeDerivedFile(cleaned.path(LOG_SUFFIX) + CLEANED_SUFFIX, new Uint8Array(0));
     for (let position = 0; position < unchangedBytes;) {
       const batches = yield* this.reader.read(first, position);
-      yield* this.write(made, batches);
+      yield* this.write(cleaned, batches);
       position += batches.length;
       yield* recycle(batches);
     }
     return true;
   }
 
-  private *write(made: Segment, batches: Uint8Array): Routine<void> {
-    const position = made.sizeBytes;
-    const path = made.path(LOG_SUFFIX) + CLEANED_SUFFIX;
+  private *write(cleaned: Segment, batches: Uint8Array): Routine<void> {
+    const position = cleaned.sizeBytes;
+    const path = cleaned.path(LOG_SUFFIX) + CLEANED_SUFFIX;
     need(yield* writeAll(path, position, [batches]));
     const { indexIntervalBytes } = this.state.settings;
     for (let at = 0; at < batches.length;) {
       const size = batchSizeOf(batches, at);
       const lastOffset = lastOffsetOf(batches, at);
       const maxTimestamp = latestTimestampOf(batches, at);
-      made.indexBatch(position + at, size, lastOffset, maxTimestamp, indexIntervalBytes);
+      cleaned.indexBatch(position + at, size, lastOffset, maxTimestamp, indexIntervalBytes);
       at += size;
     }
-    made.sizeBytes += batches.length;
+    cleaned.grow(batches.length);
     this.bytesWritten += batches.length;
-    if (made.sizeBytes - made.syncedBytes >= UNSYNCED_BYTES_MAX) yield* syncCleaned(made);
-    this.reader.checkGoingOn();
+    if (cleaned.sizeBytes - cleaned.syncedBytes >= UNSYNCED_BYTES_MAX) yield* syncCleaned(cleaned);
+    this.reader.throwIfStopped();
   }
 }
 
-function* syncCleaned(made: Segment): Routine<void> {
-  yield* disk("datasync", { path: made.path(LOG_SUFFIX) + CLEANED_SUFFIX });
-  made.syncedBytes = made.sizeBytes;
+function* syncCleaned(cleaned: Segment): Routine<void> {
+  yield* disk("datasync", { path: cleaned.path(LOG_SUFFIX) + CLEANED_SUFFIX });
+  cleaned.setSyncedBytes(cleaned.sizeBytes);
 }
 
 /**

@@ -51,9 +51,9 @@ export type FateRules = {
 export type Fates = {
   /** The decisions, encoded for `rebuildBatches`. */
   readonly bytes: Uint8Array;
-  readonly areAllAsTheyWere: boolean;
+  readonly areAllUnchanged: boolean;
   /** Whether every batch is removed. */
-  readonly areAllGone: boolean;
+  readonly areAllRemoved: boolean;
   readonly recordsKept: number;
 };
 
@@ -79,8 +79,8 @@ export function decideFates(
   const bytes = new Uint8Array(fateBytesMax(batches));
   let next = 0;
   let record = 0;
-  let areAllAsTheyWere = true;
-  let areAllGone = true;
+  let areAllUnchanged = true;
+  let areAllRemoved = true;
   let recordsKept = 0;
   for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
     const count = recordCountOf(batches, at);
@@ -102,10 +102,10 @@ export function decideFates(
     if (fate === Fate.fewer || fate === Fate.fewerWithHorizon) next += bits.length;
     else bits.fill(0);
     recordsKept += kept.count;
-    areAllAsTheyWere &&= fate === Fate.asItIs;
-    areAllGone &&= fate === Fate.gone;
+    areAllUnchanged &&= fate === Fate.asItIs;
+    areAllRemoved &&= fate === Fate.gone;
   }
-  return { bytes: bytes.subarray(0, next), areAllAsTheyWere, areAllGone, recordsKept };
+  return { bytes: bytes.subarray(0, next), areAllUnchanged, areAllRemoved, recordsKept };
 }
 
 function fateBytesMax(batches: Uint8Array): number {

@@ -136,7 +136,7 @@ export class SupersededOffsets {
     this.set(this.superseded, offset);
   }
 
-  bury(offset: number): void {
+  markTombstone(offset: number): void {
     this.set(this.tombstones, offset);
   }
 

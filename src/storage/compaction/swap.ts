@@ -24,7 +24,7 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from "../file-names.ts";
 import { writeIndexes } from "../indexes/segment-indexes.ts";
-import { setAside } from "../log/retention.ts";
+import { markForDeletion } from "../log/retention.ts";
 import type { LogState } from "../log/state.ts";
 import { writeAborted } from "../producers/aborted-transactions.ts";
 import type { Segment } from "../log/segment.ts";
@@ -57,44 +57,28 @@ function* finishSwap(
 ): Routine<void> {
   const { directory } = state;
   yield* disk("syncDirectory", { path: directory });
-  takePlace(state, old, cleaned);
+  cleaned.setSwapSuffix(SWAP_SUFFIX);
+  state.replaceSegments(old, cleaned);
   const [first, ...others] = old;
   for (const suffix of [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
     yield* unlinkIfThere(first!.path(suffix));
   }
-  for (const segment of others) yield* setAside(state, segment, nowMs);
+  for (const segment of others) yield* markForDeletion(state, segment, nowMs);
   yield* disk("syncDirectory", { path: directory });
 
   const from = cleaned.path(LOG_SUFFIX);
   // New reads run after the rename, because the disk orders operations per path.
-  cleaned.swapSuffix = "";
-  state.layout += 1;
+  cleaned.setSwapSuffix("");
+  state.noteLayoutChanged();
   const renamed = yield* tryDisk("rename", { from, to: cleaned.path(LOG_SUFFIX) });
   if (!renamed.ok) {
-    cleaned.swapSuffix = SWAP_SUFFIX;
+    cleaned.setSwapSuffix(SWAP_SUFFIX);
     need(renamed);
   }
   // Must precede the next swap, since `finishSwaps` treats all swap files as a single swap.
   yield* disk("syncDirectory", { path: directory });
   const { indexes } = cleaned;
   yield* attempt(writeIndexes(cleaned, indexes!));
-  state.indexCache.put(cleaned.path(LOG_SUFFIX), indexes!);
-  cleaned.indexes = undefined;
+  state.cacheIndexes(cleaned, indexes!);
   yield* attempt(writeAborted(state));
-}
-
-function takePlace(state: LogState, old: readonly Segment[], cleaned: Segment): void {
-  const at = state.segments.indexOf(old[0]!);
-  cleaned.swapSuffix = SWAP_SUFFIX;
-  state.segments = [
-    ...state.segments.slice(0, at),
-    cleaned,
-    ...state.segments.slice(at + old.length),
-  ];
-  for (const segment of old) {
-    segment.isReplaced = true;
-    state.forget(segment);
-  }
-  state.hints.clear();
-  state.layout += 1;
 }

@@ -35,7 +35,7 @@ export function* indexesOf(state: LogState, segment: Segment): Routine<SegmentIn
   // Compaction replaced the segment meanwhile. The caller notices and retries.
   if (segment.isReplaced) return indexes;
   state.indexCache.put(segment.path(LOG_SUFFIX), indexes);
-  segment.maxTimestamp ??= indexes.times.lastTimestamp;
+  segment.setMaxTimestamp(segment.maxTimestamp ?? indexes.times.lastTimestamp);
   return indexes;
 }
 
@@ -87,12 +87,12 @@ function* rebuildIndexes(state: LogState, segment: Segment): Routine<SegmentInde
   });
   draft.sealTimes();
   if (segment.isReplaced) return indexes;
-  segment.maxTimestamp = draft.maxTimestamp;
-  segment.entriesOnDisk = -1;
-  segment.rebuilders += 1;
+  segment.setMaxTimestamp(draft.maxTimestamp);
+  segment.markIndexFilesStale();
+  segment.startIndexWrite();
   // A full disk must not block reads, so the indexes stay in memory if the write fails.
   yield* attempt(writeIndexes(segment, indexes));
-  segment.rebuilders -= 1;
+  segment.endIndexWrite();
   return indexes;
 }
 
@@ -100,8 +100,8 @@ function* rebuildIndexes(state: LogState, segment: Segment): Routine<SegmentInde
 export function* writeIndexes(segment: Segment, { offsets, times }: SegmentIndexes): Routine<void> {
   const entries = offsets.size + times.size;
   if (segment.entriesOnDisk === entries) return;
-  segment.entriesOnDisk = -1;
+  segment.markIndexFilesStale();
   yield* writeDerivedFile(segment.path(OFFSET_INDEX_SUFFIX), offsets.encode());
   yield* writeDerivedFile(segment.path(TIME_INDEX_SUFFIX), times.encode());
-  segment.entriesOnDisk = entries;
+  segment.noteIndexesOnDisk(entries);
 }

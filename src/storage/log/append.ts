@@ -11,13 +11,11 @@ import { need } from "../../../protocol/src/base/outcome.ts";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
-import { maxTimestampOf, recordsAt } from "../../../protocol/src/kafka/record-batch.ts";
 import type { BatchInfo } from "../batch-info.ts";
-import { writeAll } from "../disk-steps.ts";
+import { createEmpty, writeAll } from "../disk-steps.ts";
 import { LOG_SUFFIX } from "../file-names.ts";
 import { writeIndexes } from "../indexes/segment-indexes.ts";
 import type { LogState } from "./state.ts";
-import { syncNames } from "./state.ts";
 import { takeSnapshot } from "../producers/snapshots.ts";
 import { noteBatch } from "../producers/aborted-transactions.ts";
 import type { LogSettings } from "./types.ts";
@@ -29,7 +27,7 @@ const CHUNKS_MAX = 64;
 
 export type Batch = { readonly bytes: Uint8Array; readonly info: BatchInfo };
 /** Called after each write with the segment's path and the new log end offset. */
-export type Wrote = (path: string, end: number) => void;
+export type OnWritten = (path: string, end: number) => void;
 
 /**
  * Appends batches in order, with as few writes as the segments allow. After a fault, `logEndOffset`
@@ -39,14 +37,14 @@ export function* appendBatches(
   state: LogState,
   batches: readonly Batch[],
   nowMs: number,
-  wrote?: Wrote,
+  onWritten?: OnWritten,
 ): Routine<void> {
   let done = 0;
   while (done < batches.length) {
     yield* rollIfFull(state, batches[done]!.info, nowMs);
     const end = endOfRun(state, batches, done);
     yield* writeRun(state, batches, done, end, nowMs);
-    wrote?.(state.active.path(LOG_SUFFIX), state.logEndOffset);
+    onWritten?.(state.active.path(LOG_SUFFIX), state.logEndOffset);
     done = end;
   }
 }
@@ -61,13 +59,13 @@ function endOfRun(state: LogState, batches: readonly Batch[], first: number): nu
     bytes += next.length;
     if (bytes > settings.segmentBytes) break;
     if (active.isFullFor(info.lastOffset, 0, settings)) break;
-    if (!lieTogether(batches[end - 1]!.bytes, next) && ++chunks > CHUNKS_MAX) break;
+    if (!areAdjacent(batches[end - 1]!.bytes, next) && ++chunks > CHUNKS_MAX) break;
   }
   return end;
 }
 
 /** A follower receives many small batches in one buffer, and writes them as one chunk. */
-function lieTogether(before: Uint8Array, next: Uint8Array): boolean {
+function areAdjacent(before: Uint8Array, next: Uint8Array): boolean {
   return before.buffer === next.buffer && before.byteOffset + before.length === next.byteOffset;
 }
 
@@ -75,7 +73,7 @@ function lieTogether(before: Uint8Array, next: Uint8Array): boolean {
 function piecesOf(batches: readonly Batch[], first: number, end: number): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let from = first, at = first + 1; at <= end; at++) {
-    if (at < end && lieTogether(batches[at - 1]!.bytes, batches[at]!.bytes)) continue;
+    if (at < end && areAdjacent(batches[at - 1]!.bytes, batches[at]!.bytes)) continue;
     const { bytes } = batches[from]!;
     const last = batches[at - 1]!.bytes;
     const length = last.byteOffset + last.length - bytes.byteOffset;
@@ -105,15 +103,13 @@ function* writeRun(
   const position = active.sizeBytes;
   const pieces = piecesOf(batches, first, end);
   const written = yield* writeAll(active.path(LOG_SUFFIX), position, pieces);
-  if (!written.ok) need(yield* cutBack(active, position, written));
-  for (let at = first; at < end; at++) take(state, batches[at]!, nowMs);
-  active.isCutBack = false;
-  active.trust(position, active.sizeBytes);
-  active.lastAppendedMs = nowMs;
+  if (!written.ok) need(yield* truncateFailedWrite(active, position, written));
+  for (let at = first; at < end; at++) applyBatch(state, batches[at]!, nowMs);
+  active.noteWritten(position, nowMs);
 }
 
 /** Updates the log's state for a batch that has been written. */
-function take(state: LogState, { bytes, info }: Batch, nowMs: number): void {
+function applyBatch(state: LogState, { bytes, info }: Batch, nowMs: number): void {
   const { active, settings } = state;
   const { sizeBytes, lastOffset, maxTimestamp } = info;
   active.indexBatch(
@@ -123,9 +119,8 @@ function take(state: LogState, { bytes, info }: Batch, nowMs: number): void {
     maxTimestamp,
     settings.indexIntervalBytes,
   );
-  active.sizeBytes += sizeBytes;
-  active.entriesOnDisk = -1;
-  state.logEndOffset = lastOffset + 1;
+  active.grow(sizeBytes);
+  state.advanceLogEnd(lastOffset + 1);
   if (info.leaderEpoch > state.epochs.latestEpoch) {
     state.epochs.assign(info.leaderEpoch, info.baseOffset);
   }
@@ -133,11 +128,11 @@ function take(state: LogState, { bytes, info }: Batch, nowMs: number): void {
 }
 
 /** Truncates the remains of a failed write, and returns the fault to report. */
-function* cutBack(segment: Segment, sizeBytes: number, fault: Fault): Routine<Fault> {
-  segment.isCutBack = true;
-  const cut = yield* tryDisk("truncate", { path: segment.path(LOG_SUFFIX), size: sizeBytes });
-  if (cut.ok) return fault;
-  const detail = `${fault.detail}; then the segment could not be truncated to its previous size: ${cut.fault} ${cut.detail}`;
+function* truncateFailedWrite(segment: Segment, sizeBytes: number, fault: Fault): Routine<Fault> {
+  segment.setUnsyncedTruncation(true);
+  const truncated = yield* tryDisk("truncate", { path: segment.path(LOG_SUFFIX), size: sizeBytes });
+  if (truncated.ok) return fault;
+  const detail = `${fault.detail}; then the segment could not be truncated to its previous size: ${truncated.fault} ${truncated.detail}`;
   // If truncating fails too, the disk is failing, whatever the first fault was.
   return { ...fault, fault: "EIO", detail };
 }
@@ -145,7 +140,7 @@ function* cutBack(segment: Segment, sizeBytes: number, fault: Fault): Routine<Fa
 function* rollIfFull(state: LogState, info: BatchInfo, nowMs: number): Routine<void> {
   const { active, settings } = state;
   if (active.sizeBytes > 0 && active.firstTimestamp === undefined)
-    yield* readFirstTimestamp(active);
+    yield* active.loadFirstTimestamp();
   const isFull =
     active.isFullFor(info.lastOffset, info.sizeBytes, settings) ||
     (active.sizeBytes > 0 && isOld(state, Number(info.maxTimestamp), nowMs)) ||
@@ -162,15 +157,8 @@ function* rollIfFull(state: LogState, info: BatchInfo, nowMs: number): Routine<v
 export function* rollIfOld(state: LogState, nowMs: number): Routine<void> {
   const { active } = state;
   if (active.sizeBytes === 0) return;
-  if (active.firstTimestamp === undefined) yield* readFirstTimestamp(active);
+  if (active.firstTimestamp === undefined) yield* active.loadFirstTimestamp();
   if (isOld(state, nowMs, nowMs)) yield* roll(state, state.logEndOffset, nowMs);
-}
-
-/** Needed for a segment whose first batch this process didn't write or scan. */
-function* readFirstTimestamp(segment: Segment): Routine<void> {
-  const path = segment.path(LOG_SUFFIX);
-  const header = yield* disk("read", { path, position: 0, length: recordsAt });
-  segment.firstTimestamp = header.length < recordsAt ? -1 : Number(maxTimestampOf(header));
 }
 
 function isOld(state: LogState, timestamp: number, nowMs: number): boolean {
@@ -210,22 +198,13 @@ export function* roll(state: LogState, baseOffset: number, nowMs: number): Routi
   yield* attempt(takeSnapshot(state, true));
   // A power failure could undo the truncation. Recovery discards everything after a torn tail,
   // which would then include the new segment. Without a roll, the next regular sync covers it.
-  if (active.isCutBack) yield* disk("datasync", { path: active.path(LOG_SUFFIX) });
-  active.isCutBack = false;
-  if (state.owedNames.begun !== undefined) yield* syncNames(state);
-  const next = new Segment(state.directory, baseOffset, 0, nowMs);
-  next.startIndexes();
-  next.isAbortedKnown = true;
+  if (active.hasUnsyncedTruncation) yield* disk("datasync", { path: active.path(LOG_SUFFIX) });
+  active.setUnsyncedTruncation(false);
+  if (state.unsyncedNames.createdOffset !== undefined) yield* state.unsyncedNames.sync();
+  const next = Segment.empty(state.directory, baseOffset, nowMs);
+  // The file may be left over from a roll that failed after creating it.
   yield* createEmpty(next.path(LOG_SUFFIX));
-  state.owedNames.begun = { baseOffset };
-  state.segments.push(next);
-  active.indexes = undefined;
-  state.indexCache.put(active.path(LOG_SUFFIX), indexes);
-}
-
-/** Tolerates an existing file, so that a roll that failed after creating it can be retried. */
-function* createEmpty(path: string): Routine<void> {
-  const created = yield* tryDisk("create", { path });
-  if (!created.ok && created.fault === "EEXIST") yield* disk("truncate", { path, size: 0 });
-  else need(created);
+  state.unsyncedNames.noteCreated(baseOffset);
+  state.addSegment(next);
+  state.cacheIndexes(active, indexes);
 }

@@ -121,7 +121,7 @@ function* isJumpSound(
   const epoch = leaderEpochOf(bytes, at);
   if (nextOffset > bounds.endOffset) return false;
   const knownEpoch = bounds.epochs.epochFor(baseOffset);
-  const header = yield* headerBehind(options, bytes, at, position);
+  const header = yield* nextHeader(options, bytes, at, position);
   if (header === null) {
     // If the scan started mid-segment, the offset that the first batch should have is unknown.
     const isFirst = position + at === options.from && options.from > 0;
@@ -150,7 +150,7 @@ function isOneBitOff(offset: number, expected: number): boolean {
 /**
  * Returns the next batch's header, from this segment or the next, or null at the end of the log.
  */
-function* headerBehind(
+function* nextHeader(
   { path, to, bounds }: ScanOptions,
   bytes: Uint8Array,
   at: number,

@@ -7,11 +7,10 @@ import type { Routine } from "../../runtime/routine.ts";
 import { findBatch, scanBatches } from "./batch-scan.ts";
 import { LOG_SUFFIX } from "../file-names.ts";
 import type { LogState } from "./state.ts";
-import type { DamagedRange } from "./types.ts";
 import { isOldFormatAt, OLD_FORMAT_REASON } from "../recovery/old-format.ts";
 import type { Segment } from "./segment.ts";
 
-const GONE_BAD = "the checksum of a batch is wrong";
+const BAD_CHECKSUM = "the checksum of a batch is wrong";
 
 /** Scans the whole segment once, so that every byte is known to be either valid or damaged. */
 export function* checkSegment(state: LogState, segment: Segment): Routine<"again"> {
@@ -30,13 +29,13 @@ export function* checkSegment(state: LogState, segment: Segment): Routine<"again
     if (segment.isReplaced) break;
     from = next?.position ?? to;
     leastOffset = next?.baseOffset ?? Math.min(bounds.endOffset, state.logEndOffset);
-    noteDamage(state, {
+    state.noteDamage({
       fromOffset: bad.nextOffset,
       toOffset: leastOffset,
       path,
       fromPosition: bad.position,
       toPosition: from,
-      reason: GONE_BAD,
+      reason: BAD_CHECKSUM,
     });
   }
   segment.trust(0, to);
@@ -73,8 +72,8 @@ export function* skipDamage(
   // If no earlier batch was read, the range's first offset is unknown. Err on the side of a smaller
   // range.
   const least = leastOffset === segment.baseOffset && position > 0 ? offset : leastOffset;
-  const reason = (yield* isOldFormatAt(path, position, to)) ? OLD_FORMAT_REASON : GONE_BAD;
-  noteDamage(state, {
+  const reason = (yield* isOldFormatAt(path, position, to)) ? OLD_FORMAT_REASON : BAD_CHECKSUM;
+  state.noteDamage({
     fromOffset: Math.min(least, toOffset - 1),
     toOffset,
     path,
@@ -84,13 +83,4 @@ export function* skipDamage(
   });
   if (toOffset <= offset) return "again";
   return need(failure("corrupt", `${path} from byte ${position}: ${reason}`));
-}
-
-function noteDamage(state: LogState, range: DamagedRange): void {
-  const isSame = (other: DamagedRange): boolean =>
-    other.path === range.path && other.fromPosition === range.fromPosition;
-  const known = state.damaged.find(isSame);
-  const fromOffset = Math.min(range.fromOffset, known?.fromOffset ?? Infinity);
-  state.damaged = state.damaged.filter((other) => other !== known);
-  state.damaged.push({ ...range, fromOffset });
 }

@@ -24,7 +24,7 @@ export class SharedReads {
   readonly #bySegment = new Map<Segment, Kept>();
   /** Includes evicted buffers, which responses in flight may still use. */
   readonly #shared = new WeakSet<ArrayBufferLike>();
-  #unkept: Uint8Array[] = [];
+  #evicted: Uint8Array[] = [];
   #bytes = 0;
   /** Incremented whenever a cached file may have changed. */
   changes = 0;
@@ -50,24 +50,24 @@ export class SharedReads {
   }
 
   /**
-   * The caller must retain `bytes` for the cache, and recycle them when `takeUnkept` returns them.
+   * The caller must retain `bytes` for the cache, and recycle them when `takeEvicted` returns them.
    */
   keep(segment: Segment, position: number, bytes: Uint8Array): void {
-    this.#letGo(segment);
+    this.#evict(segment);
     this.#bySegment.set(segment, { position, bytes });
     this.#shared.add(bytes.buffer);
     this.#bytes += bytes.length;
     for (const oldest of this.#bySegment.keys()) {
       if (this.#bytes <= this.bytesMax) return;
-      this.#letGo(oldest);
+      this.#evict(oldest);
     }
   }
 
   /** Returns the buffers evicted since the last call. */
-  takeUnkept(): readonly Uint8Array[] {
-    const unkept = this.#unkept;
-    this.#unkept = [];
-    return unkept;
+  takeEvicted(): readonly Uint8Array[] {
+    const evicted = this.#evicted;
+    this.#evicted = [];
+    return evicted;
   }
 
   /** Marks a buffer as private to one reader. It may have been shared before it was recycled. */
@@ -83,15 +83,15 @@ export class SharedReads {
   /** Call when the segment's content has changed or been deleted. */
   drop(segment: Segment): void {
     this.changes += 1;
-    this.#letGo(segment);
+    this.#evict(segment);
   }
 
-  #letGo(segment: Segment): void {
+  #evict(segment: Segment): void {
     const kept = this.#bySegment.get(segment);
     if (kept === undefined) return;
     this.#bySegment.delete(segment);
     this.#bytes -= kept.bytes.length;
-    this.#unkept.push(kept.bytes);
+    this.#evicted.push(kept.bytes);
   }
 }
 

@@ -80,7 +80,7 @@ function* withRecords(
   for (let read = first; ;) {
     parts.push(read);
     maxBytes -= read.byteLength;
-    const next = behindHeaders(read);
+    const next = offsetAfterEmptyBatches(read);
     if (next === undefined || maxBytes <= 0) break;
     offset = next;
     const rest = yield* attempt(readFrom(state, { ...request, offset, maxBytes }));
@@ -92,7 +92,7 @@ function* withRecords(
 }
 
 /** Returns the offset after the batches if all are empty, otherwise undefined. */
-function behindHeaders(batches: Uint8Array): number | undefined {
+function offsetAfterEmptyBatches(batches: Uint8Array): number | undefined {
   let offset = 0;
   for (let at = 0; at < batches.byteLength; at += batchSizeOf(batches, at)) {
     if (recordCountOf(batches, at) > 0) return undefined;
@@ -116,7 +116,7 @@ function* readFrom(state: LogState, request: ReadRequest): Routine<Uint8Array> {
   const end = Math.min(request.end, state.logEndOffset);
   if (request.offset >= end) return NOTHING;
   const damage = state.damageAt(request.offset);
-  if (damage !== undefined) tellOfDamage(damage);
+  if (damage !== undefined) throwDamage(damage);
   const { segments } = state;
   // If the offset is past a segment's last batch, continue with the next segment.
   for (let at = Math.max(state.segmentAt(request.offset), 0); at < segments.length; at++) {
@@ -136,12 +136,12 @@ function* readFrom(state: LogState, request: ReadRequest): Routine<Uint8Array> {
     const behind = state.damaged.find(
       (range) => range.path === path && range.toOffset > request.offset,
     );
-    if (behind !== undefined) tellOfDamage(behind);
+    if (behind !== undefined) throwDamage(behind);
   }
   return NOTHING;
 }
 
-function tellOfDamage({ path, fromPosition, reason }: DamagedRange): never {
+function throwDamage({ path, fromPosition, reason }: DamagedRange): never {
   throw new FaultRaised(failure("corrupt", `${path} from byte ${fromPosition}: ${reason}`));
 }
 
@@ -152,16 +152,16 @@ function* readSegment(
   request: ReadRequest,
 ): Routine<Uint8Array | "again" | null> {
   const { offset, maxBytes, wholeFirstBatch } = request;
-  const stretch = yield* stretchOf(state, segment, request);
-  let { position } = stretch;
-  const { limit, isExact } = stretch;
+  const range = yield* rangeToRead(state, segment, request);
+  let { position } = range;
+  const { limit, isExact } = range;
   let wanted = Math.max(
     maxBytes + (isExact ? 0 : state.settings.indexIntervalBytes),
     READ_BYTES_MIN,
   );
   while (position < limit) {
     const length = Math.min(wanted, limit - position);
-    const bytes = yield* readStretch(state, segment, position, length, isExact);
+    const bytes = yield* readRange(state, segment, position, length, isExact);
     if (segment.isReplaced) return "again";
     // The segment was truncated during the read.
     if (bytes.length < length && segment.sizeBytes < position + length) return NOTHING;
@@ -190,7 +190,7 @@ function shortened(segment: Segment, endsAt: number): Fault {
 }
 
 /** Reads from the file, or reuses bytes that another reader just read. */
-function* readStretch(
+function* readRange(
   { sharedReads, readCrowd }: LogState,
   segment: Segment,
   position: number,
@@ -212,21 +212,21 @@ function* readStretch(
   if (isWanted && sharedReads.changes === changes) {
     yield* retain(bytes);
     sharedReads.keep(segment, position, bytes);
-    for (const unkept of sharedReads.takeUnkept()) yield* recycle(unkept);
+    for (const evicted of sharedReads.takeEvicted()) yield* recycle(evicted);
   } else {
     sharedReads.noteUnshared(bytes);
   }
   return bytes;
 }
 
-type Stretch = { readonly position: number; readonly limit: number; readonly isExact: boolean };
+type ByteRange = { readonly position: number; readonly limit: number; readonly isExact: boolean };
 
 /** Returns the byte range of the segment to read. */
-function* stretchOf(
+function* rangeToRead(
   state: LogState,
   segment: Segment,
   { offset, end }: ReadRequest,
-): Routine<Stretch> {
+): Routine<ByteRange> {
   let limit = segment.sizeBytes;
   let position =
     offset <= segment.baseOffset ? 0 : state.hints.positionOf(offset, segment.baseOffset);
@@ -298,7 +298,7 @@ function* takeBatches(
     const from = position + at;
     if (!segment.isTrusted(from, from + size)) {
       const isRight = isCrcRight(bytes, at);
-      if (!isRight || isOdd(state, bytes, at, nextOffset)) {
+      if (!isRight || isSuspicious(state, bytes, at, nextOffset)) {
         if (at > first) break;
         if (isRight) return yield* checkSegment(state, segment);
         const least = nextOffsetBefore(bytes, at, segment.baseOffset);
@@ -321,7 +321,12 @@ function* takeBatches(
  * corrupt header, here or in the previous batch. An epoch mismatch may also be the checkpoint's
  * fault.
  */
-function isOdd(state: LogState, bytes: Uint8Array, at: number, expectedOffset: number): boolean {
+function isSuspicious(
+  state: LogState,
+  bytes: Uint8Array,
+  at: number,
+  expectedOffset: number,
+): boolean {
   const baseOffset = baseOffsetOf(bytes, at);
   if (baseOffset > expectedOffset) return true;
   const epoch = state.epochs.epochFor(baseOffset);

@@ -10,12 +10,11 @@ import { tryDisk } from "../../runtime/routine.ts";
 import type { Timestamp } from "../../../protocol/src/kafka/record-batch.ts";
 import { need } from "../../../protocol/src/base/outcome.ts";
 import { unlinkIfThere } from "../disk-steps.ts";
-import { LOG_SUFFIX } from "../file-names.ts";
+import { DELETED_SUFFIX } from "../file-names.ts";
 import { roll } from "./append.ts";
 import { indexesOf } from "../indexes/segment-indexes.ts";
 import type { LogState } from "./state.ts";
-import { syncNames } from "./state.ts";
-import { forgetSnapshots } from "../producers/snapshots.ts";
+import { deleteSnapshots } from "../producers/snapshots.ts";
 import type { Segment } from "./segment.ts";
 
 /**
@@ -32,8 +31,8 @@ export function* applyRetention(
   if (!state.settings.cleanupPolicy.includes("delete")) return removed;
   const tooOld = yield* countTooOld(state, nowMs, highWatermark);
   removed += yield* removeOldest(state, Math.min(atMost - removed, tooOld), nowMs);
-  const tooMuch = countTooMuch(state, highWatermark);
-  return removed + (yield* removeOldest(state, Math.min(atMost - removed, tooMuch), nowMs));
+  const overSize = countOverSize(state, highWatermark);
+  return removed + (yield* removeOldest(state, Math.min(atMost - removed, overSize), nowMs));
 }
 
 /** Removes the segments that end at or below the log start offset. */
@@ -53,7 +52,7 @@ function* countTooOld(state: LogState, nowMs: number, highWatermark: number): Ro
   const { retentionMs } = state.settings;
   if (retentionMs < 0) return 0;
   let count = 0;
-  while (mayGo(state, count, highWatermark)) {
+  while (isRemovable(state, count, highWatermark)) {
     const segment = state.segments[count]!;
     const latest = yield* latestTimeOf(state, segment);
     if (latest >= nowMs - retentionMs) break;
@@ -63,12 +62,12 @@ function* countTooOld(state: LogState, nowMs: number, highWatermark: number): Ro
 }
 
 /** Counts the leading segments that can be removed without dropping below `retention.bytes`. */
-function countTooMuch(state: LogState, highWatermark: number): number {
+function countOverSize(state: LogState, highWatermark: number): number {
   const { retentionBytes } = state.settings;
   if (retentionBytes < 0) return 0;
   let surplus = state.sizeBytes - retentionBytes;
   let count = 0;
-  while (mayGo(state, count, highWatermark)) {
+  while (isRemovable(state, count, highWatermark)) {
     surplus -= state.segments[count]!.sizeBytes;
     if (surplus < 0) break;
     count += 1;
@@ -77,7 +76,7 @@ function countTooMuch(state: LogState, highWatermark: number): number {
 }
 
 /** An empty active segment stays, since removing it would only create another. */
-function mayGo(state: LogState, index: number, highWatermark: number): boolean {
+function isRemovable(state: LogState, index: number, highWatermark: number): boolean {
   const segment = state.segments[index];
   if (segment === undefined || state.endOf(index) > highWatermark) return false;
   return segment !== state.active || segment.sizeBytes > 0;
@@ -97,47 +96,40 @@ function* latestTimeOf(state: LogState, segment: Segment): Routine<Timestamp> {
 function* removeOldest(state: LogState, count: number, nowMs: number): Routine<number> {
   if (count === 0) return 0;
   if (count === state.segments.length) yield* roll(state, state.logEndOffset, nowMs);
-  const { owedNames } = state;
+  const { unsyncedNames } = state;
   for (let done = 0; done < count; done++) {
     const leavesOne = state.segments.length === 2;
-    const isOwed = owedNames.removed > owedNames.removedForGood;
-    if (isOwed || (leavesOne && owedNames.begun !== undefined)) yield* syncNames(state);
-    const segment = state.segments[0]!;
-    state.segments = state.segments.slice(1);
-    state.removals += 1;
-    state.logStartOffset = Math.max(state.logStartOffset, state.segments[0]!.baseOffset);
-    state.forget(segment);
-    state.damaged = state.damaged.filter((range) => range.path !== segment.path(LOG_SUFFIX));
-    owedNames.removed += 1;
-    yield* setAside(state, segment, nowMs);
+    const hasUnsyncedRoll = unsyncedNames.createdOffset !== undefined;
+    if (unsyncedNames.hasRemoval || (leavesOne && hasUnsyncedRoll)) yield* unsyncedNames.sync();
+    yield* markForDeletion(state, state.removeOldestSegment(), nowMs);
   }
   state.epochs.truncateFromStart(state.logStartOffset);
   // Snapshots below the log start offset are obsolete, but always keep the newest.
   const newest = state.snapshots.at(-1) ?? 0;
   const { logStartOffset } = state;
-  yield* forgetSnapshots(state, (offset) => offset < logStartOffset && offset !== newest);
+  yield* deleteSnapshots(state, (offset) => offset < logStartOffset && offset !== newest);
   return count;
 }
 
 /** Renames the segment's files, to be unlinked later. */
-export function* setAside(state: LogState, segment: Segment, nowMs: number): Routine<void> {
+export function* markForDeletion(state: LogState, segment: Segment, nowMs: number): Routine<void> {
   const dueMs = nowMs + state.settings.fileDeleteDelayMs;
-  const removal = state.owedNames.removed;
-  for (const from of state.filesOf(segment)) {
-    const to = state.deletedName(from);
+  const removal = state.unsyncedNames.lastRemoval;
+  for (const from of segment.allPaths()) {
+    const to = from + DELETED_SUFFIX;
     const renamed = yield* tryDisk("rename", { from, to });
-    if (renamed.ok) state.setAside.push({ path: to, dueMs, removal });
+    if (renamed.ok) state.addPendingDelete({ path: to, dueMs, removal });
     else if (renamed.fault !== "ENOENT") need(renamed);
   }
 }
 
 /** Unlinks the files whose delay has passed, and returns the count. */
 export function* unlinkDue(state: LogState, nowMs: number): Routine<number> {
-  const due = state.setAside.filter(({ dueMs }) => dueMs <= nowMs);
+  const due = state.pendingDeletes.filter(({ dueMs }) => dueMs <= nowMs);
   if (due.length === 0) return 0;
-  const { removedForGood } = state.owedNames;
-  if (due.some(({ removal }) => removal > removedForGood)) yield* syncNames(state);
-  state.setAside = state.setAside.filter(({ dueMs }) => dueMs > nowMs);
+  const { unsyncedNames } = state;
+  if (due.some(({ removal }) => !unsyncedNames.isSynced(removal))) yield* unsyncedNames.sync();
+  state.removeDueDeletes(nowMs);
   for (const { path } of due) yield* unlinkIfThere(path);
   return due.length;
 }

@@ -9,7 +9,6 @@ import { DELETED_DIRECTORY_SUFFIX, LOG_SUFFIX, parentOf } from "../file-names.ts
 import { encodeLeaderEpochs, LEADER_EPOCH_FILE, LeaderEpochCache } from "./leader-epochs.ts";
 import { writeIndexes } from "../indexes/segment-indexes.ts";
 import type { LogState } from "./state.ts";
-import { syncNames } from "./state.ts";
 import { takeSnapshot } from "../producers/snapshots.ts";
 import { writeAborted } from "../producers/aborted-transactions.ts";
 import { markSuspectTail } from "../recovery/suspect-tail.ts";
@@ -25,13 +24,13 @@ export function* syncSegments(state: LogState): Routine<void> {
     if (segment.syncedBytes >= size) continue;
     const synced = yield* tryDisk("datasync", { path: segment.path(LOG_SUFFIX) });
     if (!synced.ok) {
-      if (synced.fault !== "ENOSPC") state.failedSync = synced;
+      if (synced.fault !== "ENOSPC") state.noteFailedSync(synced);
       yield* markSuspectTail(state.directory);
     }
     need(synced);
-    segment.syncedBytes = size;
+    segment.setSyncedBytes(size);
   }
-  if (state.owedNames.any) yield* syncNames(state);
+  if (state.unsyncedNames.any) yield* state.unsyncedNames.sync();
 }
 
 /** Syncs the segments and advances the recovery point. */
@@ -41,8 +40,8 @@ export function* syncLog(state: LogState): Routine<void> {
   // Recovery doesn't rebuild epochs below the recovery point.
   yield* writeEpochs(state);
   yield* writeAborted(state);
-  // The log may have been truncated meanwhile.
-  state.recoveryPoint = Math.max(state.recoveryPoint, Math.min(end, state.logEndOffset));
+
+  state.advanceRecoveryPoint(end);
 }
 
 /**
@@ -51,11 +50,11 @@ export function* syncLog(state: LogState): Routine<void> {
  */
 export function* recordSynced(state: LogState, end: number): Routine<void> {
   state.segments.forEach((segment, at) => {
-    if (state.endOf(at) <= end) segment.syncedBytes = segment.sizeBytes;
+    if (state.endOf(at) <= end) segment.setSyncedBytes(segment.sizeBytes);
   });
   yield* writeEpochs(state);
   yield* writeAborted(state);
-  state.recoveryPoint = Math.max(state.recoveryPoint, Math.min(end, state.logEndOffset));
+  state.advanceRecoveryPoint(end);
 }
 
 /**
@@ -76,7 +75,7 @@ export function* writeEpochs(state: LogState): Routine<void> {
   if (isSame) return;
   const written = [...entries];
   yield* replaceFile(state.path(LEADER_EPOCH_FILE), encodeLeaderEpochs(written));
-  state.epochsOnDisk = written;
+  state.noteEpochsWritten(written);
 }
 
 /** Syncs, then writes the indexes and a snapshot for a fast startup if there's disk space. */
@@ -92,7 +91,7 @@ export function* checkpointLog(state: LogState): Routine<void> {
 
 /** Deletes the log. The directory is renamed first, so a crash can't leave a partial log behind. */
 export function* removeLog(state: LogState): Routine<void> {
-  for (const segment of state.segments) state.forget(segment);
+  for (const segment of state.segments) state.evict(segment);
   yield* removeTopicDirectory(state.directory, state.topicId);
 }
 

@@ -30,22 +30,22 @@ export function findTimestamp(
   timestamp: Timestamp,
   end: number,
 ): Routine<OffsetAtTime | null> {
-  return undisturbed(state, () => firstNotBefore(state, timestamp, end));
+  return retryIfChanged(state, () => firstNotBefore(state, timestamp, end));
 }
 
 /** Returns the first record with the largest timestamp, if it's below `end`. */
 export function findMaxTimestamp(state: LogState, end: number): Routine<OffsetAtTime | null> {
-  return undisturbed(state, () => firstOfLatest(state, end));
+  return retryIfChanged(state, () => firstOfLatest(state, end));
 }
 
 /** Retries a lookup if compaction or retention changed the segments under it. */
-function* undisturbed<T>(state: LogState, look: () => Routine<T>): Routine<T> {
+function* retryIfChanged<T>(state: LogState, look: () => Routine<T>): Routine<T> {
   for (let attempts = 1; ; attempts++) {
     const { layout, removals } = state;
     const found = yield* attempt(look());
     const isGone = !found.ok && found.fault === "ENOENT" && removals !== state.removals;
-    const isAsItWas = layout === state.layout && !isGone;
-    if (isAsItWas || attempts === ATTEMPTS_MAX) return need(found);
+    const isUnchanged = layout === state.layout && !isGone;
+    if (isUnchanged || attempts === ATTEMPTS_MAX) return need(found);
   }
 }
 
@@ -69,8 +69,8 @@ function* firstOfLatest(state: LogState, end: number): Routine<OffsetAtTime | nu
   let timestamp: Timestamp = -1;
   for (const segment of [...state.segments]) {
     if (segment.baseOffset >= end) break;
-    const isCut = segment.baseOffset < state.logStartOffset;
-    const inSegment = isCut
+    const hasDeletedRecords = segment.baseOffset < state.logStartOffset;
+    const inSegment = hasDeletedRecords
       ? yield* maxTimestampFromStart(state, segment)
       : yield* maxTimestampIn(state, segment);
     if (inSegment > timestamp) latest = [];

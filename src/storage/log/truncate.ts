@@ -22,8 +22,7 @@ import {
 } from "../file-names.ts";
 import { indexesOf } from "../indexes/segment-indexes.ts";
 import type { LogState } from "./state.ts";
-import { syncNames } from "./state.ts";
-import { forgetSnapshots, loadProducers } from "../producers/snapshots.ts";
+import { deleteSnapshots, loadProducers } from "../producers/snapshots.ts";
 import { removeBelowStart } from "./retention.ts";
 import { abortedIn } from "../producers/aborted-transactions.ts";
 import { writeEpochs } from "./sync.ts";
@@ -38,36 +37,34 @@ export function* truncateTo(state: LogState, offset: number, nowMs: number): Rou
   const index = state.segmentAt(offset);
   if (index < 0) return yield* truncateFully(state, offset, nowMs);
   const segment = state.segments[index]!;
-  const cut = yield* placeOf(state, segment, offset);
+  const end = yield* findTruncationPoint(state, segment, offset);
   const indexes = yield* indexesOf(state, segment);
   const aborted = yield* abortedIn(state, segment);
-  yield* forgetDerived(state, segment, offset);
+  yield* deleteDerivedFiles(state, segment, offset);
   yield* unlinkSegments(state, index + 1);
   const path = segment.path(LOG_SUFFIX);
-  yield* disk("truncate", { path, size: cut.position });
+  yield* disk("truncate", { path, size: end.position });
   // Sync before appending again, so that a crash can't mix old and new bytes.
   yield* disk("datasync", { path });
 
-  indexes.offsets.truncateTo(cut.nextOffset);
-  indexes.times.truncateTo(cut.nextOffset);
-  state.forget(segment);
+  indexes.offsets.truncateTo(end.nextOffset);
+  indexes.times.truncateTo(end.nextOffset);
+  state.evict(segment);
   segment.takeIndexes(indexes);
-  segment.sizeBytes = cut.position;
-  segment.syncedBytes = cut.position;
-  segment.trustedTo = Math.min(segment.trustedTo, cut.position);
-  segment.trustedFrom = Math.min(segment.trustedFrom, segment.trustedTo);
-  aborted?.truncateTo(cut.nextOffset);
-  segment.aborted = aborted ?? undefined;
-  segment.isAbortedKnown = aborted !== null || cut.position === 0;
-  if (cut.position === 0) segment.startIndexes();
-  else yield* readTimesBehindIndex(state, segment);
-  yield* endAt(state, cut.nextOffset, nowMs);
+  segment.truncateTo(end.position);
+  segment.setSyncedBytes(end.position);
+  aborted?.truncateTo(end.nextOffset);
+  segment.setAborted(aborted ?? undefined);
+  segment.markAbortedKnown(aborted !== null || end.position === 0);
+  if (end.position === 0) segment.startIndexes();
+  else yield* indexRemainingBatches(state, segment);
+  yield* finishTruncation(state, end.nextOffset, nowMs);
 }
 
 /** Removes all records. The next record gets `offset`. */
 export function* truncateFully(state: LogState, offset: number, nowMs: number): Routine<void> {
   const first = state.segments[0]!;
-  yield* forgetDerived(state, first, 0);
+  yield* deleteDerivedFiles(state, first, 0);
   yield* unlinkSegments(state, 1);
   const path = first.path(LOG_SUFFIX);
   if (first.baseOffset === offset) {
@@ -78,18 +75,11 @@ export function* truncateFully(state: LogState, offset: number, nowMs: number): 
     yield* disk("create", {
       path: new Segment(state.directory, offset, 0, nowMs).path(LOG_SUFFIX),
     });
-    yield* syncNames(state);
+    yield* state.unsyncedNames.sync();
   }
-  state.forget(first);
-  const segment = new Segment(state.directory, offset, 0, nowMs);
-  segment.startIndexes();
-  segment.isAbortedKnown = true;
-  state.segments = [segment];
-  state.logStartOffset = offset;
-  state.epochs.clear();
-  state.transactionsFrom = Infinity;
-  state.recoveryPoint = offset;
-  yield* endAt(state, offset, nowMs);
+  state.evict(first);
+  state.restartWith(Segment.empty(state.directory, offset, nowMs));
+  yield* finishTruncation(state, offset, nowMs);
 }
 
 /** Deletes the records below `offset`, and removes the segments that contain nothing else. */
@@ -97,13 +87,13 @@ export function* advanceLogStart(state: LogState, offset: number, nowMs: number)
   if (offset <= state.logStartOffset) return;
   if (offset > state.logEndOffset)
     need(failure("refused", `offset ${offset} is above the log end offset`));
-  state.logStartOffset = offset;
+  state.advanceLogStart(offset);
   state.epochs.truncateFromStart(offset);
   yield* removeBelowStart(state, nowMs);
 }
 
 /** Returns the position of the first batch that reaches `offset`, and the previous batch's end. */
-function* placeOf(
+function* findTruncationPoint(
   state: LogState,
   segment: Segment,
   offset: number,
@@ -122,14 +112,14 @@ function* placeOf(
 }
 
 /** Deletes the index files and snapshots that describe the records about to be truncated. */
-function* forgetDerived(state: LogState, segment: Segment, offset: number): Routine<void> {
+function* deleteDerivedFiles(state: LogState, segment: Segment, offset: number): Routine<void> {
   for (const suffix of [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
     yield* unlinkIfThere(segment.path(suffix));
   }
-  segment.entriesOnDisk = -1;
-  segment.abortedOnDisk = -1;
-  yield* forgetSnapshots(state, (each) => each > offset);
-  yield* syncNames(state);
+  segment.markIndexFilesStale();
+  segment.markAbortedFileStale();
+  yield* deleteSnapshots(state, (each) => each > offset);
+  yield* state.unsyncedNames.sync();
   state.hints.clear();
 }
 
@@ -137,15 +127,15 @@ function* forgetDerived(state: LogState, segment: Segment, offset: number): Rout
 function* unlinkSegments(state: LogState, firstIndex: number): Routine<void> {
   while (state.segments.length > firstIndex) {
     const segment = state.active;
-    for (const path of state.filesOf(segment)) yield* unlinkIfThere(path);
-    yield* syncNames(state);
-    state.forget(segment);
-    state.segments = state.segments.slice(0, -1);
+    for (const path of segment.allPaths()) yield* unlinkIfThere(path);
+    yield* state.unsyncedNames.sync();
+    state.evict(segment);
+    state.truncateSegments(state.segments.length - 1);
   }
 }
 
 /** Restores the max timestamp by scanning the few batches after the last index entry. */
-function* readTimesBehindIndex(state: LogState, segment: Segment): Routine<void> {
+function* indexRemainingBatches(state: LogState, segment: Segment): Routine<void> {
   const { indexes } = segment;
   assert(indexes !== undefined, "a truncated segment must have its indexes in memory");
   const last = indexes.offsets.size - 1;
@@ -164,15 +154,8 @@ function* readTimesBehindIndex(state: LogState, segment: Segment): Routine<void>
   });
 }
 
-function* endAt(state: LogState, offset: number, nowMs: number): Routine<void> {
-  state.cuts += 1;
-  state.logEndOffset = offset;
-  state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
-  state.logStartOffset = Math.min(state.logStartOffset, offset);
-  state.recoveryPoint = Math.min(state.recoveryPoint, offset);
-  state.damaged = state.damaged.filter((range) => range.toOffset <= offset);
-  if (offset <= state.unsureFrom) state.unsureFrom = Infinity;
-  state.epochs.truncateFromEnd(offset);
+function* finishTruncation(state: LogState, offset: number, nowMs: number): Routine<void> {
+  state.truncateOffsets(offset);
   yield* loadProducers(state, offset, nowMs);
   yield* writeEpochs(state);
 }

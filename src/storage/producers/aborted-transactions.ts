@@ -21,7 +21,7 @@ import {
   producerIdOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
 import type { Routine } from "../../runtime/routine.ts";
-import { attempt, SharedSignal } from "../../runtime/routine.ts";
+import { attempt } from "../../runtime/routine.ts";
 import type { BatchInfo } from "../batch-info.ts";
 import { walkBatches } from "../log/batch-scan.ts";
 import { readSmallFile, replaceFile, writeDerivedFile } from "../disk-steps.ts";
@@ -34,7 +34,7 @@ import { decodeTransactionIndex, TransactionIndex } from "../indexes/transaction
 /** About four million transactions. */
 const INDEX_FILE_BYTES_MAX = 128 * 1024 * 1024;
 /** If the log changes during this many scans, give up and let the next request retry. */
-const WALKS_MAX = 4;
+const SCANS_MAX = 4;
 
 const NONE: readonly AbortedTransaction[] = [];
 
@@ -50,9 +50,9 @@ export function noteBatch(
   nowMs: number,
 ): void {
   if (!info.isTransactional) return void state.producers.update(info, nowMs);
-  if (segment.baseOffset < state.transactionsFrom) state.transactionsFrom = segment.baseOffset;
+  state.noteTransactionsFrom(segment.baseOffset);
   const aborted = state.producers.update(info, nowMs, markerOf(info, bytes, at));
-  if (aborted !== undefined) (segment.aborted ??= new TransactionIndex()).append(aborted);
+  if (aborted !== undefined) segment.addAborted(aborted);
 }
 
 export function markerOf(info: BatchInfo, bytes: Uint8Array, at: number): EndMarker | undefined {
@@ -71,28 +71,22 @@ export function* writeAborted(state: LogState): Routine<void> {
       // An empty file needs no sync: losing it only causes a rescan.
       if (count === 0) yield* writeDerivedFile(path, new Uint8Array(0));
       else yield* replaceFile(path, aborted!.encode());
-      segment.abortedOnDisk = count;
+      segment.noteAbortedOnDisk(count);
     }
     if (aborted === undefined || segment === state.active || aborted.size !== count) continue;
-    segment.aborted = undefined;
+    segment.setAborted(undefined);
     state.abortedCache.put(segment.path(LOG_SUFFIX), aborted);
   }
 }
 
 /** Loads the entries below `end` for a segment that will be appended to. */
-export function* takeAborted(segment: Segment, end: number): Routine<void> {
+export function* loadAborted(segment: Segment, end: number): Routine<void> {
   if (segment.abortedOnDisk <= 0) return;
   const index = yield* readAborted(segment);
-  segment.isAbortedKnown = index !== null;
-  segment.aborted = index ?? undefined;
+  segment.markAbortedKnown(index !== null);
+  segment.setAborted(index ?? undefined);
   index?.truncateTo(end);
-  if (index?.size !== segment.abortedOnDisk) segment.abortedOnDisk = -1;
-}
-
-export function forgetAborted(segment: Segment): void {
-  segment.aborted = undefined;
-  segment.isAbortedKnown = true;
-  segment.abortedOnDisk = -1;
+  if (index?.size !== segment.abortedOnDisk) segment.markAbortedFileStale();
 }
 
 function* readAborted(segment: Segment): Routine<TransactionIndex | null> {
@@ -132,10 +126,10 @@ export function* abortedBetween(
   from: number,
   end: number,
 ): Routine<readonly AbortedTransaction[]> {
-  for (let walks = 0; ; walks++) {
+  for (let scans = 0; ; scans++) {
     const found = yield* collect(state, from, end);
     if (found !== null) return found;
-    if (walks === WALKS_MAX)
+    if (scans === SCANS_MAX)
       need(failure("refused", "the log kept changing while it was being read"));
     yield* findAborted(state);
   }
@@ -174,7 +168,7 @@ export function* abortedIn(state: LogState, segment: Segment): Routine<Transacti
   // The segment may have been deleted or replaced during the read.
   if (segment.isReplaced || !state.segments.includes(segment))
     return index ?? new TransactionIndex();
-  if (index === null) segment.isAbortedKnown = false;
+  if (index === null) segment.markAbortedKnown(false);
   else state.abortedCache.put(path, index);
   return index;
 }
@@ -185,22 +179,20 @@ export function* abortedIn(state: LogState, segment: Segment): Routine<Transacti
  * Scans the whole log for aborted transactions, outside the write queue. Callers share one scan.
  */
 export function* findAborted(state: LogState): Routine<void> {
-  if (state.transactionWalk !== undefined) {
-    yield* state.transactionWalk.wait(Infinity);
+  if (state.transactionScan !== undefined) {
+    yield* state.transactionScan.wait(Infinity);
     return;
   }
-  const ended = new SharedSignal();
-  state.transactionWalk = ended;
+  state.startTransactionScan();
   const { segments } = state;
-  const walked = yield* attempt(walkTransactions(state));
-  state.transactionWalk = undefined;
-  ended.fire();
+  const scanned = yield* attempt(scanTransactions(state));
+  state.endTransactionScan();
   // A fault is expected if the log changed during the scan. The caller retries.
-  if (state.segments === segments) need(walked);
+  if (state.segments === segments) need(scanned);
 }
 
-function* walkTransactions(state: LogState): Routine<void> {
-  const { segments, layout, cuts } = state;
+function* scanTransactions(state: LogState): Routine<void> {
+  const { segments, layout, truncations } = state;
   const end = state.logEndOffset;
   const open = new Map<number, number>();
   const found: TransactionIndex[] = [];
@@ -216,10 +208,10 @@ function* walkTransactions(state: LogState): Routine<void> {
       return undefined;
     });
   }
-  if (state.layout !== layout || state.cuts !== cuts) return;
-  state.transactionsFrom = Math.min(state.transactionsFrom, transactionsFrom);
+  if (state.layout !== layout || state.truncations !== truncations) return;
+  state.noteTransactionsFrom(transactionsFrom);
   for (const [at, segment] of segments.entries()) {
-    if (!segment.isAbortedKnown) takeFound(segment, found[at]!);
+    if (!segment.isAbortedKnown) installScanned(segment, found[at]!);
   }
 }
 
@@ -243,10 +235,8 @@ function follow(
   index.append({ producerId, firstOffset, lastOffset, lastStableOffset: firstOpen });
 }
 
-function takeFound(segment: Segment, index: TransactionIndex): void {
+function installScanned(segment: Segment, index: TransactionIndex): void {
   const { aborted } = segment;
   for (let slot = 0; slot < (aborted?.size ?? 0); slot++) index.append(aborted!.at(slot));
-  segment.aborted = index;
-  segment.isAbortedKnown = true;
-  segment.abortedOnDisk = -1;
+  segment.resetAborted(index);
 }

@@ -46,9 +46,13 @@ export class ProducerStates {
   private readonly byId = new Map<number, ProducerState>();
   readonly transactions = new UnstableTransactions();
   private end = 0;
-  expirationMs: number;
+  private expirationMs: number;
 
   constructor(expirationMs: number) {
+    this.expirationMs = expirationMs;
+  }
+
+  setExpiration(expirationMs: number): void {
     this.expirationMs = expirationMs;
   }
 

@@ -41,14 +41,14 @@ export function* loadSnapshot(state: LogState, atMost: number, nowMs: number): R
       return unusable;
     }
     unusable.push(path);
-    yield* forgetSnapshots(state, (each) => each === offset);
+    yield* deleteSnapshots(state, (each) => each === offset);
   }
   state.producers.clear(Math.max(state.logStartOffset, state.segments[0]?.baseOffset ?? 0));
   return unusable;
 }
 
 function* loadEarlierBatches(state: LogState, offset: number, snapshot: Uint8Array): Routine<void> {
-  if (!state.earlierBatches.has(offset)) return;
+  if (!state.hasEarlierBatches(offset)) return;
   const bytes = yield* readSmallFile(state.earlierBatchesPath(offset), EARLIER_BYTES_MAX);
   if (bytes !== null) state.producers.loadEarlier(bytes, snapshot);
 }
@@ -78,16 +78,16 @@ export function* takeSnapshot(state: LogState, isSegmentEnd = false): Routine<vo
   const offset = state.producers.endOffset;
   const isEmpty = offset === state.segments[0]?.baseOffset;
   // A snapshot taken before the roll may have omitted earlier batches that are needed now.
-  const isComplete = !isSegmentEnd || state.earlierBatches.has(offset);
+  const isComplete = !isSegmentEnd || state.hasEarlierBatches(offset);
   if (isEmpty || (state.snapshots.at(-1) === offset && isComplete)) return;
-  yield* forgetSnapshots(state, (each) => each >= offset);
+  yield* deleteSnapshots(state, (each) => each >= offset);
   const snapshot = state.producers.snapshot();
   // Write the companion file first, so that it exists whenever its snapshot does.
   if (isSegmentEnd || !areReadAnyway(state)) yield* writeEarlierBatches(state, offset, snapshot);
   yield* writeDerivedFile(state.snapshotPath(offset), snapshot);
-  state.snapshots.push(offset);
+  state.addSnapshot(offset);
   const kept = [...settledSnapshots(state), ...state.snapshots.slice(-SNAPSHOTS_KEPT)];
-  yield* forgetSnapshots(state, (each) => !kept.includes(each));
+  yield* deleteSnapshots(state, (each) => !kept.includes(each));
 }
 
 /**
@@ -117,21 +117,21 @@ function* writeEarlierBatches(
 ): Routine<void> {
   const bytes = state.producers.earlierBatches(snapshot);
   if (bytes === undefined) return;
-  state.earlierBatches.add(offset);
+  state.addEarlierBatches(offset);
   yield* writeDerivedFile(state.earlierBatchesPath(offset), bytes);
 }
 
 /** Deletes the matching snapshots. Returns true if there were any. */
-export function* forgetSnapshots(
+export function* deleteSnapshots(
   state: LogState,
-  isForgotten: (offset: number) => boolean,
+  shouldDelete: (offset: number) => boolean,
 ): Routine<boolean> {
-  const forgotten = state.snapshots.filter(isForgotten);
-  if (forgotten.length === 0) return false;
-  state.snapshots = state.snapshots.filter((offset) => !isForgotten(offset));
-  for (const offset of forgotten) {
+  const deleted = state.snapshots.filter(shouldDelete);
+  if (deleted.length === 0) return false;
+  state.removeSnapshots(deleted);
+  for (const offset of deleted) {
     yield* unlinkIfThere(state.snapshotPath(offset));
-    if (!state.earlierBatches.delete(offset)) continue;
+    if (!state.removeEarlierBatches(offset)) continue;
     yield* unlinkIfThere(state.earlierBatchesPath(offset));
   }
   return true;

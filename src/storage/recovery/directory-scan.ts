@@ -38,7 +38,7 @@ export type LogFiles = {
  * Cleans up the directory and returns its contents. With a fresh listing in `listed`, a clean
  * directory needs no I/O, which matters with 10,000 partitions.
  */
-export function* takeStock(
+export function* scanDirectory(
   directory: string,
   listed?: readonly DirectoryEntry[],
 ): Routine<LogFiles> {

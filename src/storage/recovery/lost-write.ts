@@ -57,7 +57,7 @@ function hasLostHead({ bytes, position, baseOffset }: Suspect): boolean {
  * Whether the log's last batch was fully written and corrupted later, so it may have been
  * acknowledged. Returns false when in doubt, because torn tails are far more common than bit rot.
  */
-export function looksRotten(suspect: Suspect): boolean {
+export function looksCorrupted(suspect: Suspect): boolean {
   const { bytes, position, baseOffset } = suspect;
   if (bytes.length < recordsAt || hasLostHead(suspect)) return false;
   const size = batchSizeOf(bytes);

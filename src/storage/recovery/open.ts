@@ -24,13 +24,12 @@ import {
   decodeLeaderEpochs,
   LEADER_EPOCH_BYTES_MAX,
   LEADER_EPOCH_FILE,
-  LeaderEpochCache,
 } from "../log/leader-epochs.ts";
 import type { LogFiles, SegmentFile } from "./directory-scan.ts";
-import { takeStock } from "./directory-scan.ts";
+import { scanDirectory } from "./directory-scan.ts";
 import { readIndexes } from "../indexes/segment-indexes.ts";
 import {
-  forgetSnapshots,
+  deleteSnapshots,
   loadProducers,
   loadSnapshot,
   replayProducers,
@@ -38,7 +37,7 @@ import {
 import type { ScanStart } from "./recovery.ts";
 import { Recovery } from "./recovery.ts";
 import { LogState } from "../log/state.ts";
-import { takeAborted } from "../producers/aborted-transactions.ts";
+import { loadAborted } from "../producers/aborted-transactions.ts";
 import type { LogOptions, OpenOptions, RecoveryReport } from "../log/types.ts";
 import {
   decodePartitionMetadata,
@@ -48,7 +47,7 @@ import {
 } from "../data-directory/partition-directory.ts";
 import { OFFSET_INDEX_ENTRY_BYTES } from "../indexes/offset-index.ts";
 import { Segment, SMALL_SEGMENT_BYTES } from "../log/segment.ts";
-import { SUSPECT_TAIL_FILE, writeTailAgain } from "./suspect-tail.ts";
+import { SUSPECT_TAIL_FILE, rewriteTail } from "./suspect-tail.ts";
 import { TIME_INDEX_ENTRY_BYTES } from "../indexes/time-index.ts";
 import { TRANSACTION_INDEX_ENTRY_BYTES } from "../indexes/transaction-index.ts";
 
@@ -66,11 +65,11 @@ export function* createLog(options: LogOptions): Routine<LogState> {
 
 export function* openLog(options: OpenOptions): Routine<OpenedLog> {
   const state = new LogState(options);
-  const files = yield* takeStock(state.directory, options.entries);
+  const files = yield* scanDirectory(state.directory, options.entries);
   yield* checkTopicId(state, files);
-  state.segments = files.segments.map((file) => segmentOf(state, file, files, options.nowMs));
-  state.snapshots = [...files.snapshots];
-  for (const offset of files.earlierBatches) state.earlierBatches.add(offset);
+  for (const file of files.segments) state.addSegment(segmentOf(state, file, files, options.nowMs));
+  for (const offset of files.snapshots) state.addSnapshot(offset);
+  for (const offset of files.earlierBatches) state.addEarlierBatches(offset);
   if (state.segments.length === 0) {
     yield* addFirstSegment(state, options.logStartOffset, options.nowMs);
     yield* disk("syncDirectory", { path: state.directory });
@@ -82,16 +81,16 @@ export function* openLog(options: OpenOptions): Routine<OpenedLog> {
   const recovery = new Recovery(state, trusting, rebuiltFiles);
   const start = yield* recover(state, trusting, recovery, epochsFound);
   const lacksMark = options.mayLackMark === true && options.recoveryPoint < state.logEndOffset;
-  if (isSuspect || lacksMark) yield* writeTailAgain(state, start);
-  oweLastName(state, options);
+  if (isSuspect || lacksMark) yield* rewriteTail(state, start);
+  markLastNameUnsynced(state, options);
   return { state, report: settle(state, trusting, recovery) };
 }
 
 /** The process that created the last segment may have been killed before syncing its name. */
-function oweLastName({ segments, owedNames }: LogState, options: OpenOptions): void {
+function markLastNameUnsynced({ segments, unsyncedNames }: LogState, options: OpenOptions): void {
   const { baseOffset, sizeBytes } = segments.at(-1)!;
   const isKnown = options.cleanStart ? sizeBytes > 0 : options.recoveryPoint > baseOffset;
-  if (!isKnown) owedNames.begun = { baseOffset };
+  if (!isKnown) unsyncedNames.noteCreated(baseOffset);
 }
 
 function segmentOf(state: LogState, file: SegmentFile, files: LogFiles, nowMs: number): Segment {
@@ -99,15 +98,16 @@ function segmentOf(state: LogState, file: SegmentFile, files: LogFiles, nowMs: n
   const segment = new Segment(state.directory, baseOffset, sizeBytes, nowMs);
   const offsetIndexBytes = files.sizes.get(offsetFileName(baseOffset, OFFSET_INDEX_SUFFIX)) ?? 0;
   const timeIndexBytes = files.sizes.get(offsetFileName(baseOffset, TIME_INDEX_SUFFIX)) ?? 0;
-  segment.entriesOnDisk =
-    offsetIndexBytes / OFFSET_INDEX_ENTRY_BYTES + timeIndexBytes / TIME_INDEX_ENTRY_BYTES;
+  segment.noteIndexesOnDisk(
+    offsetIndexBytes / OFFSET_INDEX_ENTRY_BYTES + timeIndexBytes / TIME_INDEX_ENTRY_BYTES,
+  );
   const transactionIndexBytes = files.sizes.get(
     offsetFileName(baseOffset, TRANSACTION_INDEX_SUFFIX),
   );
   if (transactionIndexBytes !== undefined) {
-    segment.isAbortedKnown = true;
-    segment.abortedOnDisk = transactionIndexBytes / TRANSACTION_INDEX_ENTRY_BYTES;
-    if (baseOffset < state.transactionsFrom) state.transactionsFrom = baseOffset;
+    segment.markAbortedKnown();
+    segment.noteAbortedOnDisk(transactionIndexBytes / TRANSACTION_INDEX_ENTRY_BYTES);
+    state.noteTransactionsFrom(baseOffset);
   }
   return segment;
 }
@@ -119,7 +119,7 @@ function* recover(
   epochsFound: boolean,
 ): Routine<ScanStart> {
   const { cleanStart, nowMs } = options;
-  state.logStartOffset = Math.max(options.logStartOffset, state.segments[0]!.baseOffset);
+  state.advanceLogStart(Math.max(options.logStartOffset, state.segments[0]!.baseOffset));
   const start = yield* whereToStart(state, options, recovery, epochsFound);
   // The scan rebuilds the later epochs from the batches that actually survived.
   state.epochs.truncateFromEnd(start.offset);
@@ -128,15 +128,14 @@ function* recover(
   const snapshotMax = cleanStart ? Number.MAX_SAFE_INTEGER : start.offset;
   recovery.rebuiltFiles.push(...(yield* loadSnapshot(state, snapshotMax, nowMs)));
   if (state.producers.endOffset < start.offset) yield* replayProducers(state, start.offset, nowMs);
-  yield* takeAborted(state.segments[start.index]!, state.producers.endOffset);
+  yield* loadAborted(state.segments[start.index]!, state.producers.endOffset);
   yield* recovery.run(start);
 
-  state.logEndOffset = recovery.nextOffset;
-  state.logStartOffset = Math.min(state.logStartOffset, state.logEndOffset);
-  if (yield* forgetSnapshots(state, (offset) => offset > state.logEndOffset)) {
+  state.setRecoveredEnd(recovery.nextOffset, options.firstDirtyOffset ?? 0);
+  if (yield* deleteSnapshots(state, (offset) => offset > state.logEndOffset)) {
     yield* disk("syncDirectory", { path: state.directory });
   }
-  state.firstDirtyOffset = Math.min(options.firstDirtyOffset ?? 0, state.logEndOffset);
+
   if (state.producers.endOffset > state.logEndOffset) {
     yield* loadProducers(state, state.logEndOffset, nowMs);
   }
@@ -151,8 +150,7 @@ function settle(state: LogState, options: OpenOptions, recovery: Recovery): Reco
   const { cleanStart, recoveryPoint } = options;
   const clamped = recoveryPoint > state.logEndOffset;
   const trusted = cleanStart && recovery.damaged.length === 0;
-  state.recoveryPoint = trusted ? state.logEndOffset : Math.min(recoveryPoint, state.logEndOffset);
-  state.damaged = [...recovery.damaged];
+  state.finishRecovery(trusted ? state.logEndOffset : recoveryPoint, recovery.damaged);
   return {
     scannedBytes: recovery.scannedBytes,
     tornBytes: recovery.tornBytes,
@@ -166,14 +164,9 @@ function settle(state: LogState, options: OpenOptions, recovery: Recovery): Reco
 /** Syncs the parent first, so that a segment's existence implies that its directory is durable. */
 function* addFirstSegment(state: LogState, baseOffset: number, nowMs: number): Routine<void> {
   yield* disk("syncDirectory", { path: parentOf(state.directory) });
-  const segment = new Segment(state.directory, baseOffset, 0, nowMs);
-  segment.startIndexes();
-  segment.isAbortedKnown = true;
+  const segment = Segment.empty(state.directory, baseOffset, nowMs);
   yield* disk("create", { path: segment.path(LOG_SUFFIX) });
-  state.segments = [segment];
-  state.logStartOffset = baseOffset;
-  state.logEndOffset = baseOffset;
-  state.recoveryPoint = baseOffset;
+  state.restartWith(segment);
   state.producers.clear(baseOffset);
 }
 
@@ -219,8 +212,7 @@ function* loadEpochs(state: LogState, files: LogFiles, rebuiltFiles: string[]): 
     const bytes = yield* disk("read", { path, position: 0, length: size });
     const decoded = decodeLeaderEpochs(bytes);
     if (decoded.ok) {
-      state.epochs = new LeaderEpochCache(decoded.value);
-      state.epochsOnDisk = decoded.value;
+      state.loadEpochs(decoded.value);
       return true;
     }
   }

@@ -34,9 +34,9 @@ import {
 import { LeaderEpochCache } from "../log/leader-epochs.ts";
 import { writeIndexes } from "../indexes/segment-indexes.ts";
 import type { LogState } from "../log/state.ts";
-import { forgetAborted, noteBatch } from "../producers/aborted-transactions.ts";
+import { noteBatch } from "../producers/aborted-transactions.ts";
 import type { DamagedRange } from "../log/types.ts";
-import { looksRotten, looksUnwritten } from "./lost-write.ts";
+import { looksCorrupted, looksUnwritten } from "./lost-write.ts";
 import { endOfOldFormat, isOldFormatAt, OLD_FORMAT_REASON } from "./old-format.ts";
 import { Segment } from "../log/segment.ts";
 
@@ -82,7 +82,7 @@ export class Recovery {
    * Whether the current segment has transactional batches that the producer snapshot already
    * covers.
    */
-  private hasUntold = false;
+  private hasSkippedTransactions = false;
 
   /** `state.epochs` must still hold the checkpoint's entries. */
   constructor(state: LogState, options: RecoveryOptions, rebuiltFiles: string[]) {
@@ -101,17 +101,17 @@ export class Recovery {
       const isFirst = index === start.index;
       if (!isFirst && this.endedTooEarly(segment)) {
         if (!this.state.boundsOf(segment).mayHaveGaps) {
-          yield* this.cut(index - 1, segments[index - 1]!.sizeBytes);
+          yield* this.truncate(index - 1, segments[index - 1]!.sizeBytes);
           break;
         }
-        this.noteUnsure();
+        this.state.markUnsureFrom(this.nextOffset);
       }
       this.nextOffset = Math.max(this.nextOffset, segment.baseOffset);
       const from = isFirst ? start.position : 0;
-      this.hasUntold = false;
-      const isCut = yield* this.walk(index, from);
-      if (from === 0 && !this.hasUntold) segment.isAbortedKnown = true;
-      if (isCut) break;
+      this.hasSkippedTransactions = false;
+      const isTruncated = yield* this.walk(index, from);
+      if (from === 0 && !this.hasSkippedTransactions) segment.markAbortedKnown();
+      if (isTruncated) break;
     }
     yield* this.closeScanned(start.index);
   }
@@ -122,19 +122,14 @@ export class Recovery {
     return !cleanStart && segment.baseOffset > this.nextOffset && this.nextOffset >= recoveryPoint;
   }
 
-  private noteUnsure(): void {
-    const { state } = this;
-    state.unsureFrom = Math.min(state.unsureFrom, this.nextOffset);
-  }
-
   /** Scans one segment, skipping damaged ranges. Returns true if it truncated the log. */
   private *walk(index: number, from: number): Routine<boolean> {
     const segment = this.state.segments[index]!;
     if (from === 0) segment.startIndexes();
-    if (from === 0 && this.state.producers.endOffset <= segment.baseOffset) forgetAborted(segment);
+    if (from === 0 && this.state.producers.endOffset <= segment.baseOffset) segment.resetAborted();
     if (!this.options.cleanStart) {
-      segment.syncedBytes = from;
-      segment.entriesOnDisk = -1;
+      segment.setSyncedBytes(from);
+      segment.markIndexFilesStale();
     }
     let position = from;
     while (position < segment.sizeBytes) {
@@ -149,7 +144,7 @@ export class Recovery {
       });
       const isOld = yield* isOldFormatAt(segment.path(LOG_SUFFIX), bad, segment.sizeBytes);
       if (!isOld && (yield* this.isTorn(index, bad, next !== null))) {
-        yield* this.cut(index, bad);
+        yield* this.truncate(index, bad);
         return true;
       }
       yield* this.noteDamage(index, bad, next, isOld);
@@ -188,12 +183,12 @@ export class Recovery {
         noteBatch(state, segment, info, bytes, at, this.options.nowMs);
       } else {
         state.producers.recall(info);
-        this.hasUntold ||= info.isTransactional;
+        this.hasSkippedTransactions ||= info.isTransactional;
       }
     });
     if (!this.options.cleanStart) this.scannedBytes += result.position - from;
     segment.trust(from, result.position);
-    state.hasGaps ||= result.hasGaps;
+    if (result.hasGaps) state.noteGaps();
     this.nextOffset = result.nextOffset;
     this.epoch = result.epoch;
     return result.position;
@@ -212,7 +207,7 @@ export class Recovery {
     const bytes = yield* disk("read", { path, position, length });
     const isFileEnd = !batchFollows && position + length === segment.sizeBytes;
     const suspect = { bytes, position, baseOffset: this.nextOffset, isFileEnd };
-    return isLast ? !looksRotten(suspect) : looksUnwritten(suspect);
+    return isLast ? !looksCorrupted(suspect) : looksUnwritten(suspect);
   }
 
   private *batchFollowsIn(firstIndex: number): Routine<boolean> {
@@ -256,7 +251,7 @@ export class Recovery {
     };
     this.damaged.push(range);
     this.nextOffset = toOffset;
-    if (next === null && index === state.segments.length - 1) yield* this.startBehind(toOffset);
+    if (next === null && index === state.segments.length - 1) yield* this.rollAfterDamage(toOffset);
   }
 
   /** Returns an offset past all the damaged records, so that no offset is assigned twice. */
@@ -272,16 +267,16 @@ export class Recovery {
   }
 
   /** Starts a new segment, because the last one ends in damaged bytes that must be preserved. */
-  private *startBehind(offset: number): Routine<void> {
+  private *rollAfterDamage(offset: number): Routine<void> {
     const { state } = this;
     const segment = new Segment(state.directory, offset, 0, this.options.nowMs);
     yield* disk("create", { path: segment.path(LOG_SUFFIX) });
     yield* disk("syncDirectory", { path: state.directory });
-    state.segments.push(segment);
+    state.addSegment(segment);
   }
 
   /** Truncates the log at `position` in this segment. Later segments are deleted newest first. */
-  private *cut(index: number, position: number): Routine<void> {
+  private *truncate(index: number, position: number): Routine<void> {
     const { state } = this;
     const segment = state.segments[index]!;
     const later = state.segments.slice(index + 1);
@@ -295,17 +290,16 @@ export class Recovery {
       yield* unlinkIfThere(segment.path(suffix));
     }
     yield* disk("syncDirectory", { path: state.directory });
-    segment.entriesOnDisk = -1;
-    segment.abortedOnDisk = -1;
+    segment.markIndexFilesStale();
+    segment.markAbortedFileStale();
     if (position < segment.sizeBytes) {
       this.tornBytes += segment.sizeBytes - position;
       const path = segment.path(LOG_SUFFIX);
       yield* disk("truncate", { path, size: position });
       yield* disk("datasync", { path });
-      segment.sizeBytes = position;
-      segment.syncedBytes = Math.min(segment.syncedBytes, position);
+      segment.truncateTo(position);
     }
-    state.segments.length = index + 1;
+    state.truncateSegments(index + 1);
   }
 
   /** Writes and caches the indexes of the scanned segments, except the active one. */
@@ -317,8 +311,7 @@ export class Recovery {
       segment.sealTimes();
       // The index files may predate the last batches. Best effort, so that a full disk still opens.
       yield* attempt(writeIndexes(segment, indexes));
-      segment.indexes = undefined;
-      state.indexCache.put(segment.path(LOG_SUFFIX), indexes);
+      state.cacheIndexes(segment, indexes);
     }
     if (state.active.indexes === undefined) state.active.startIndexes();
   }

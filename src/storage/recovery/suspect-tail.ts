@@ -32,7 +32,7 @@ export function* markSuspectTail(directory: string): Routine<void> {
 }
 
 /** Rewrites and syncs everything from where recovery started, then removes the mark. */
-export function* writeTailAgain(state: LogState, start: ScanStart): Routine<void> {
+export function* rewriteTail(state: LogState, start: ScanStart): Routine<void> {
   for (const [index, segment] of state.segments.slice(start.index).entries()) {
     const path = segment.path(LOG_SUFFIX);
     let position = index === 0 ? start.position : 0;
@@ -44,7 +44,7 @@ export function* writeTailAgain(state: LogState, start: ScanStart): Routine<void
       position += length;
     }
     yield* disk("datasync", { path });
-    segment.syncedBytes = segment.sizeBytes;
+    segment.setSyncedBytes(segment.sizeBytes);
   }
   yield* unlinkIfThere(state.path(SUSPECT_TAIL_FILE));
 }
