@@ -1,4 +1,5 @@
-// Values by the patterns of ACLs, and all those whose patterns a name comes under.
+// Lookup structures for `StandardAuthorizer`: ACLs by resource pattern, then by host, as operation
+// bit sets.
 
 import type { Acl } from "./acl.ts";
 import { PatternType, Permission, WILDCARD } from "./acl.ts";
@@ -7,6 +8,7 @@ import { bitsOfHost } from "./host-bits.ts";
 
 type Pattern = Pick<Acl, "patternType" | "resourceName">;
 
+/** Maps literal and prefixed resource patterns to values. */
 export class PatternMap<T> {
   readonly #literal = new Map<string, T>();
   #prefixed: PrefixMap<T> | undefined;
@@ -40,7 +42,7 @@ export class PatternMap<T> {
     }
   }
 
-  /** Adds to `found` what belongs to patterns that the name comes under. */
+  /** Appends the values of all patterns that match `name` to `found`. */
   collect(name: string, found: T[]): void {
     const own = this.#literal.get(name);
     if (own !== undefined) found.push(own);
@@ -50,14 +52,15 @@ export class PatternMap<T> {
   }
 }
 
-// Values by prefix, and all those whose prefixes a text begins with. A look-up costs as much as there are
-// different lengths of prefixes, however many prefixes there are.
-
+/**
+ * Maps prefixes to values. Lookup cost depends on the number of distinct prefix lengths, and not on
+ * the number of prefixes.
+ */
 class PrefixMap<T> {
   readonly #values = new Map<string, T>();
-  /** Ascending, each once. */
+  /** Distinct prefix lengths in ascending order. */
   readonly #lengths: number[] = [];
-  /** Prefixes of each length. */
+  /** Number of prefixes of each length. */
   readonly #counts = new Map<number, number>();
 
   get size(): number {
@@ -95,7 +98,7 @@ class PrefixMap<T> {
     this.#lengths.splice(this.#lengths.indexOf(length), 1);
   }
 
-  /** Adds to `found` what belongs to prefixes of the text. */
+  /** Appends the values of all prefixes of `text` to `found`. */
   collect(text: string, found: T[]): void {
     for (const length of this.#lengths) {
       if (length > text.length) return;
@@ -105,15 +108,13 @@ class PrefixMap<T> {
   }
 }
 
-// What the ACLs of one principal and one pattern come to, host by host: sets of operations, by their codes as
-// bits.
-
+/** Sets of operations are bit masks, indexed by operation code. */
 export const bitOf = (operation: Operation): number => 1 << Operation[operation];
 
 const ALL = 2;
 const every = ~0;
 const describing = bitOf("DESCRIBE");
-/** Who is allowed one of these is allowed the other, too. Nothing is denied by that. */
+/** Allowing the first operation implies allowing the second. Denials imply nothing. */
 const implied: ReadonlyMap<number, number> = new Map([
   [Operation.READ, describing],
   [Operation.WRITE, describing],
@@ -151,11 +152,11 @@ class HostGrants {
   }
 }
 
-/** What is found of an asker. */
 type OperationBits = { allowed: number; denied: number };
 
+/** The ACLs of one principal and one pattern, indexed by host. */
 export class Grants {
-  /** Most ACLs are for every host, and need nothing else. */
+  /** ACLs for the wildcard host. Most ACLs are of this kind, and need no host lookup. */
   #everywhere: HostGrants | undefined;
   #byHost: PrefixMap<HostGrants> | undefined;
 
@@ -191,7 +192,7 @@ export class Grants {
     return grants;
   }
 
-  /** Adds what is said of an address, given bit by bit. */
+  /** Adds the operations allowed and denied for an address, which is given as bits. */
   addTo(found: OperationBits, address: string): void {
     if (this.#everywhere !== undefined) include(found, this.#everywhere);
     if (this.#byHost === undefined) return;
@@ -200,7 +201,7 @@ export class Grants {
     for (const each of hosts) include(found, each);
   }
 
-  /** One that says this of the address and the operation. */
+  /** Finds an ACL with this permission for the address and operation. */
   aclFor(address: string, permissionType: number, bit: number): Acl | undefined {
     const hosts = this.#everywhere === undefined ? [] : [this.#everywhere];
     this.#byHost?.collect(address, hosts);

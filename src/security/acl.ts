@@ -1,5 +1,5 @@
-// An ACL: that a principal may, or must not, do something with the resources of a pattern. Its fields and
-// their codes are those of Kafka's `AccessControlEntryRecord`.
+// ACLs and ACL filters. An ACL allows or denies a principal an operation on the resources that
+// match a pattern. Fields and codes are those of Kafka's `AccessControlEntryRecord`.
 
 import { Operation } from "./authorizer.ts";
 
@@ -7,7 +7,7 @@ export type Acl = {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly patternType: number;
-  /** `User:alice`; `User:*` is everybody. */
+  /** For example `User:alice`. `User:*` matches every user. */
   readonly principal: string;
   /** An address, a range (`10.0.0.0/8`), or `*`. */
   readonly host: string;
@@ -15,7 +15,7 @@ export type Acl = {
   readonly permissionType: number;
 };
 
-/** By the codes of Kafka's `ResourceType`. */
+/** Codes of Kafka's `ResourceType`. */
 export const ResourceTypeCode = {
   TOPIC: 2,
   GROUP: 3,
@@ -25,16 +25,16 @@ export const ResourceTypeCode = {
   USER: 7,
 } as const;
 
-/** `PatternType`. MATCH is for filters alone: all patterns that a name comes under. */
+/** Kafka's `PatternType`. ANY and MATCH are only valid in filters. */
 export const PatternType = { ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const;
 
-/** `AclPermissionType`. */
+/** Kafka's `AclPermissionType`. */
 export const Permission = { DENY: 2, ALLOW: 3 } as const;
 
-/** Of any resource, principal or host. */
+/** Matches any resource, principal or host. */
 export const WILDCARD = "*";
 
-/** Whether a resource of that name comes under the pattern. */
+/** Whether the pattern matches a resource name. */
 export function covers(
   { patternType, resourceName }: Pick<Acl, "patternType" | "resourceName">,
   name: string,
@@ -43,19 +43,18 @@ export function covers(
   return resourceName === name || resourceName === WILDCARD;
 }
 
-/** The same text for ACLs that say the same. */
+/** A key that's equal for identical ACLs. */
 export function textOf(acl: Acl): string {
   const { resourceType, patternType, operation, permissionType } = acl;
   const codes = [resourceType, patternType, operation, permissionType];
   return JSON.stringify([...codes, acl.resourceName, acl.principal, acl.host]);
 }
 
-// Which ACLs a client means by a filter (`AclBindingFilter`): what is null, or of the code ANY, may be anything.
-
+/** Kafka's `AclBindingFilter`. Null fields and the code ANY match everything. */
 export type AclFilter = {
   readonly resourceType: number;
   readonly resourceName: string | null;
-  /** MATCH: the name is that of a resource, and means all patterns that it comes under. */
+  /** With MATCH, `resourceName` names a resource, and selects every pattern that matches it. */
   readonly patternType: number;
   readonly principal: string | null;
   readonly host: string | null;
@@ -63,7 +62,7 @@ export type AclFilter = {
   readonly permissionType: number;
 };
 
-/** The code of ANY is the same for resource types, patterns, operations and permissions. */
+/** ANY has the same code for resource types, pattern types, operations and permissions. */
 export const ANY = 1;
 
 const isMeant = (wanted: number, code: number): boolean => wanted === ANY || wanted === code;
@@ -86,11 +85,12 @@ function matchesPattern({ patternType, resourceName }: AclFilter, acl: Acl): boo
   return isSameName && isMeant(patternType, acl.patternType);
 }
 
-// What an ACL says, in the words of kafka-acls.sh's options: "ALLOW READ on TOPIC orders for User:alice from *".
+// ------------------------------------------------------------ display
 
 const nameIn = (codes: Readonly<Record<string, number>>, code: number): string =>
   Object.entries(codes).find(([, each]) => each === code)?.[0] ?? String(code);
 
+/** For example: "ALLOW READ on TOPIC orders for User:alice from *". */
 export function sentenceOf(acl: Acl): string {
   const { resourceName, patternType, principal, host } = acl;
   const permission = nameIn(Permission, acl.permissionType);

@@ -1,9 +1,9 @@
-// What may be refused to whom: operations on resources, in the terms of Kafka's ACLs, and the interface of
-// whoever decides (`org.apache.kafka.server.authorizer.Authorizer`).
+// The authorizer interface (`org.apache.kafka.server.authorizer.Authorizer`), Kafka's operations
+// and resource types, and the permissions that requests need.
 
 import type { Principal } from "./principal.ts";
 
-/** By the codes of `AclOperation`. */
+/** Codes of Kafka's `AclOperation`. */
 export const Operation = {
   READ: 3,
   WRITE: 4,
@@ -26,24 +26,23 @@ export type ResourceType =
   | "CLUSTER"
   | "TRANSACTIONAL_ID"
   | "DELEGATION_TOKEN"
-  /** Whom tokens are for; its name is that of a principal, `User:alice`. */
+  /** The owner of delegation tokens, named like a principal: `User:alice`. */
   | "USER";
 
 export type Resource = { readonly type: ResourceType; readonly name: string };
 
-/** There is one cluster, and this is its name in ACLs. */
+/** The cluster resource always has this name in ACLs. */
 export const theCluster: Resource = { type: "CLUSTER", name: "kafka-cluster" };
 
-/** Who wants to do something, and from where. */
 export type Requester = { readonly principal: Principal; readonly clientAddress: string };
 
 export type Authorizer = {
-  /** Whoever asks may do everything: it need not be asked. */
+  /** If true, callers can skip authorization. */
   readonly allowsEverything: boolean;
   allows(requester: Requester, operation: Operation, resource: Resource): boolean;
-  /** On at least one resource of the type, whichever. */
+  /** Whether the operation is allowed on at least one resource of the type. */
   allowsOnAny(requester: Requester, operation: Operation, type: ResourceType): boolean;
-  /** For people: the rule by which `allows` says what it says, or without a name `allowsOnAny`. */
+  /** Describes the rule behind the result of `allows`, or of `allowsOnAny` if `name` is omitted. */
   ruleFor(requester: Requester, operation: Operation, type: ResourceType, name?: string): string;
 };
 
@@ -54,7 +53,7 @@ export const allowEverything: Authorizer = {
   ruleFor: () => "no authorizer",
 };
 
-/** What there is to be done with a resource (`AclEntry.supportedOperations`). */
+/** Operations that apply to each resource type (`AclEntry.supportedOperations`). */
 export const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> = {
   TOPIC: [
     "READ",
@@ -81,7 +80,7 @@ export const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> 
   USER: ["CREATE_TOKENS", "DESCRIBE_TOKENS"],
 };
 
-/** A set of bits, each at the place that is its operation's code: the field `authorizedOperations`. */
+/** The `authorizedOperations` field: a bit set indexed by operation code. */
 export function authorizedOperations(
   authorizer: Authorizer,
   requester: Requester,
@@ -94,11 +93,10 @@ export function authorizedOperations(
   return bits;
 }
 
-/** What stands in that field where nobody asked. */
+/** Value of `authorizedOperations` if the client didn't request it. */
 export const NOT_ASKED = -2147483648;
 
-// What a request needs to be allowed: one operation on one resource, or all or any of several such needs.
-
+/** A permission that a request needs: one operation on one resource, or a combination of needs. */
 export type Need =
   | { readonly operation: Operation; readonly resource: Resource }
   /** On at least one resource of the type. */
@@ -106,7 +104,7 @@ export type Need =
   | { readonly allOf: readonly Need[] }
   | { readonly anyOf: readonly Need[] };
 
-/** Everybody may. */
+/** Always satisfied. */
 export const noNeed: Need = { allOf: [] };
 
 export const onTopic = (operation: Operation, name: string): Need => ({
@@ -129,17 +127,17 @@ export const onToken = (operation: Operation, tokenId: string): Need => ({
   operation,
   resource: { type: "DELEGATION_TOKEN", name: tokenId },
 });
-/** `principal`: as `User:alice`. */
+/** `principal` has the form `User:alice`. */
 export const onUser = (operation: Operation, principal: string): Need => ({
   operation,
   resource: { type: "USER", name: principal },
 });
 export const onAnyTopic = (operation: Operation): Need => ({ operation, anyOfType: "TOPIC" });
 export const allOf = (...needs: readonly Need[]): Need => ({ allOf: needs });
-/** A client that has none of them is told of the first. */
+/** If none is satisfied, the error code comes from the first. */
 export const anyOf = (...needs: readonly Need[]): Need => ({ anyOf: needs });
 
-/** The type of the resource that is refused, and undefined when the need is met. */
+/** Returns the type of the denied resource, or undefined if the need is satisfied. */
 export function refusedType(
   authorizer: Authorizer,
   requester: Requester,
@@ -164,7 +162,7 @@ export function refusedType(
   return authorizer.allows(requester, operation, resource) ? undefined : resource.type;
 }
 
-/** The rules by which a need is met, or not, for people. */
+/** Describes the rules that decided a need, for the audit log. */
 export function rulesFor(
   authorizer: Authorizer,
   requester: Requester,

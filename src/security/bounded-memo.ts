@@ -1,5 +1,5 @@
-// What has been worked out for a text, kept for the next time. A full memo is emptied: whoever sends ever new
-// texts makes it useless, and not large.
+// Memoizes a string function. A full memo is cleared, so a client that keeps sending new keys can't
+// make it grow.
 
 export class BoundedMemo {
   readonly #known = new Map<string, string>();
@@ -19,7 +19,7 @@ export class BoundedMemo {
   }
 
   clear(): void {
-    // An empty map makes itself a new table all the same.
+    // Clearing allocates a new table even if the map is empty.
     if (this.#known.size > 0) this.#known.clear();
   }
 }

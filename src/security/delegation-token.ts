@@ -1,5 +1,5 @@
-// What a client shows of a delegation token: a code of its id, which only those can make who have the nodes' secret
-// (KIP-48). In base64 it is the password of a SCRAM login.
+// Computes a delegation token's HMAC from its id and the nodes' shared secret (KIP-48). The base64
+// form is the token's SCRAM password.
 
 import { createHmac } from "node:crypto";
 import { bytesOf } from "../../protocol/src/sasl/exchange.ts";

@@ -1,16 +1,16 @@
-// Hosts of ACLs and addresses of clients as texts, so that a host means an address if the address's text
-// begins with the host's: the address bit by bit, behind the digit of its family. An IPv6 address can be
-// written in many ways, and all of them are the same here.
+// Encodes ACL hosts and client addresses as strings, so that a host matches an address if it's a
+// prefix of it. The encoding is the IP family's digit followed by the address in binary, which also
+// normalizes the many spellings of an IPv6 address.
 
 const IPV4_BITS = 32;
 const MAPPED_IPV4 = `${"0".repeat(80)}${"1".repeat(16)}`;
 
-/** What is no address is equal to itself alone. */
+/** A string that isn't an IP address only matches itself. */
 export function bitsOfAddress(address: string): string {
   return parsed(address) ?? `=${address}\0`;
 }
 
-/** Of one address, or of a range. */
+/** Accepts a single address or a CIDR range. */
 export function bitsOfHost(host: string): string {
   const range = /^(?<address>[^/]+)\/(?<length>\d{1,3})$/.exec(host)?.groups;
   if (range === undefined) return bitsOfAddress(host);
@@ -19,12 +19,12 @@ export function bitsOfHost(host: string): string {
   if (bits === undefined) return bitsOfAddress(host);
   const isMapped = address.includes(":") && bits.length === 1 + IPV4_BITS;
   const count = Number(length) - (isMapped ? MAPPED_IPV4.length : 0);
-  // Of a range that is none: it means nobody.
+  // An invalid range matches no address.
   if (count < 0 || count >= bits.length) return bitsOfAddress(host);
   return bits.slice(0, 1 + count);
 }
 
-/** Undefined: it is no IP address. */
+/** Returns undefined if the string isn't an IP address. */
 function parsed(address: string): string | undefined {
   const [plain = "", scope] = address.split("%", 2);
   if (!plain.includes(":")) {
@@ -55,7 +55,7 @@ function ipv6(text: string): string | undefined {
   return head.padEnd(128 - tail.length, "0") + tail;
 }
 
-/** The last two may be written as an IPv4 address. */
+/** The last two groups can be written as an IPv4 address. */
 function groups(text: string): string | undefined {
   const parts = text.split(":");
   const bits = parts.map((part, at) => {

@@ -1,17 +1,17 @@
-// Who asks: the principal of a connection, as Kafka's ACLs name it.
+// The identity of a connection, as Kafka's ACLs name it.
 
 export type Principal = {
-  /** "User" for all that Kafka knows by itself. */
+  /** "User" for all of Kafka's built-in principals. */
   readonly type: string;
   readonly name: string;
-  /** Logged in by a delegation token of theirs, with which no more tokens can be had. */
+  /** Set if the client logged in with a delegation token. It then can't make token requests. */
   readonly isByToken?: true;
 };
 
-/** Whoever has not logged in. */
+/** The principal of unauthenticated clients. */
 export const ANONYMOUS: Principal = { type: "User", name: "ANONYMOUS" };
 
-/** As ACLs and settings name it: `User:alice`. */
+/** The form used in ACLs and settings: `User:alice`. */
 export function textOf({ type, name }: Principal): string {
   return `${type}:${name}`;
 }

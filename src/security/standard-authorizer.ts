@@ -1,6 +1,7 @@
-// Decides by ACLs as Kafka's `StandardAuthorizer` does: a super user may do everything; what one ACL denies no
-// other allows; what none speaks of is refused, unless no ACL is about that resource and the settings allow it
-// then. ACLs are found by principal and name, so that a decision does not take longer when there are many.
+// An ACL authorizer that behaves like Kafka's `StandardAuthorizer`. Super users can do anything,
+// and DENY overrides ALLOW. Everything else is denied, unless the resource has no ACLs and
+// `allow.everyone.if.no.acl.found` is set. ACLs are indexed by principal and name, so decisions
+// don't slow down as ACLs are added.
 
 import type { AuthorizerSettings } from "../config/authorizer-config.ts";
 import type { Acl } from "./acl.ts";
@@ -12,7 +13,7 @@ import { bitsOfAddress } from "./host-bits.ts";
 import { textOf } from "./principal.ts";
 
 const EVERYBODY = "User:*";
-/** As in Kafka a name stands for all that no ACL is about (`Authorizer.authorizeByResourceType`). */
+/** Kafka's placeholder for a resource without ACLs (`Authorizer.authorizeByResourceType`). */
 const UNRULED = "hardcode";
 const MEMO_ENTRIES_MAX = 10_000;
 
@@ -23,7 +24,7 @@ export class StandardAuthorizer implements Authorizer {
   readonly #superUsers: ReadonlySet<string>;
   readonly #allowsUnruled: boolean;
   readonly #byPrincipal = new Map<string, ByType<Grants>>();
-  /** How many ACLs each pattern has, whoever they are for. */
+  /** Number of ACLs per pattern, across all principals. */
   readonly #counts: ByType<number> = new Map();
   readonly #addresses = new BoundedMemo(MEMO_ENTRIES_MAX);
   readonly #anywhere = new BoundedMemo(MEMO_ENTRIES_MAX);
@@ -33,7 +34,7 @@ export class StandardAuthorizer implements Authorizer {
     this.#allowsUnruled = allowEveryoneIfNoAclFound;
   }
 
-  // ------------------------------------------------------------------ the ACLs
+  // ------------------------------------------------------------ ACLs
 
   add(acl: Acl): void {
     const { principal, resourceType } = acl;
@@ -66,7 +67,7 @@ export class StandardAuthorizer implements Authorizer {
     else counts.set(acl, count);
   }
 
-  // ------------------------------------------------------------------ decisions
+  // ------------------------------------------------------------ decisions
 
   allows(requester: Requester, operation: Operation, { type, name }: Resource): boolean {
     const principal = textOf(requester.principal);
@@ -100,7 +101,7 @@ export class StandardAuthorizer implements Authorizer {
     return this.#allowedName(requester, operation, type) !== "";
   }
 
-  /** Of a resource on which an ACL allows it; "" when there is none. */
+  /** The name of some resource on which an ACL allows the operation, or "" if there isn't one. */
   #allowedName({ principal, clientAddress }: Requester, operation: Operation, type: ResourceType) {
     const user = textOf(principal);
     const key = JSON.stringify([user, clientAddress, operation, type]);
@@ -136,7 +137,7 @@ export class StandardAuthorizer implements Authorizer {
   }
 }
 
-/** One that comes under the pattern, and under no longer one. */
+/** A name that matches the pattern but no longer pattern. */
 function nameUnder({ patternType, resourceName }: Pick<Acl, "patternType" | "resourceName">) {
   return patternType === PatternType.PREFIXED ? `${resourceName}\0` : resourceName;
 }

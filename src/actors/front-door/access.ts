@@ -1,15 +1,16 @@
-// How a handler declares what its requests need to be allowed, and what is answered for what is refused:
+// Authorization rules. Each handler declares which permissions its requests need and how to respond
+// when they're denied:
 //
-//   nothingNeeded    for everybody: ApiVersions
-//   whole            one refusal refuses the request: Heartbeat, ElectLeaders
-//   each             a refused element is answered by itself, the rest is served: Produce, DeleteTopics
-//   shown            a refused element of the response is left out, or replaced: ListGroups
-//   inEach           rules for what is inside of elements: the topics of OffsetFetch's groups
-//   sessionTopics    topics that are not all in the request: Fetch
+//   nothingNeeded    open to every client: ApiVersions
+//   whole            one denial rejects the whole request: Heartbeat, ElectLeaders
+//   each             denied elements get an error and the rest are served: Produce, DeleteTopics
+//   shown            denied elements of the response are omitted or replaced: ListGroups
+//   inEach           rules for nested lists: the topics of each group in OffsetFetch
+//   sessionTopics    topics that the request doesn't always list: Fetch
 //
-// The pipeline applies the rules in their order, each to what the one before has left. A handler never asks:
-// it gets the rest of the request, and answers as if that were all. A refused name is not looked up, so its
-// answer is the same whether it exists or not.
+// The pipeline applies the rules in order, each to the output of the previous one. The handler only
+// sees the authorized part of the request. Denied names are never looked up, so the response
+// doesn't reveal whether they exist.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Need } from "../../security/authorizer.ts";
@@ -18,18 +19,20 @@ import type { Unanswered } from "./responses.ts";
 import { isUnanswered } from "./responses.ts";
 
 /**
- * With which code a need is refused; undefined: it is met. `isAsked`: the client has named the resource, and is not just
- * shown what it may see.
+ * Returns the error code for a denied need, or undefined if it's allowed. `isAsked` is true if the
+ * client named the resource, and false if we're only filtering a listing.
  */
 type RefusalOf = (need: Need, isAsked?: boolean) => ErrorCode | undefined;
 
-/** What a rule leaves: the answer already, or what is to be served, and how its response is completed. */
+/**
+ * Either a final response, or the authorized request plus a function that completes its response.
+ */
 type RuleResult<Q, A> =
   | { readonly answer: A | Unanswered }
   | { readonly request: Q; readonly complete?: (response: A) => A };
 
 type Rule<Q, A> = (request: Q, context: RequestContext, refusalOf: RefusalOf) => RuleResult<Q, A>;
-/** Given the kinds of rules, answers those of one API. */
+/** Builds one API's rules from the available kinds. */
 export type Access<Q, A> = (rules: Rules<Q, A>) => readonly Rule<Q, A>[];
 
 type Lists<T> = Exclude<
@@ -40,11 +43,11 @@ type Element<T> = NonNullable<T> extends readonly (infer E)[] ? E : never;
 
 type Whole<Q, A> = {
   readonly needs: (request: Q, context: RequestContext) => Need;
-  /** `getErrorResponse` of Kafka's request. */
+  /** Equivalent to `getErrorResponse` in Kafka's request classes. */
   readonly refused: (errorCode: ErrorCode, request: Q, context: RequestContext) => A | Unanswered;
 };
 type Each<Q, A, K extends keyof Q, R extends keyof A> = {
-  /** The list in the request, and the one in the response that has its answers. */
+  /** `of` is the list in the request, and `into` is the matching list in the response. */
   readonly of: K;
   readonly into: R;
   readonly needs: (element: Element<Q[K]>, context: RequestContext, request: Q) => Need;
@@ -53,27 +56,32 @@ type Each<Q, A, K extends keyof Q, R extends keyof A> = {
     element: Element<Q[K]>,
     context: RequestContext,
   ) => Element<A[R]>;
-  /** All there is, for a request that means all; undefined: it does not. What is refused is left out. */
+  /**
+   * Expands a request for "everything" into its elements. Denied elements are omitted silently.
+   * Returns undefined for other requests.
+   */
   readonly all?: (request: Q, context: RequestContext) => readonly Element<Q[K]>[] | undefined;
-  /** Where a list without elements means all: what is answered when none is left. */
+  /**
+   * Response to use when every element is denied, for APIs where an empty list means "everything".
+   */
   readonly ifNoneIsLeft?: (request: Q, context: RequestContext) => A;
 };
 type Shown<A, R extends keyof A> = {
   readonly in: R;
   readonly needs: (element: Element<A[R]>, context: RequestContext) => Need;
-  /** What stands in its place; without this it is left out. */
+  /** Replaces a denied element. By default the element is omitted. */
   readonly refused?: (errorCode: ErrorCode, element: Element<A[R]>) => Element<A[R]>;
 };
 type InEach<Q, A, K extends keyof Q, R extends keyof A> = {
   readonly of: K;
-  /** The response has an element for each of the request, in the same order. */
+  /** This response list must have one element per request element, in the same order. */
   readonly into: R;
   readonly access: Access<Element<Q[K]>, Element<A[R]>>;
 };
 type SessionTopics<Q> = {
   readonly needs: (topicName: string, request: Q) => Need;
   readonly errorCode: ErrorCode;
-  /** The client has not named them: what it may not see is left out. */
+  /** Set if the client didn't name the topics. Denials are then left out of the audit log. */
   readonly isShown?: true;
 };
 
@@ -82,17 +90,15 @@ export type Rules<Q, A> = {
   readonly each: <K extends Lists<Q>, R extends Lists<A>>(rule: Each<Q, A, K, R>) => Rule<Q, A>;
   readonly shown: <R extends Lists<A>>(rule: Shown<A, R>) => Rule<Q, A>;
   readonly inEach: <K extends Lists<Q>, R extends Lists<A>>(rule: InEach<Q, A, K, R>) => Rule<Q, A>;
-  /** The handler is told by `RequestContext.refusalOfTopic` of every topic that it comes to. */
+  /** The handler must check each topic with `RequestContext.refusalOfTopic`. */
   readonly sessionTopics: (rule: SessionTopics<Q>) => Rule<Q, A>;
 };
 
-/** Everybody may ask. */
 export const nothingNeeded = (): readonly [] => [];
 
-// What the rules of access.ts do with a request and its response. Here requests and responses are records
-// of any fields: the types are where the rules are declared.
+// ------------------------------------------------------------ applying the rules
 
-/** Of a request or a response. */
+/** An untyped request or response. Types are checked where the rules are declared. */
 export type Fields = Readonly<Record<string, unknown>>;
 export type AnyRule = Rule<Fields, Fields>;
 export type AnyAccess = Access<Fields, Fields>;
@@ -173,7 +179,7 @@ function inEach(rule: InEach<Fields, Fields, string, string>): AnyRule {
 
 function sessionTopics({ needs, errorCode, isShown }: SessionTopics<Fields>): AnyRule {
   return (request, context, refusalOf) => {
-    /** By topic: a session may have many partitions of one. */
+    /** Cached per topic, because a session can have many partitions of the same topic. */
     const known = new Map<string, ErrorCode | undefined>();
     context.refusalOfTopic = (name) => {
       if (!known.has(name)) {
@@ -188,7 +194,7 @@ function sessionTopics({ needs, errorCode, isShown }: SessionTopics<Fields>): An
 
 const rules = { whole, each, shown, inEach, sessionTopics } as unknown as Rules<Fields, Fields>;
 
-/** All rules of an API as one. */
+/** Combines an API's rules into one. */
 export function ruleOf(access: AnyAccess): AnyRule {
   const all = access(rules);
   return (request, context, refusalOf) => {

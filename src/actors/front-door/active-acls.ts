@@ -1,5 +1,5 @@
-// The authorizer of a front door: the one that the node's settings name, with the ACLs of the metadata. It is as
-// far as the image is, and so a change of ACLs holds as soon as every worker has applied it.
+// Keeps a front door's authorizer in sync with the ACLs in the metadata image. An ACL change takes
+// effect once every worker has applied it.
 
 import type { AuthorizerSettings } from "../../config/authorizer-config.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
@@ -22,8 +22,8 @@ export class ActiveAcls {
   }
 
   /**
-   * Nobody can do anything, and nobody can change that: ACLs are made by clients. `knowsUsers`: clients may come as
-   * others than ANONYMOUS.
+   * Whether every client is denied everything, including creating the first ACL. `knowsUsers` is
+   * true if clients can authenticate as a user other than ANONYMOUS.
    */
   locksOutAll({ acls }: MetadataImage, knowsUsers: boolean): boolean {
     if (this.#settings === null || acls.size > 0) return false;
@@ -38,10 +38,13 @@ export class ActiveAcls {
     for (const acl of acls.values()) this.#rules.add(acl);
   }
 
-  /** Before the image has moved: it knows what the ids stand for that are removed. */
+  /**
+   * Call before advancing the image: removal records carry only an id, which is resolved in the old
+   * image.
+   */
   advance({ acls }: MetadataImage, { records }: MetadataDelta): void {
     if (this.#rules === undefined) return;
-    /** Made by this very change. */
+    /** ACLs created by this delta. */
     const made = new Map<string, Parameters<StandardAuthorizer["add"]>[0]>();
     for (const { kind, value } of records) {
       if (kind === "AccessControlEntryRecord") {

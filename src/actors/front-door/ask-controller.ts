@@ -1,10 +1,10 @@
-// Admin requests go on to the controller, wherever in the cluster it lives. While there is none, because it
-// has just ended and another is being elected, they wait within their own time, as in Kafka, where the
-// broker sends again what a controller could not take (`NodeToControllerRequestThread`).
+// Forwards admin requests to the controller, on whichever node it runs. During an election,
+// requests are retried until their timeout, as in Kafka's `NodeToControllerRequestThread`.
 //
-// Kafka also sends again what the last controller may have carried out, and then a client can hear that its
-// new topic exists already, or delete what somebody else has made meanwhile. Here the next controller refuses
-// such a request when topics have changed since it was sent first; its client decides then.
+// Kafka also retries requests that the previous controller may already have applied. A client can
+// then get TOPIC_ALREADY_EXISTS for the topic it just created, or delete a topic that another
+// client has recreated. Here, the new controller rejects such a retry if topics have changed since
+// the first attempt, and the client decides what to do.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -21,11 +21,11 @@ export type ControllerCaller = {
   readonly image: { readonly lastOffset: number };
   readonly config: { readonly requestTimeoutMs: number };
   readonly environment: Pick<Environment, "monotonicMs">;
-  /** The node stops: nobody is to wait for another controller. */
+  /** True while the node shuts down. Requests then don't wait for a new controller. */
   readonly isDraining: boolean;
 };
 
-/** `timeoutMs` as the client gave it. */
+/** `timeoutMs` is the client's value, and is clamped here. */
 export function* askController<K extends OperationName>(
   caller: ControllerCaller,
   kind: K,
@@ -35,14 +35,14 @@ export function* askController<K extends OperationName>(
   const { environment } = caller;
   const unlessChangedSince = caller.image.lastOffset;
   const clientTimeoutMs = deadlineOf(timeoutMs);
-  // The controller gives up after request.timeout.ms unless it knows better.
+  // The controller times out after request.timeout.ms unless we pass a longer timeout.
   let asked =
     clientTimeoutMs > caller.config.requestTimeoutMs ? { ...args, clientTimeoutMs } : args;
   const untilMs = environment.monotonicMs() + clientTimeoutMs;
   for (let pauseMs = PAUSE_LEAST_MS; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MOST_MS)) {
     const leftMs = Math.max(untilMs - environment.monotonicMs(), 1);
     const answer = yield* ask(controllerRef(), kind, asked, leftMs);
-    // Nobody leads, or the controller's thread is just being started.
+    // Retry if there's no leader, or if the controller's thread is still starting.
     const mayHelp = answer.ok ? shouldRetry(kind, answer.value) : answer.fault === "noSuchActor";
     if (!mayHelp) return answer;
     if (caller.isDraining || untilMs - environment.monotonicMs() <= pauseMs) return answer;
@@ -51,7 +51,7 @@ export function* askController<K extends OperationName>(
   }
 }
 
-/** The same, with a refusal of the whole request where the controller gives no answer. */
+/** Like `askController`, but turns a fault into an error reply for the whole request. */
 export function* askControllerOrRefuse<K extends PlannedName>(
   caller: ControllerCaller,
   kind: K,
@@ -62,19 +62,21 @@ export function* askControllerOrRefuse<K extends PlannedName>(
   return answer.ok ? answer.value : refusalOf(kind, args, errorOfController(answer));
 }
 
-/** The change may still come about after a timeout; otherwise there was nobody to make it. */
+/**
+ * After a timeout, the change may still be applied. Any other fault means there was no controller.
+ */
 export function errorOfController({ fault }: Fault): ErrorCode {
   return fault === "timeout" ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_CONTROLLER;
 }
 
-// How long a request may take, from what its client says.
+// ------------------------------------------------------------ client-supplied timeouts
 
-/** Less would say "timed out" of what is only on its way. */
+/** A shorter timeout would expire requests that are making normal progress. */
 const LEAST_MS = 500;
-/** What a timer can hold. */
+/** Longest delay that a timer supports. */
 const MOST_MS = 0x7fff_ffff;
 
-/** A span of time that a client may give as it likes: what is too long to count with is long enough. */
+/** Clamps a client-supplied duration to a range that's safe for arithmetic. */
 export function spanOf(ms: number): number {
   return Math.min(Math.max(ms, -1), 2 ** 50);
 }

@@ -1,4 +1,4 @@
-// Requests that name a group go to the coordinator of the partition that keeps it.
+// Routes group requests to the coordinator of the group's `__consumer_offsets` partition.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
@@ -11,12 +11,12 @@ import type { GroupRequests, Refused } from "../group/messages.ts";
 import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
 import type { RequestContext } from "./request-context.ts";
 
-/** As much of a request's context as it takes to find a coordinator. */
+/** The part of a request context that's needed to find a coordinator. */
 export type CoordinatorContext = Pick<RequestContext, "image" | "services">;
 type Kind = keyof GroupRequests;
 type Reply<K extends Kind> = GroupRequests[K]["reply"];
 
-/** What the group answers; anything that keeps it from answering is a refusal. */
+/** Returns the group's reply. Faults are converted to refusals. */
 export function* askGroup<K extends Kind>(
   context: CoordinatorContext,
   kind: K,
@@ -31,7 +31,7 @@ export function* askGroup<K extends Kind>(
   return replyOrRefusal<Reply<K>>(outcome as Outcome<Reply<K>>);
 }
 
-/** Several groups at once; answers in the order asked. */
+/** Asks several groups in parallel. Replies are in request order. */
 export function* askGroups<K extends Kind>(
   context: CoordinatorContext,
   kind: K,
@@ -55,7 +55,10 @@ export function* askGroups<K extends Kind>(
   );
 }
 
-/** Whether this node coordinates its groups still; asked anew where another one could have taken its place. */
+/**
+ * Whether this node still coordinates its groups. Checks with the controller if the offsets topic
+ * is replicated, because another node could have taken over.
+ */
 export function* stillCoordinates({ image, services }: CoordinatorContext): Routine<boolean> {
   const partitions = image.topicByName(OFFSETS_TOPIC)?.partitions ?? [];
   const isReplicated = partitions.some(({ replicas }) => replicas.length > 1);
@@ -66,14 +69,17 @@ function replyOrRefusal<R>(outcome: Outcome<R>): R | Refused {
   return outcome.ok ? outcome.value : { refused: errorOfCoordinator(outcome) };
 }
 
-/** It may come to answer later, or it is not here any more. */
+/**
+ * Error code for a group or transaction coordinator that didn't reply because it's busy or has
+ * moved.
+ */
 export function errorOfCoordinator({ fault }: Fault): ErrorCode {
   return fault === "timeout" || fault === "mailboxFull"
     ? ErrorCode.COORDINATOR_NOT_AVAILABLE
     : ErrorCode.NOT_COORDINATOR;
 }
 
-/** Undefined: it is not on this node. */
+/** Returns undefined if the coordinator isn't on this node. */
 function coordinatorOf(
   { image, services }: CoordinatorContext,
   groupId: string,
@@ -87,7 +93,7 @@ function coordinatorOf(
   return services.coordinatorRefs.of(topic, index);
 }
 
-/** All coordinators of this node. */
+/** All group coordinators on this node. */
 export function coordinatorsOf({
   image,
   services,

@@ -1,4 +1,4 @@
-// Finding the partition that a request names, and what to tell a client whose partition did not answer.
+// Resolves the topics and partitions that a request names, and sends queries to those partitions.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
@@ -13,7 +13,7 @@ import type { PartitionProtocol } from "../partition/messages.ts";
 import type { RequestContext } from "./request-context.ts";
 import type { FrontDoorServices } from "./services.ts";
 
-/** By id or by name, as the version of the request has it. */
+/** Looks up a topic by id or by name, depending on the request version. */
 export function topicOf(
   image: MetadataImage,
   name: string,
@@ -23,7 +23,10 @@ export function topicOf(
   return byId ? image.topicById(topicId) : image.topicByName(name);
 }
 
-/** What it takes to do something with a topic that is named by id or by name. An unknown id is no secret. */
+/**
+ * The permission needed for a topic that's given by id or by name. An unknown id needs none,
+ * because it reveals nothing.
+ */
 export function needOfTopic(
   operation: Operation,
   { name, topicId }: { readonly name: string | null; readonly topicId: string },
@@ -35,8 +38,9 @@ export function needOfTopic(
 }
 
 /**
- * A partition that this node leads, or why it is not to be had here. A follower, too, first looks whether the
- * client goes by the right leader epoch (`Partition.checkCurrentLeaderEpoch`); -1: it does not say.
+ * Returns the partition if this node leads it, or an error code. Followers check the client's
+ * leader epoch first, like Kafka's `Partition.checkCurrentLeaderEpoch`. An epoch of -1 skips the
+ * check.
  */
 export function findPartition(
   { services }: RequestContext,
@@ -56,7 +60,7 @@ export function findPartition(
   return ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
-/** A partition that this node has a replica of, whoever leads it. */
+/** Returns the partition if this node has a replica of it, whether as leader or follower. */
 export function findReplica(
   { services }: RequestContext,
   topic: TopicState | undefined,
@@ -72,16 +76,15 @@ function isReplica({ nodeId }: FrontDoorServices, { replicas }: PartitionRegistr
 }
 
 /**
- * A partition that gives no answer is being opened, moved or removed, or its worker is being replaced:
- * the client asks for metadata and comes again. An answer that is merely late is told as such, for
- * the request may have been carried out.
+ * Error code for a partition that didn't reply. Usually it's being opened, moved or removed, or its
+ * worker is restarting, so the client should refresh its metadata and retry. A timeout gets its own
+ * code because the request may have been applied.
  */
 export function errorOfFault({ fault }: Fault): ErrorCode {
   return fault === "timeout" ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
-// One question per partition of a request, all at once, and answers in the request's shape: what
-// ListOffsets, OffsetForLeaderEpoch, DeleteRecords and DescribeProducers have in common.
+// ------------------------------------------------------------ one query per partition
 
 type TopicRequest<P> = { readonly name: string; readonly partitions: readonly P[] };
 type TopicResponse<A> = { readonly name: string; readonly partitions: A[] };
@@ -89,16 +92,17 @@ type TopicResponse<A> = { readonly name: string; readonly partitions: A[] };
 type PartitionQuery<K extends Calls<PartitionProtocol>, P, A> = {
   readonly timeoutMs: number;
   readonly indexOf: (partition: P) => number;
-  /** Which leader epoch the client goes by, where it may say so. */
+  /** The client's current leader epoch, for APIs that have one. */
   readonly leaderEpochOf?: (partition: P) => number;
-  /** Followers answer as well. */
+  /** Set if followers can serve the query too. */
   readonly ofAnyReplica?: true;
   readonly args: (partition: P) => ArgsOf<PartitionProtocol, K>;
   readonly answered: (partition: P, reply: ReplyOf<PartitionProtocol, K>) => A;
-  /** There is no such partition here, or it did not answer. */
+  /** Called if the partition isn't on this node or didn't reply. */
   readonly failed: (partition: P, errorCode: ErrorCode) => A;
 };
 
+/** Queries all partitions of a request in parallel, and returns the results in request order. */
 export function* askEach<K extends Calls<PartitionProtocol>, P, A>(
   context: RequestContext,
   kind: K,
@@ -114,7 +118,7 @@ export function* askEach<K extends Calls<PartitionProtocol>, P, A>(
       ? findReplica(context, topic, indexOf(partition))
       : findPartition(context, topic, indexOf(partition), query.leaderEpochOf?.(partition));
   const questions: Effect[] = [];
-  /** Per partition of the request, in order: its refusal, or none when it was asked. */
+  /** One entry per requested partition: its error code, or undefined if it was queried. */
   const refusals: (ErrorCode | undefined)[] = [];
   for (const { name, partitions } of topics) {
     const topic = context.image.topicByName(name);
@@ -142,11 +146,14 @@ export function* askEach<K extends Calls<PartitionProtocol>, P, A>(
   }));
 }
 
-// What some requests come to in Kafka, which reads them into a map: a topic named twice is one topic,
-// of a partition named twice the last word counts, and a topic without partitions is none.
+// ------------------------------------------------------------ request fields
 
 type Topic<P> = { readonly name: string; readonly partitions: readonly P[] };
 
+/**
+ * Deduplicates a request the way Kafka's maps do: repeated topics are merged, the last entry of a
+ * repeated partition wins, and topics without partitions are dropped.
+ */
 export function mergedTopics<P>(
   topics: readonly Topic<P>[],
   indexOf: (partition: P) => number,
@@ -161,8 +168,7 @@ export function mergedTopics<P>(
   return [...byName].map(([name, byIndex]) => ({ name, partitions: [...byIndex.values()] }));
 }
 
-// Isolation levels as Fetch and ListOffsets name them: 0 reads everything, 1 what is committed.
-
+/** The other isolation level of Fetch and ListOffsets is 0, read_uncommitted. */
 export const READ_COMMITTED = 1;
 
 export function isIsolationLevel(level: number): boolean {

@@ -1,4 +1,4 @@
-// Requests that name a transactional id go to the coordinator of the partition that keeps it.
+// Routes transactional requests to the coordinator of the transactional id's partition.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
@@ -16,7 +16,7 @@ import { errorOfCoordinator } from "./ask-group.ts";
 import type { RequestContext } from "./request-context.ts";
 import type { FrontDoorServices } from "./services.ts";
 
-/** Longer than a disk or a replica takes, shorter than clients wait. */
+/** Longer than a slow disk or replica takes, but shorter than clients' request timeouts. */
 const TIMEOUT_MS = 25_000;
 
 type P = TransactionCoordinatorProtocol;
@@ -26,7 +26,7 @@ type WithErrorCodes = {
   readonly errorCodes?: readonly ErrorCode[];
 };
 
-/** What the coordinator answers, or the code of what keeps it from answering. */
+/** Returns the coordinator's reply, or an error code if there is no valid reply. */
 export function* askCoordinator<K extends Calls<P>>(
   context: RequestContext,
   kind: K,
@@ -44,8 +44,8 @@ export function* askCoordinator<K extends Calls<P>>(
 }
 
 /**
- * The same for what may need a producer id that nobody has: one is taken when the coordinator says so, and it is
- * asked again.
+ * Like `askCoordinator`, for requests that may need a new producer id. If the coordinator asks for
+ * one, allocates it and retries.
  */
 export function* askForProducer<K extends "initProducerId" | "endTransaction">(
   context: RequestContext,
@@ -87,7 +87,7 @@ function coordinatorOf(
   return isHere ? services.transactionCoordinatorRefs.of(topic, index) : ErrorCode.NOT_COORDINATOR;
 }
 
-/** All coordinators of this node. */
+/** All transaction coordinators on this node. */
 export function coordinatorsHere({ image, services }: RequestContext): readonly Coordinator[] {
   const topic = image.topicByName(TRANSACTIONS_TOPIC);
   if (topic === undefined) return [];
@@ -96,17 +96,18 @@ export function coordinatorsHere({ image, services }: RequestContext): readonly 
     .map(({ partitionId }) => services.transactionCoordinatorRefs.of(topic, partitionId));
 }
 
-/** Clients of before know it by its old name. */
+/** Old clients know PRODUCER_FENCED as INVALID_PRODUCER_EPOCH. */
 export function fencedAs(errorCode: ErrorCode, isOldClient: boolean): ErrorCode {
   const isFenced = errorCode === ErrorCode.PRODUCER_FENCED;
   return isFenced && isOldClient ? ErrorCode.INVALID_PRODUCER_EPOCH : errorCode;
 }
 
-// A transaction coordinator refuses requests from memory, without a write that would fail if it had been replaced. A node that
-// is cut off, or whose metadata disk hangs, may not know that the producer has moved on at another coordinator. Its refusals
-// would end the producer, or make it retry there for ever. So they are passed on only after the controller has confirmed the
-// coordinator.
-
+/**
+ * A coordinator returns these errors from memory, without a write that would fail if it had been
+ * replaced. A node that's partitioned, or whose metadata disk hangs, may not know that the producer
+ * has moved to another coordinator. Its errors would kill the producer or make it retry here
+ * forever, so we only return them after the controller has confirmed the coordinator.
+ */
 const fromMemory: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.CONCURRENT_TRANSACTIONS,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -116,7 +117,7 @@ const fromMemory: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.TRANSACTION_ABORTABLE,
 ]);
 
-/** Whether any of the codes is a refusal by a coordinator that may have been replaced. */
+/** Whether any of the errors came from a coordinator that may have been replaced. */
 export function* isStaleRefusal(
   services: FrontDoorServices,
   transactionalId: string,
@@ -129,7 +130,10 @@ export function* isStaleRefusal(
   return partitionOf(services, transactionalId)?.leaderEpoch !== known.leaderEpoch;
 }
 
-/** Partitions pass on what the coordinator has said. Its stale refusals become a code that sends the producer to other nodes. */
+/**
+ * Partitions relay the coordinator's errors. Replaces stale ones with an error that sends the
+ * producer to another node.
+ */
 export function* withoutStaleRefusals(
   services: FrontDoorServices,
   transactionalId: string,

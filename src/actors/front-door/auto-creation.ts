@@ -1,6 +1,8 @@
-// Topics that come into being because a client asked for their metadata (`auto.create.topics.enable`,
-// AutoTopicCreationManager of Kafka). The client is told at once that the topic is not known, asks
-// again as for any topic that is not there yet, and finds it.
+// Creates topics on demand, like Kafka's `AutoTopicCreationManager`.
+//
+// User topics (`auto.create.topics.enable`) are created in the background: Metadata returns
+// UNKNOWN_TOPIC_OR_PARTITION right away, and the client finds the topic when it retries. Internal
+// topics are created when a client first looks for a coordinator, and that request waits for them.
 
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { hasTransactions } from "../../metadata/features.ts";
@@ -15,7 +17,7 @@ import { LogLimiter } from "./log-limiter.ts";
 import type { RequestContext } from "./request-context.ts";
 import type { FrontDoorOutbox } from "./services.ts";
 
-/** Names that are being created; more are left for the client's next attempt. */
+/** Most topics being created at once. Others are left for the client's next retry. */
 const IN_FLIGHT_MAX = 1000;
 const CREATION_TIMEOUT_MS = 30_000;
 
@@ -35,7 +37,7 @@ export class AutoCreation {
     return this.#inFlight.size;
   }
 
-  /** Has the topics created with the broker's defaults, unless that is under way. */
+  /** Starts creating the topics with the broker's defaults. Skips those already in progress. */
   start(names: readonly string[], payer?: Payer): void {
     const fresh: string[] = [];
     for (const name of names) {
@@ -71,11 +73,11 @@ export class AutoCreation {
     for (const result of answer.value.results) this.#logFailure(result);
   }
 
-  /** The client only ever hears that the topic is not known. */
+  /** The client only sees "unknown topic", so this log line is the only record of the reason. */
   #logFailure({ name, errorCode, errorMessage }: NewTopicResult): void {
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     const event = "cannot auto-create a topic";
-    // It asks again and again.
+    // Rate-limited, because the client keeps retrying.
     const linesSuppressed = this.#limiter.allow(event, this.#services.environment.monotonicMs());
     if (linesSuppressed === undefined) return;
     const reason = errorMessage ?? describeError(errorCode).name;
@@ -84,10 +86,9 @@ export class AutoCreation {
   }
 }
 
-// A coordinators' topic comes into being when the first client looks for a coordinator (`AutoTopicCreationManager`).
-// Whoever asks waits for it; several who ask at once get the same one.
+// ------------------------------------------------------------ internal topics
 
-/** Clients ask again when they are told that there is no coordinator yet. */
+/** Can be short, because clients retry on COORDINATOR_NOT_AVAILABLE. */
 const INTERNAL_TOPIC_TIMEOUT_MS = 5_000;
 
 type NewTopic = {
@@ -96,7 +97,7 @@ type NewTopic = {
   readonly configs: Readonly<Record<string, string | number>>;
 };
 
-/** Undefined: it is not there yet. */
+/** Returns undefined if the topic doesn't exist yet. */
 function* internalTopic(
   context: RequestContext,
   { name, partitionCount, configs }: NewTopic,
@@ -106,7 +107,7 @@ function* internalTopic(
   const topic = {
     name,
     partitionCount,
-    // The controller knows how many this topic is to have, and how many nodes there are.
+    // The controller picks the replication factor from its settings and the number of nodes.
     replicationFactor: -1,
     assignments: [],
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
@@ -125,9 +126,7 @@ function* internalTopic(
   return context.image.topicByName(name);
 }
 
-// The topic in which groups keep their offsets and their state, made when it is first needed.
-
-/** Undefined: it is not there yet. */
+/** The topic that stores group offsets and state. Undefined if it doesn't exist yet. */
 export function* offsetsTopic(context: RequestContext): Routine<TopicState | undefined> {
   const { offsetsTopicPartitionCount, offsetsTopicSegmentBytes } = context.config.group;
   return yield* internalTopic(context, {
@@ -141,9 +140,10 @@ export function* offsetsTopic(context: RequestContext): Routine<TopicState | und
   });
 }
 
-// The topic in which transaction coordinators keep their transactional ids, made when it is first needed.
-
-/** Undefined: it is not there yet, or there are still nodes that know nothing of transactions. */
+/**
+ * The topic that stores transaction state. Undefined if it doesn't exist yet, or if some nodes
+ * don't support transactions.
+ */
 export function* transactionsTopic(context: RequestContext): Routine<TopicState | undefined> {
   if (!hasTransactions(context.image)) return undefined;
   const { topicPartitionCount, topicSegmentBytes, topicMinInSync } = context.config.transaction;

@@ -1,4 +1,4 @@
-// Where clients reach brokers, and who leads what, in the terms of the listener they came in on.
+// Broker addresses and leader hints, for the listener that a client connected to.
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import type { RequestContext } from "./request-context.ts";
@@ -10,7 +10,7 @@ export type NodeEndpoint = {
   readonly rack: string | null;
 };
 
-/** Where clients of this listener reach a broker; `undefined` when they cannot. */
+/** Returns undefined if the broker has no address on the client's listener. */
 export function endpointOf(context: RequestContext, nodeId: number): NodeEndpoint | undefined {
   const endpoint = advertisedOf(context, nodeId);
   if (endpoint === undefined || !context.config.advertisesReachedHost) return endpoint;
@@ -30,7 +30,7 @@ function advertisedOf(context: RequestContext, nodeId: number): NodeEndpoint | u
   return { nodeId, host: endPoint.host, port: endPoint.port, rack: broker.rack };
 }
 
-/** Brokers that clients of this listener can reach, by id. */
+/** Unfenced brokers with an address on the client's listener, sorted by id. */
 export function aliveEndpoints(context: RequestContext): readonly NodeEndpoint[] {
   return [...context.image.brokers().values()]
     .filter(({ fenced }) => !fenced)
@@ -41,8 +41,8 @@ export function aliveEndpoints(context: RequestContext): readonly NodeEndpoint[]
 }
 
 /**
- * Any broker passes admin requests on to the controller, so any of them may be named (KIP-500). This one is
- * there, and the client has come to it: another may be the one that dies next.
+ * The node to report as controller. Every broker forwards admin requests, so any will do (KIP-500).
+ * We prefer this node, since it's known to be alive and reachable by the client.
  */
 export function anyController(
   { services }: RequestContext,
@@ -53,8 +53,8 @@ export function anyController(
 }
 
 /**
- * Where the leader is, for clients that came to the wrong broker, so that they need not ask for
- * metadata first (KIP-951).
+ * Collects leader addresses for clients that contacted the wrong broker, which saves them a
+ * Metadata request (KIP-951).
  */
 export class LeaderHints {
   readonly #context: RequestContext;
@@ -64,7 +64,7 @@ export class LeaderHints {
     this.#context = context;
   }
 
-  /** The field `currentLeader` of a partition. */
+  /** Returns a partition's `currentLeader` field, and remembers the leader's address. */
   leaderOf({ leader, leaderEpoch }: PartitionRegistration): {
     leaderId: number;
     leaderEpoch: number;
@@ -74,7 +74,7 @@ export class LeaderHints {
     return { leaderId: leader, leaderEpoch };
   }
 
-  /** The field `nodeEndpoints` of the response. */
+  /** The response's `nodeEndpoints` field. */
   get nodeEndpoints(): readonly NodeEndpoint[] {
     return [...this.#endpoints.values()];
   }

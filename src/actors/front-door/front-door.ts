@@ -1,9 +1,8 @@
-// The front door: one per worker. It owns the worker's listeners and the connections accepted there, cuts
-// their bytes into requests, has handlers serve them, and sends the answers in the order of the
-// requests. What it knows of the cluster it has from the metadata image, so most of what clients ask
-// it answers by itself; the rest it asks of partitions and the controller.
+// The front door actor, one per worker. It owns the worker's listeners and client connections, and
+// routes their requests to handlers. Handlers answer from the metadata image when they can, and
+// otherwise ask partitions, coordinators or the controller.
 //
-//   socket bytes -> frame-splitter -> connection -> router -> handlers/NN-name -> router -> connection
+//   socket -> connection/kafka-channel -> router -> request-pipeline -> handlers/*
 
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
@@ -46,22 +45,22 @@ type Args<K extends keyof FrontDoorProtocol> = FrontDoorProtocol[K]["args"];
 type Reply<K extends keyof FrontDoorProtocol> = ReplyTo<FrontDoorProtocol[K]["reply"]>;
 
 type FrontDoorEvents = {
-  /** Time to look for idle connections. */
+  /** Time to check for idle connections. */
   sweepDue: Cast<Record<string, never>>;
-  /** A client has paused for as long as its quota wants. */
+  /** A client's throttle time has elapsed. */
   muteOver: Cast<{ connectionId: number }>;
-  /** A connection whose address makes too many has been held for long enough. */
+  /** Time to close a connection that exceeded its address's connection rate. */
   refusalDue: Cast<{ connectionId: number; host: string }>;
-  /** A drain has taken as long as it may. */
+  /** The drain timed out. */
   drainOver: Cast<Record<string, never>>;
 };
 type Self = FrontDoorProtocol & FrontDoorEvents;
 
-/** Buffers of frames that are kept for good; more only while they are in use. */
+/** Frame buffer bytes that stay pooled while unused. */
 const KEPT_FRAME_BYTES = 24 * 1024 * 1024;
-/** Requests of one connection that may be unanswered; Kafka's clients keep to 5 or so. */
+/** Limit per connection. Kafka clients typically have about 5. */
 const REQUESTS_IN_FLIGHT_MAX = 100;
-/** Answers that one client leaves lying; one answer may be larger. */
+/** Limit on unread response bytes per connection. A single response can exceed it. */
 const UNSENT_BYTES_MAX = 1024 * 1024;
 
 const garbage: Readonly<Record<FrameProblem, string>> = {
@@ -73,7 +72,9 @@ const garbage: Readonly<Record<FrameProblem, string>> = {
 
 class FrontDoor implements Handlers<Self>, ConnectionOwner {
   readonly pool: AdmissionPools;
-  /** What is kept to be used again and what is admitted are at most `pool.bytesMax` when another buffer is made. */
+  /**
+   * A new buffer is only allocated once pooled and admitted bytes together fit in `pool.bytesMax`.
+   */
   readonly lender: BufferPool;
   readonly bounds;
   readonly memory: ResponseMemory;
@@ -88,7 +89,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
   private readonly authenticator: Authenticator;
   private readonly listeners: Listeners;
   private isDraining = false;
-  /** Who waits for the last connection to end. */
+  /** Callers waiting for the last connection to close. */
   private drains: Reply<"drain">[] = [];
   private isSweeping = false;
 
@@ -120,7 +121,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     };
   }
 
-  // ------------------------------------------------------------ the listeners
+  // ------------------------------------------------------------ listeners
 
   onOpen(asked: Args<"open">, replyTo: Reply<"open">): void {
     this.listeners.open(asked, replyTo);
@@ -167,11 +168,14 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.sweepLater();
     const principal = this.authenticator.principalOf(listener, certifiedName);
     if (principal !== undefined) return channel.identify(principal);
-    this.refuse(channel, `no rule of ssl.principal.mapping.rules fits ${certifiedName}`);
+    this.refuse(channel, `no rule in ssl.principal.mapping.rules matches ${certifiedName}`);
     channel.destroy();
   }
 
-  /** At once would be an invitation to try again. It counts as open as long. */
+  /**
+   * Delays the close so the client can't reconnect in a tight loop. Until then, the connection
+   * counts toward the limits.
+   */
   private refuseLater(connectionId: number, host: string, delayMs: number): void {
     this.refusals.atLimit(host, "connection_creation_rate");
     this.out.socket({ do: "pause", connectionId });
@@ -223,7 +227,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     const rules = new IdleRules(this.services.config.connectionsMaxIdleMs);
     const nowMs = this.environment.monotonicMs();
     for (const connection of this.connections.values()) {
-      // Each one that ends may let others in.
+      // Checked for each connection, because closing one can free memory.
       const pressure = { framesWait: this.pool.waiting > 0, answersPileUp: this.memory.isFull };
       const verdict = rules.judge(connection, nowMs, pressure);
       if (verdict === undefined) continue;
@@ -246,7 +250,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.out.startTimer("sweep", sweepIntervalMs, "sweepDue", {});
   }
 
-  // ------------------------------------------------------------ what connections ask of their owner
+  // ------------------------------------------------------------ ConnectionOwner
 
   socket(command: Parameters<Outbox<Self>["socket"]>[0]): void {
     this.out.socket(command);
@@ -271,7 +275,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
 
   loginFailed(connection: KafkaChannel, why: string): void {
     this.services.counters.connection(connection.facts.listener, "loginsFailed");
-    this.refuse(connection, `the login has failed: ${why}`);
+    this.refuse(connection, `login failed: ${why}`);
     this.services.audit?.loginFailed(connection, why);
   }
 
@@ -279,7 +283,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.refuse(connection, garbage[problem]);
   }
 
-  /** One line for a connection that is ended for what its client did. */
+  /** Logs why a connection is being closed because of its client. */
   private refuse({ facts, clientSoftware }: KafkaChannel, reason: string): void {
     this.refusals.closed(facts.remote, reason, clientSoftware);
   }
@@ -310,7 +314,8 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
   onMetadataBehind({ isBehind }: Args<"metadataBehind">): void {
     this.services.leadership.noteBehind(isBehind);
     if (!this.services.leadership.isBehind) return;
-    // These requests may wait for followers that have turned to a new leader, and this node wouldn't learn of it.
+    // These requests may be waiting for followers that have switched to a new leader, and this node
+    // wouldn't find out.
     for (const connection of this.connections.values()) {
       if (connection.runningRequests > 0) connection.destroy();
     }
@@ -320,14 +325,14 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.services.fetches.watches.onReadable(readable);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ shutdown
 
   onDrain({ withinMs }: Args<"drain">, replyTo: Reply<"drain">): void {
     this.drains.push(replyTo);
     this.isDraining = true;
     this.listeners.close();
     this.services.drain();
-    // Members wait in their groups for one another, and would be waited for here.
+    // Parked JoinGroup and SyncGroup requests would otherwise delay the drain.
     this.out.tell(brokerRef(this.out.workerIndex), "drainCoordinators", {});
     for (const connection of this.connections.values()) connection.endAfterAnswers();
     if (this.connections.size === 0) this.drained();
@@ -356,7 +361,7 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
     this.out.reply(replyTo, this.services.counters.read());
   }
 
-  // ------------------------------------------------------------ for the program around the node
+  // ------------------------------------------------------------ embedding API
 
   onListGroups(_: Args<"listGroups">, replyTo: Reply<"listGroups">): void {
     this.out.run(this.answer(listedGroups(this.services), replyTo));
@@ -397,22 +402,21 @@ class FrontDoor implements Handlers<Self>, ConnectionOwner {
   }
 }
 
-/** Front doors where `authorizer` says what clients may do; without one it is that of the settings. */
+/** Creates the actor kind with a custom authorizer. By default, the settings choose one. */
 export function frontDoorWith(authorizer?: Authorizer): ActorKind<Self, FrontDoorSettings> {
   return {
     kind: frontDoorKind,
     create: (settings, out, environment) => new FrontDoor(settings, out, environment, authorizer),
     placeOn: (key) => Number(key),
-    // Bytes are bounded by admission before they are read; what a run of turns may find here is a chunk
-    // of each connection and a few facts about each.
+    // Admission control already limits bytes. The mailbox holds about one chunk and a few events
+    // per connection.
     mailbox: { messagesMax: 1_000_000, bytesMax: 2 ** 31 },
   };
 }
 
 export const frontDoorActor = frontDoorWith();
 
-// The lines about clients that were not let in, or were shown the door: a few of each kind, however many there are.
-
+/** Rate-limited log lines about rejected and closed connections. */
 class RefusalLog {
   readonly #out: Pick<FrontDoorOutbox, "log">;
   readonly #environment: Environment;
@@ -428,7 +432,7 @@ class RefusalLog {
     if (suppressed === undefined) return;
     this.#out.log("warn", "closed a client connection", {
       reason,
-      // One that has gone already does not tell where it was.
+      // The address is unknown if the client has already disconnected.
       ...(host === "" ? {} : { remote: bootstrapAddress({ host, port }) }),
       ...(clientSoftware === undefined ? {} : { clientSoftware }),
       ...(suppressed === 0 ? {} : { linesSuppressed: suppressed }),

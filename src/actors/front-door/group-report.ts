@@ -1,5 +1,4 @@
-// What a node knows of its groups, for the program that it runs in: who is in them, how far they are
-// behind, and why they have rebalanced.
+// Group reports for the embedding API: members, lag, and rebalance history.
 
 import { lagOf } from "../../../protocol/src/base/lag.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -19,7 +18,7 @@ import type { GroupMember, GroupPartition, GroupReport } from "./messages.ts";
 import { askGroup, coordinatorsOf } from "./ask-group.ts";
 
 const TIMEOUT_MS = 10_000;
-/** A coordinator that is reading its log is asked again. */
+/** Retry interval while a coordinator is loading. */
 const LOADING_PAUSE_MS = 20;
 const LOADING_PAUSES_MAX = 500;
 
@@ -30,7 +29,7 @@ type Members = {
   readonly summary: Omit<GroupSummary, "groupId">;
   readonly protocolName: string;
   readonly members: readonly GroupMember[];
-  /** `topic-partition` -> member id. */
+  /** Maps `topic-partition` to the owning member's id. */
   readonly owners: ReadonlyMap<string, string>;
 };
 
@@ -79,7 +78,7 @@ export function* reportGroup(
   };
 }
 
-/** A part that is not known may be as large as any: then the whole is not known either. */
+/** Total lag, or null if any partition's lag is unknown. */
 function sumOf(partitions: readonly GroupPartition[]): number | null {
   let sum = 0;
   for (const { lag } of partitions) {
@@ -102,7 +101,7 @@ function* ask<K extends keyof GroupRequests>(
   }
 }
 
-/** By either protocol; undefined when there is no such group. */
+/** Describes a classic or consumer group. Returns undefined if it doesn't exist. */
 function* describe(services: FrontDoorServices, groupId: string): Routine<Members | undefined> {
   const classic = yield* ask(services, "describeGroup", { groupId });
   if (!isRefused(classic)) {
@@ -155,7 +154,7 @@ function owners(assigned: readonly (readonly [string, Assigned])[]): Map<string,
   return byPartition;
 }
 
-/** It is the clients' own format; what cannot be read tells nothing. */
+/** Clients define the assignment format, so an unreadable one is treated as empty. */
 function assignedIn(protocolType: string, assignment: Uint8Array): Assigned {
   if (protocolType !== "consumer") return [];
   try {
@@ -168,7 +167,7 @@ function assignedIn(protocolType: string, assignment: Uint8Array): Assigned {
 
 type Progress = Omit<GroupPartition, "logEndOffset" | "lag">;
 
-/** What is committed, and what is assigned and has nothing committed yet. */
+/** Partitions that have a committed offset or an owner. */
 function progress(
   { topics }: FetchOffsetsReply,
   owned: ReadonlyMap<string, string>,

@@ -1,11 +1,12 @@
-// Whether this node may still serve the partitions that it leads. After a standstill (SIGSTOP, a suspended machine)
-// another node may lead them, and this one hasn't heard of it yet: it would serve old data, and accept records that are
-// lost later. So it asks the controller first. The controller answers once a majority has confirmed that it leads, and
-// the answer counts when every worker here has the metadata of that moment.
+// Checks whether this node may still serve the partitions that it leads. After a standstill
+// (SIGSTOP or a suspended machine), another node may have taken over. Until this node finds out, it
+// would serve stale data and accept records that are later lost, so it asks the controller first.
+// The controller replies once a majority has confirmed its own leadership, and the reply is
+// delivered once every worker here has the metadata of that moment.
 //
-// A busy worker stands still for a moment as well. So requests wait for the answer, and are refused only if it
-// doesn't come soon. A partition that no other node has a replica of is always served: clients that get
-// NOT_LEADER_OR_FOLLOWER send the batch again behind later ones.
+// A busy worker can also stall briefly, so requests wait for the reply and are only rejected if it
+// takes too long. Partitions with a single replica are always served, because
+// NOT_LEADER_OR_FOLLOWER makes clients resend a batch after later ones.
 
 import { GOFKA_VERSION, levelOf } from "../../metadata/features.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";
@@ -16,18 +17,18 @@ import { controllerRef } from "../controller/messages.ts";
 import type { FrontDoorServices } from "./services.ts";
 
 const REPLICAS_FROM_LEVEL = 2;
-/** A controller that stood still as well may never answer. */
+/** A controller that also stalled may never reply. */
 const TIMEOUT_MS = 1_000;
 const ASK_AGAIN_MS = 50;
 
 export class LeadershipCheck {
   readonly #services: FrontDoorServices;
-  /** The node listens for no other nodes. */
+  /** True if the node has no quorum listener. */
   readonly #isAlone: boolean;
-  /** Number of standstills that the controller has been asked about. */
+  /** Number of standstills that the controller has cleared. */
   #settled = 0;
   #isAsking = false;
-  /** The controller didn't answer in time, or refused. */
+  /** True if the controller timed out or returned an error. */
   #isUnanswered = false;
   readonly #answered = new SharedSignal();
   #isBehind = false;
@@ -37,7 +38,10 @@ export class LeadershipCheck {
     this.#isAlone = services.config.quorum.listen === null;
   }
 
-  /** A disk keeps this node from following the metadata, so it doesn't know which nodes have taken over. */
+  /**
+   * True while a stalled disk keeps this node from following the metadata, so it can't see leader
+   * changes.
+   */
   get isBehind(): boolean {
     return this.#isBehind && this.#hasOthers;
   }
@@ -46,12 +50,15 @@ export class LeadershipCheck {
     this.#isBehind = isBehind;
   }
 
-  /** Whether it may serve a partition that it leads according to its metadata. Asked for each one of a request. */
+  /**
+   * Whether this node may serve a partition that its metadata says it leads. Called for every
+   * partition of a request.
+   */
   mayServe({ replicas }: PartitionRegistration): boolean {
     return (this.isConfirmed && !this.isBehind) || replicas.length === 1;
   }
 
-  /** Whether no other node can have taken over anything since the last standstill. */
+  /** Whether leadership has been confirmed since the last standstill. If not, starts a check. */
   get isConfirmed(): boolean {
     if (this.#services.environment.standstills() === this.#settled || !this.#hasOthers) return true;
     if (!this.#isAsking) {
@@ -61,7 +68,10 @@ export class LeadershipCheck {
     return false;
   }
 
-  /** Whether another node could lead what this one leads. Nodes of 0.1.0 have no replicas, and can't answer. */
+  /**
+   * Whether another node could take over. Version 0.1.0 has no replication, and its controller
+   * can't answer the check.
+   */
   get #hasOthers(): boolean {
     const { image } = this.#services;
     if (this.#isAlone || image.brokers().size < 2) return false;
@@ -69,14 +79,17 @@ export class LeadershipCheck {
   }
 
   /**
-   * Asks the controller even if there was no standstill: a node that is cut off doesn't hear that another one leads.
-   * For answers that later writes depend on.
+   * Asks the controller even without a standstill, because a partitioned node doesn't learn about
+   * new leaders. Use this for responses that later writes depend on.
    */
   *confirm(): Routine<boolean> {
     return !this.#hasOthers || (yield* this.#askController());
   }
 
-  /** Waits until `isSure`, for at most a second. Doesn't wait while the controller is known to be silent. */
+  /**
+   * Waits at most a second for `isConfirmed`. Returns immediately if the controller is known to be
+   * unresponsive.
+   */
   *awaitConfirmation(): Routine<void> {
     if (this.isConfirmed || this.#isUnanswered) return;
     yield* this.#answered.wait(TIMEOUT_MS);
@@ -102,7 +115,7 @@ export class LeadershipCheck {
   *#askController(): Routine<boolean> {
     const { nodeId: brokerId, image } = this.#services;
     const { brokerEpoch = -1 } = image.brokers().get(brokerId) ?? {};
-    // It changes nothing.
+    // An empty AlterPartition request is a no-op.
     const nothing = { brokerId, brokerEpoch, partitions: [] };
     const answer = yield* ask(controllerRef(), "alterPartition", nothing, TIMEOUT_MS);
     return answer.ok && answer.value.errorCode === ErrorCode.NONE;

@@ -1,6 +1,6 @@
-// Bounds how many log lines clients can cause: so many of each event in a while, then only a count,
-// told with the next line that is let through. A client that sends garbage in a loop must not fill
-// the disk with our words about it.
+// Rate-limits log lines that clients can trigger, so a misbehaving client can't fill the disk. Each
+// event gets `linesMax` lines per window. Further lines are counted, and the count is reported with
+// the next line that's allowed.
 
 type Allowance = { windowEndsMs: number; lines: number; suppressed: number };
 
@@ -18,7 +18,7 @@ export class LogLimiter {
     return this.#allowances.size === 0;
   }
 
-  /** Forgets events whose time is over; of which lines were held back at the end, and how many. */
+  /** Removes the events whose window has ended, and returns those with suppressed lines. */
   takeEnded(nowMs: number): readonly (readonly [event: string, suppressed: number])[] {
     const ended = [...this.#allowances].filter(([, { windowEndsMs }]) => nowMs >= windowEndsMs);
     for (const [event] of ended) this.#allowances.delete(event);
@@ -27,7 +27,10 @@ export class LogLimiter {
     );
   }
 
-  /** How many lines of `event` were held back since the last one; undefined: hold this one back. */
+  /**
+   * Returns undefined to suppress this line. Otherwise returns how many were suppressed since the
+   * last one.
+   */
   allow(event: string, nowMs: number): number | undefined {
     let allowance = this.#allowances.get(event);
     if (allowance === undefined) {

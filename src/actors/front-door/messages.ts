@@ -1,5 +1,5 @@
-// What a front door hears: the public face of actors/front-door. There is one per worker; its key is
-// the worker's index. It owns the worker's listener and every connection accepted there.
+// Messages that the front door accepts. There's one front door per worker, keyed by the worker's
+// index.
 
 import type { ActorRef, Call, Cast, SocketCasts } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
@@ -21,57 +21,61 @@ export type FrontDoorSettings = {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly config: BrokerSettings;
-  /** What the process may take of memory; undefined: more than it needs. */
+  /** Memory limit of the process. Undefined means unlimited. */
   readonly processBytesMax?: number | undefined;
-  /** Clients that the process has file descriptors for; undefined: more than come. */
+  /** Connections that the process has file descriptors for. Undefined means unlimited. */
   readonly connectionsMax?: number | undefined;
-  /** How many of the node's workers have clients, and share what clients may take. */
+  /** Number of workers that serve clients. They split the node's limits between them. */
   readonly doorCount: number;
 };
 
-/** Where clients are listened for; `name` is that of the listener. */
+/** A listener's name and bind address. */
 export type DoorListener = SocketAddress & {
   readonly name: string;
   readonly tls?: TlsSettings | undefined;
 };
 
-/** What is in memory on behalf of clients. Each has a bound; at rest those of requests are 0. */
+/**
+ * Resources currently held for clients. Each is bounded, and the request counts are 0 when idle.
+ */
 export type FrontDoorCounters = {
   readonly connections: number;
   readonly requestsRunning: number;
-  /** Of request frames, and the pool they come from. */
+  /** Bytes reserved for request frames. */
   readonly admittedBytes: number;
   readonly admittedBytesMax: number;
   readonly admissionsWaiting: number;
-  /** Of responses that have not left yet. */
+  /** Response bytes that haven't been sent yet. */
   readonly unsentBytes: number;
   readonly parkedFetches: number;
-  /** So far: those that were answered because their time was over. */
+  /** Total number of fetches that timed out. */
   readonly expiredFetches: number;
   readonly fetchBytesGranted: number;
   readonly fetchSessions: number;
   readonly fetchSessionsMax: number;
   readonly fetchSessionPartitions: number;
-  /** So far. */
+  /** Total since the start. */
   readonly fetchSessionEvictions: number;
   readonly fetchWatches: number;
   readonly topicsBeingCreated: number;
   readonly clientSoftware: readonly ClientSoftware[];
 };
 
-/** How far a group is with one partition. */
+/** A group's progress on one partition. */
 export type GroupPartition = {
   readonly topic: string;
   readonly partition: number;
-  /** The next offset to be read; null: none is committed. */
+  /** The next offset to read, or null if none is committed. */
   readonly committedOffset: number | null;
-  /** What was committed beside it. */
+  /** Metadata committed with the offset. */
   readonly metadata: string;
-  /** The end of what consumers can read; null: the partition is not there, or does not answer. */
+  /** End of the readable log, or null if the partition isn't available on this node. */
   readonly logEndOffset: number | null;
-  /** In records; null when either end is not known. */
+  /** Lag in records, or null if either offset is unknown. */
   readonly lag: number | null;
-  /** Who is assigned it; null: nobody, or it is not to be told. */
+  /**
+   * The assigned member, or null if the partition is unassigned or the assignment can't be decoded.
+   */
   readonly memberId: string | null;
 };
 
@@ -79,60 +83,62 @@ export type GroupMember = {
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
-  /** As Kafka tells it: a slash and the address. */
+  /** In Kafka's format: a slash followed by the address. */
   readonly clientHost: string;
 };
 
 export type GroupReport = GroupSummary & {
-  /** The assignor; empty when there is none. */
+  /** The assignor's name, or an empty string. */
   readonly protocolName: string;
   readonly members: readonly GroupMember[];
-  /** Those that are committed or assigned. */
+  /** Partitions that are assigned or have a committed offset. */
   readonly partitions: readonly GroupPartition[];
-  /** The sum; null while that of any partition is not known, or nothing is committed. */
+  /** Total lag, or null if there are no partitions or any partition's lag is unknown. */
   readonly lag: number | null;
-  /** The newest first. A bounded number since the node has started. */
+  /** Recent rebalances since the node started, newest first. */
   readonly rebalances: readonly Rebalance[];
 };
 
 export type FrontDoorProtocol = SocketCasts & {
-  /** The whole image, at the worker's start and whenever a controller takes over. */
+  /** The full image. Sent when the worker starts and whenever a new controller takes over. */
   metadataReplaced: Call<{ image: MetadataSnapshot }, Record<string, never>>;
-  /** A change of the image; told after the worker's partitions have followed it. */
+  /** An image change. Sent after the worker's partitions have applied it. */
   metadataChanged: Call<{ delta: MetadataDelta }, Record<string, never>>;
-  /** Listens on all of them, once partitions can be reached; `failed`: on none, because of that one. */
+  /** Opens all listeners once the worker has metadata. If one fails, none stay open. */
   open: Call<
     { listeners: readonly DoorListener[]; shared: boolean },
     { failed: (DoorListener & { readonly reason: string }) | null }
   >;
-  /** Keys that sign tokens for a listener, as they are published; null: nothing new. No problem: they hold from now on. */
+  /**
+   * A listener's JWKS, or null if it's unchanged. The keys take effect unless there's a `problem`.
+   */
   tokenKeys: Call<{ listener: string; jwks: string | null }, { problem: string | null }>;
-  /** Answered when a token has come that none of the keys has signed. */
+  /** Answered when a client presents a token signed by an unknown key. */
   tokenKeysWanted: Call<Record<string, never>, { listener: string }>;
   /**
-   * What clients of another worker have used of quotas, in the time that it takes to make it good; of each by its name
+   * Quota use on another worker, by allowance name, as the time needed to pay it off
    * (quotas/allowances.ts).
    */
   quotasUsed: Cast<{ names: readonly string[]; usedMs: readonly number[] }>;
-  /** A disk keeps this node from following the metadata, or no longer does. */
+  /** Whether a stalled disk is keeping this node from following the metadata. */
   metadataBehind: Cast<{ isBehind: boolean }>;
-  /** A watched partition has more to read than when the watch was told last, or begins elsewhere. */
+  /** A watched partition has new data or a new log start offset. */
   partitionReadable: Cast<{
     /** The partition's key. */
     partition: string;
     readCommitted: boolean;
     fetchableEnd: number;
-    /** Bytes appended since the watch was told last: what min.bytes counts. */
+    /** Bytes appended since the last notification. They count toward `fetch.min.bytes`. */
     bytes: number;
     errorCode: ErrorCode;
   }>;
-  /** Stops accepting, answers what is in flight, closes all connections. */
+  /** Stops accepting connections, answers running requests, and closes all connections. */
   drain: Call<{ withinMs: number }, Record<string, never>>;
   counters: Call<Record<string, never>, FrontDoorCounters>;
-  /** What was asked of it since it began (counters/reading.ts). */
+  /** Request counters since the start (counters/reading.ts). */
   readCounters: Call<Record<string, never>, CountersReading>;
   /** All groups that this node coordinates. */
   listGroups: Call<Record<string, never>, readonly GroupSummary[]>;
-  /** null: there is no such group. */
+  /** Returns null if the group doesn't exist. */
   reportGroup: Call<{ groupId: string }, GroupReport | null>;
 };

@@ -1,6 +1,5 @@
-// Producer ids for idempotent producers, handed out from blocks that the controller gives to this
-// worker alone (KIP-730). The next block is asked for when the present one is used up; who comes
-// meanwhile waits for the same answer.
+// Hands out producer ids from blocks that the controller allocates to this worker (KIP-730). The
+// next block is requested when the current one runs out, and concurrent callers share that request.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { SharedSignal } from "../../runtime/routine.ts";
@@ -10,7 +9,7 @@ import { askController } from "./ask-controller.ts";
 
 const ALLOCATION_TIMEOUT_MS = 10_000;
 
-/** In whose name ids are asked for. */
+/** The broker that requests the block. */
 type Broker = { readonly brokerId: number; readonly brokerEpoch: number };
 
 export class ProducerIds {
@@ -19,7 +18,7 @@ export class ProducerIds {
   #isAsking = false;
   readonly #answered = new SharedSignal();
 
-  /** An id that nobody else has; `undefined` when the controller gave none in time. */
+  /** Returns an unused id, or undefined if the controller didn't allocate a block in time. */
   *take(caller: ControllerCaller, broker: Broker): Routine<number | undefined> {
     if (this.#next >= this.#end) {
       if (this.#isAsking) yield* this.#answered.wait(ALLOCATION_TIMEOUT_MS);

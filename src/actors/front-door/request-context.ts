@@ -1,5 +1,5 @@
-// What is known of the request at hand, beside the request itself: who asks, by which listener, and what
-// the pipeline has found out. Handlers read it; the pipeline (request-pipeline.ts) writes it.
+// Per-request state: the client, its connection, the worker's shared services, and the timings and
+// authorization results collected while the request is served.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
@@ -20,23 +20,28 @@ export class RequestContext implements Requester {
   readonly connection: KafkaChannel;
   readonly apiVersion: number;
   readonly clientId: string | null;
-  /** The bytes that `records` and other blobs of the request are views of. */
+  /** The request's `records` and other byte fields are views of this frame. */
   readonly frame: Frame;
-  /** For how long the client is to send nothing more (KIP-219); its response tells it. */
+  /** How long the client must pause (KIP-219). Set by `throttle` and sent in the response. */
   throttleTimeMs = 0;
-  /** Of its time: waiting to be served, because of what the client had asked before. */
+  /** Time spent behind the client's earlier requests. */
   queueMs = 0;
-  /** Of its time: waiting for records, or for the other members of a group. */
+  /** Time spent waiting for records or for other group members. */
   remoteMs = 0;
-  /** What the front door has spent on it, where that has a limit. */
+  /**
+   * Time that the front door worked on the request. Only measured if there's a request time quota.
+   */
   workMs = 0;
-  /** Why a topic must not be served; undefined: nobody is refused any (`sessionTopics` in access.ts). */
+  /**
+   * Set by a `sessionTopics` rule (access.ts). Returns an error code for a denied topic. Undefined
+   * if authorization is off.
+   */
   refusalOfTopic: ((name: string) => ErrorCode | undefined) | undefined = undefined;
 
-  /** Undefined: it is not traced. */
+  /** Undefined if the request isn't traced. */
   traced: Traced | undefined = undefined;
 
-  /** Where there is an audit log: the rules by which the client may change what it does. */
+  /** For the audit log: the ACLs that allowed this change. */
   allowedBy: Set<string> | undefined = undefined;
 
   constructor(
@@ -53,7 +58,6 @@ export class RequestContext implements Requester {
     this.frame = frame;
   }
 
-  /** The name of the listener that the client came by. */
   get listener(): string {
     return this.connection.facts.listener;
   }
@@ -66,7 +70,7 @@ export class RequestContext implements Requester {
     return this.connection.facts.remote.host;
   }
 
-  /** As it stands now: it moves on between two steps of a handler. */
+  /** The current image, which can change at any `yield`. */
   get image(): MetadataImage {
     return this.services.image;
   }
@@ -83,12 +87,12 @@ export class RequestContext implements Requester {
     return this.services.environment.monotonicMs();
   }
 
-  /** The field `authorizedOperations` of a topic or group. */
+  /** The `authorizedOperations` field of a topic or group. */
   operationsOn(type: "TOPIC" | "GROUP", name: string): number {
     return authorizedOperations(this.services.authorizer, this, { type, name });
   }
 
-  /** None for who may not even describe the cluster. */
+  /** Returns no operations if the client can't describe the cluster. */
   operationsOnCluster(): number {
     const { authorizer } = this.services;
     return authorizer.allows(this, "DESCRIBE", theCluster)
@@ -97,9 +101,10 @@ export class RequestContext implements Requester {
   }
 }
 
-// Requests that wait for somebody else by their nature: a fetch for records, a member for the rest of its group.
-
-/** Runs the routine, and keeps its time apart from what the request costs the broker. */
+/**
+ * Runs a routine that waits for records or for other group members, and counts its duration as
+ * remote time.
+ */
 export function* waitingForOthers<T>(context: RequestContext, routine: Routine<T>): Routine<T> {
   const sinceMs = context.nowMs;
   const result = yield* routine;
@@ -107,8 +112,7 @@ export function* waitingForOthers<T>(context: RequestContext, routine: Routine<T
   return result;
 }
 
-// Who asks for a change, in the words in which the history tells it.
-
+/** Limit on the client id in history events, which record the client behind each change. */
 const CLIENT_ID_MAX = 100;
 
 export function askedBy({ principal, clientId, clientAddress }: RequestContext): string {

@@ -1,6 +1,5 @@
-// What happens to every request between its decoding and its answer, whatever its API: what the client is
-// not allowed is taken out, the handler serves the rest, fields that all responses have are filled in, and the
-// response is written. An error of the whole request has the shape that its handler declares.
+// The steps that every request goes through after decoding: authorize, run the handler, charge
+// quotas, encode the response, and update counters and traces.
 
 import { FaultRaised } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -19,7 +18,7 @@ import type { EncodedResponse, KafkaChannel, PendingRequest } from "./connection
 import type { RequestContext } from "./request-context.ts";
 import { noteError } from "./tracing.ts";
 
-/** Told when a request, or its answer, ends the connection. */
+/** Called when a request or its response closes the connection. */
 export type Refuse = (connection: KafkaChannel, reason: string) => void;
 
 export type ParsedRequest = {
@@ -77,7 +76,7 @@ export class RequestPipeline {
     connection.countersIn(this.#services.counters).served(handler.apiKey, context, pending, nowMs);
   }
 
-  /** Nothing has to be asked of each request. */
+  /** Whether authorization can be skipped. */
   get #isServedWhole(): boolean {
     const { authorizer, audit, config } = this.#services;
     return authorizer.allowsEverything && (audit === undefined || !config.auditReads);
@@ -102,8 +101,8 @@ export class RequestPipeline {
     try {
       handler.encode(writer, apiVersion, withCommonFields(response, context));
     } catch (error) {
-      // A response may quote what its client sent or set, so what does not fit the wire is that
-      // client's trouble alone.
+      // A response can echo client input that doesn't fit the wire format. That must only affect
+      // this connection.
       if (!(error instanceof DraftError)) throw error;
       const reason = `the response of ${handler.name} v${apiVersion} cannot be written: ${error.message}`;
       return this.#closing(connection, reason);
@@ -112,7 +111,7 @@ export class RequestPipeline {
     return endFrame(writer);
   }
 
-  /** For what cannot be served at all. */
+  /** Closes the connection for a request that can't be served. */
   close(connection: KafkaChannel, pending: PendingRequest, reason: string): void {
     const answer = this.#closing(connection, reason);
     connection.answer(pending, answer, this.#services.environment.monotonicMs());
@@ -124,7 +123,7 @@ export class RequestPipeline {
   }
 }
 
-/** Serves what the client is allowed, and answers for the rest as the handler declares. */
+/** Serves the authorized part of a request, and adds the handler's declared errors for the rest. */
 function* serveAllowed(
   context: RequestContext,
   handler: Handler,
@@ -140,7 +139,7 @@ function* serveAllowed(
   if ("answer" in ruled) return ruled.answer;
   const response = yield* handler.handle(context, ruled.request);
   if (!isUnanswered(response)) return ruled.complete?.(response as Fields) ?? response;
-  // Who wants no response hears of a refusal by the end of the connection.
+  // If the client expects no response, closing the connection is the only way to report a denial.
   const isCut = ruled.request !== request;
   return response.unanswered === "nothing" && isCut
     ? closeConnection(

@@ -1,4 +1,5 @@
-// Fields that every response has and no handler writes: the pipeline fills them in, here.
+// Helpers for a handler's result: fields that the pipeline fills in, results without a response,
+// and error messages.
 
 import type { DraftShape, Message, Shape } from "../../../protocol/src/kafka/schema.ts";
 import { message } from "../../../protocol/src/kafka/schema.ts";
@@ -7,13 +8,13 @@ import type { RequestContext } from "./request-context.ts";
 const names = ["throttleTimeMs"] as const;
 type Name = (typeof names)[number];
 
-/** What a handler answers. */
+/** A response without the fields that the pipeline fills in. */
 export type ResponseShape<A extends Shape> = Omit<DraftShape<A>, Name> & {
   readonly [name in Name]?: never;
 };
 export type ResponseOf<M> = M extends Message<infer A> ? ResponseShape<A> : never;
 
-/** The same message, whose drafts may leave these fields out. */
+/** Returns the same message with those fields made optional. */
 export function withOptionalFields<A extends Shape>(response: Message<A>): Message<A> {
   const optional = names
     .filter((name) => name in response.shape)
@@ -22,14 +23,14 @@ export function withOptionalFields<A extends Shape>(response: Message<A>): Messa
   return message(response, shape);
 }
 
-/** `response` itself where there is nothing to be said but what stands for nothing. */
+/** Avoids a copy when the fields have their default values. */
 export function withCommonFields(response: object, { throttleTimeMs }: RequestContext): object {
   return throttleTimeMs === 0 ? response : { ...response, throttleTimeMs };
 }
 
-// What a handler answers instead of a response, where its client gets no bytes back.
+// ------------------------------------------------------------ no response
 
-/** The request asked for none, or its connection ends. */
+/** The client expects no response, or the connection must close. */
 export type Unanswered =
   | { readonly unanswered: "nothing" }
   | { readonly unanswered: "close"; readonly reason: string };
@@ -44,14 +45,17 @@ export function isUnanswered(response: unknown): response is Unanswered {
   return typeof response === "object" && response !== null && "unanswered" in response;
 }
 
-/** Clients keep asking the node that answers, however old its metadata is. They turn to another when the connection closes. */
+/**
+ * Clients stick with a node that responds, however stale its metadata is. Closing the connection
+ * makes them try another.
+ */
 export const askAnotherNode = closeConnection("a disk keeps this node from following the metadata");
 
-// Words for clients beside an error code.
+// ------------------------------------------------------------ error messages
 
 /**
- * A string on the wire has 32,767 bytes at most, and a message may quote what a client sent, which
- * may be as long as that by itself.
+ * Wire strings are limited to 32,767 bytes, and a message can quote client input that's already
+ * that long.
  */
 const CHARACTERS_MAX = 2000;
 

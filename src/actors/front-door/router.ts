@@ -1,9 +1,8 @@
-// From a frame to its handler: reads the header, finds the handler, decodes the body, and has the pipeline
-// serve the request (request-pipeline.ts).
+// Decodes a frame's header and body, finds its handler, and passes it to request-pipeline.ts.
 //
-// What cannot be a request ends its own connection with one log line, and nothing else: bytes that do
-// not hold what they should, an API or a version that is not served (KafkaApis closes too, there being
-// no response that such a client could read). ApiVersions alone answers a version it does not know.
+// A malformed request, or an unsupported API or version, closes the connection with one log line.
+// Kafka does the same, since there's no response that such a client could read. Only ApiVersions
+// responds to an unsupported version.
 
 import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
@@ -53,7 +52,7 @@ export class Router {
     this.#services.out.run(this.#pipeline.serve(context, parsed, pending));
   }
 
-  /** The request, or why it cannot be served. */
+  /** Returns the request, or the reason why it can't be served. */
   #parse({ bytes }: Frame, likelyId: string | null, login?: Login): ParsedRequest | string {
     const reader = new Reader(bytes);
     const apiKey = reader.int16();
@@ -67,7 +66,7 @@ export class Router {
       if (handler.answerUnsupported === undefined) {
         return `${handler.name} is not served in version ${apiVersion}`;
       }
-      // What follows may be anything, the rest of the header included.
+      // In an unknown version, even the rest of the header may have a different layout.
       const header = { apiKey, apiVersion: 0, correlationId, clientId: null };
       return { handler: answering(handler), header, request: undefined };
     }
@@ -77,7 +76,7 @@ export class Router {
   }
 }
 
-/** The handler as one that answers, whatever the request, that its version is unknown. */
+/** Wraps a handler so that it always returns its unsupported-version response. */
 function answering(handler: Handler): Handler {
   return {
     ...handler,

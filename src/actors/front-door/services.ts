@@ -1,6 +1,5 @@
-// What the handlers of one front door share: the metadata image, the settings, and the things that
-// outlive a request. One per worker; the actor owns and changes it, handlers read it as it stands at
-// each of their steps.
+// State that all requests of one front door share: the metadata image, the settings, and everything
+// else that outlives a request. The actor updates it, so handlers can see it change at any `yield`.
 
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { withDynamicConfigs } from "../../config/broker-config.ts";
@@ -26,14 +25,14 @@ import { Quotas } from "./quotas/quotas.ts";
 import { LeadershipCheck } from "./leadership-check.ts";
 import { Tracer } from "./tracing.ts";
 
-/** One row of the support table, as ApiVersions tells it. */
+/** One entry of the ApiVersions response. */
 export type SupportedApi = {
   readonly apiKey: number;
   readonly minVersion: number;
   readonly maxVersion: number;
 };
 
-/** What handlers and their helpers do with the outbox. */
+/** The part of the outbox that handlers and their helpers use. */
 export type FrontDoorOutbox = Pick<
   Outbox<FrontDoorProtocol>,
   "self" | "workerIndex" | "workerCount" | "tell" | "reply" | "run" | "giveAway" | "log" | "span"
@@ -54,17 +53,16 @@ export class FrontDoorServices {
   readonly autoCreation: AutoCreation;
   readonly counters = new Counters();
   readonly quotas: Quotas;
-  /** Bytes of answers that are in memory because clients have not taken them yet. */
   readonly memory: ResponseMemory;
   readonly memoryBounds: MemoryBounds;
-  /** Undefined: nobody has asked for one. */
+  /** Undefined if audit logging is off. */
   readonly audit: AuditLog | undefined;
-  /** Undefined: nothing is traced. */
+  /** Undefined if tracing is off. */
   readonly tracer: Tracer | undefined;
   readonly tokens: DelegationTokenCache;
   readonly tokenKeys: TokenKeys;
   #isDraining = false;
-  /** Undefined: the one of the settings. */
+  /** Overrides the authorizer from the settings. */
   readonly #givenAuthorizer: Authorizer | undefined;
   readonly #acls: ActiveAcls;
   #hasImage = false;
@@ -119,7 +117,7 @@ export class FrontDoorServices {
     return this.#givenAuthorizer ?? this.#acls.authorizer;
   }
 
-  /** Whether answers should come now rather than later. */
+  /** Starts shutdown: requests stop waiting and respond as soon as possible. */
   drain(): void {
     this.#isDraining = true;
     this.fetches.purgatory.drain();
@@ -144,14 +142,14 @@ export class FrontDoorServices {
     if (configChanged) this.#configure();
   }
 
-  /** Once, when the node starts. */
+  /** Warns at most once, when the node starts. */
   #warnIfLockedOut(): void {
     if (this.#hasImage || this.out.workerIndex !== 0) return;
     this.#hasImage = true;
     const knowsUsers = this.#startConfig.listeners.some(({ security }) => security !== undefined);
     if (!this.#acls.locksOutAll(this.#image, knowsUsers)) return;
     const event =
-      "all clients will be refused: there are no ACLs, and no super user can come; set super.users to whoever is to make ACLs";
+      "all clients will be refused: there are no ACLs and no super user can connect; add the user that will create ACLs to super.users";
     this.out.log("warn", event, { users: knowsUsers ? "as they log in" : "User:ANONYMOUS" });
   }
 
@@ -163,12 +161,12 @@ export class FrontDoorServices {
   }
 }
 
-// Addresses of partitions, and of the coordinators of the offsets topic's, made once per topic instead of
-// once per request.
-
+/**
+ * Caches the actor refs of a topic's partitions or coordinators, so requests don't allocate them.
+ */
 class PartitionRefs<P extends Protocol> {
   readonly #make: (topicId: string, index: number) => ActorRef<P>;
-  /** A topic that leaves the image takes its addresses with it. */
+  /** Weak, so a topic's refs are freed when it leaves the image. */
   readonly #byTopic = new WeakMap<TopicState, ActorRef<P>[]>();
 
   constructor(make: (topicId: string, index: number) => ActorRef<P>) {

@@ -1,5 +1,5 @@
-// What the attributes of spans are called: those of OpenTelemetry's conventions for messaging, which may still change, and our
-// own beside them. docs/HISTORY.md shows this table.
+// Creates OpenTelemetry spans for requests. If a producer traces its records, its sampling decision
+// applies. Other requests are sampled at `gofka.tracing.ratio`.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -13,38 +13,39 @@ import type { Handler } from "./handlers/handler.ts";
 import type { PendingRequest } from "./connection/kafka-channel.ts";
 import type { RequestContext } from "./request-context.ts";
 
+/**
+ * Span attributes: OpenTelemetry's messaging conventions, which aren't stable yet, plus our own.
+ * The table in docs/HISTORY.md is generated from this.
+ */
 export const attributes = {
   system: ["messaging.system", "always `kafka`"],
-  operation: ["messaging.operation.name", "the API, as `Produce`"],
-  operationType: [
-    "messaging.operation.type",
-    "`send`, `receive` or `settle`, where it is one of these",
-  ],
-  topic: ["messaging.destination.name", "the topic, where there is one"],
-  partition: ["messaging.destination.partition.id", "the partition, where there is one"],
-  group: ["messaging.consumer.group.name", "the group that the request names"],
+  operation: ["messaging.operation.name", "the API, such as `Produce`"],
+  operationType: ["messaging.operation.type", "`send`, `receive` or `settle`, if one applies"],
+  topic: ["messaging.destination.name", "the topic, if there's only one"],
+  partition: ["messaging.destination.partition.id", "the partition, if there's only one"],
+  group: ["messaging.consumer.group.name", "the request's group"],
   client: ["messaging.client.id", "the client id"],
-  records: ["messaging.batch.message_count", "records that were written"],
-  offset: [
-    "messaging.kafka.offset",
-    "the offset of the first of them, where there is one partition",
+  records: ["messaging.batch.message_count", "the number of records written"],
+  offset: ["messaging.kafka.offset", "the first record's offset, if there's only one partition"],
+  peer: ["network.peer.address", "the client's address"],
+  error: ["error.type", "Kafka's name for an error in the response"],
+  node: ["gofka.node.id", "the node that served the request"],
+  queue: [
+    "gofka.wait.queue",
+    "ms queued behind other requests, at the front door and the partition",
   ],
-  peer: ["network.peer.address", "where the client is"],
-  error: ["error.type", "the first error in the answer, by Kafka's name"],
-  node: ["gofka.node.id", "the node that served it"],
-  queue: ["gofka.wait.queue", "ms: behind other requests, at the front door and at the partition"],
-  hop: ["gofka.wait.hop", "ms: on the way between worker threads, and until these had time for it"],
-  append: ["gofka.wait.append", "ms: checked and written to the log's file"],
-  sync: ["gofka.wait.sync", "ms: until it was on disk, where that is waited for"],
-  replication: ["gofka.wait.replication", "ms: until all replicas in sync had it"],
-  others: ["gofka.wait.others", "ms: for records to come, or for the other members of a group"],
-  throttle: ["gofka.wait.throttle", "ms: for so long the client is to pause by its quota"],
+  hop: ["gofka.wait.hop", "ms passing between worker threads and waiting for them"],
+  append: ["gofka.wait.append", "ms validating and appending to the log"],
+  sync: ["gofka.wait.sync", "ms waiting for the disk sync, if required"],
+  replication: ["gofka.wait.replication", "ms waiting for the in-sync replicas"],
+  others: ["gofka.wait.others", "ms waiting for records or for other group members"],
+  throttle: ["gofka.wait.throttle", "ms that a quota throttles the client"],
 } as const;
 
 type Attribute = keyof typeof attributes;
 type SpanFacts = { readonly [Name in Attribute]?: string | number | undefined };
 
-/** Without those that are not known, and waits of nothing. */
+/** Maps facts to attribute names, omitting unknown values and zero waits. */
 function named(facts: SpanFacts): Record<string, string | number> {
   const known: Record<string, string | number> = {};
   for (const name of Object.keys(facts) as Attribute[]) {
@@ -57,17 +58,16 @@ function named(facts: SpanFacts): Record<string, string | number> {
   return known;
 }
 
-// Makes a span of a request, if it is one of those that are traced: a producer that traces its records decides for them, and of
-// all others it is as many as `gofka.tracing.ratio` says.
+// ------------------------------------------------------------ spans
 
 const PRODUCE = 0;
 const operationTypes: Readonly<Record<number, string>> = { 0: "send", 1: "receive", 8: "settle" };
 const LINKS_MAX = 16;
 
-/** More than there are error codes; the first place is that of -1. */
+/** Upper bound on the number of error codes. Index 0 is code -1. */
 const CODES = 1024;
 
-/** The first error in the answer. */
+/** Records the response's lowest error code. */
 export function noteError(traced: Traced, { countErrors }: Handler, response: object): void {
   const counts = new Float64Array(CODES);
   countErrors(response, counts, 1);
@@ -75,10 +75,10 @@ export function noteError(traced: Traced, { countErrors }: Handler, response: ob
   if (at >= 0) traced.errorCode = at - 1;
 }
 
-/** A request that is traced, while it is served. */
+/** State of a traced request while it's served. */
 export type Traced = {
   readonly parents: readonly TraceParent[];
-  /** What its handler has found out. */
+  /** Set by the handler. */
   facts: SpanFacts;
   errorCode: number;
 };
@@ -101,7 +101,7 @@ export class Tracer {
     this.#environment = environment;
   }
 
-  /** Undefined: it is not one of those. */
+  /** Returns undefined if the request isn't sampled. */
   begin({ apiKey }: Handler, request: unknown): Traced | undefined {
     const isDrawn = this.#environment.uint32() < this.#settings.ratio * 2 ** 32;
     const parents = apiKey === PRODUCE ? traceParentsOf(request as ProduceRequest, isDrawn) : [];
@@ -152,8 +152,7 @@ function nameOf(code: number): string {
   return names.get(code) ?? String(code);
 }
 
-// Traces that records are of already: their producers say so in the header `traceparent` (W3C Trace Context). Batches are looked
-// into before anybody has checked them, so nothing here relies on what they say.
+// ------------------------------------------------------------ producers' trace context
 
 type TraceParent = SpanPlace & { readonly isSampled: boolean };
 
@@ -168,7 +167,11 @@ export function traceParentIn(text: string): TraceParent | undefined {
   return { traceId, spanId, isSampled: (Number.parseInt(flags, 16) & 1) === 1 };
 }
 
-/** Of the first record of each batch. Compressed ones are opened when that is asked for. */
+/**
+ * Reads the W3C `traceparent` header of each batch's first record. The batches haven't been
+ * validated yet, so nothing here trusts their contents. Compressed batches are skipped unless
+ * `opensCompressed` is set.
+ */
 function traceParentsOf(
   { topicData }: ProduceRequest,
   opensCompressed: boolean,
@@ -195,7 +198,7 @@ function ofFirstRecord(batch: Uint8Array): TraceParent | undefined {
   return traceParentIn(Buffer.from(value).toString("latin1"));
 }
 
-// What a span of a Produce request tells: where its batches went, and where the time of the slowest one did.
+// ------------------------------------------------------------ Produce attributes
 
 type ProducedBatch = { readonly index: number; readonly topic: string; readonly records: number };
 
@@ -204,7 +207,10 @@ const noTimes: ProduceTimes = { queueMs: 0, appendMs: 0, syncMs: 0, replicationM
 const sumOf = ({ queueMs, appendMs, syncMs, replicationMs }: ProduceTimes): number =>
   queueMs + appendMs + syncMs + replicationMs;
 
-/** `tookMs`: until all partitions had answered. */
+/**
+ * Describes where a request's batches went and how the slowest one spent its time. `tookMs` is the
+ * time until all partitions replied.
+ */
 export function factsOf(
   batches: readonly ProducedBatch[],
   answers: readonly Outcome<ProduceReply>[],

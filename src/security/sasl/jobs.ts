@@ -1,4 +1,4 @@
-// The rounds that SCRAM puts a password through, as a job: they take milliseconds.
+// SCRAM password salting. It takes milliseconds, so it runs on a job thread.
 
 import { textOf } from "../../../protocol/src/sasl/exchange.ts";
 import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
@@ -7,7 +7,7 @@ import { saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 type JobOptions = Readonly<Record<string, number | string | boolean>>;
 
 export const scramJobs = {
-  /** The input is the password; `hash`, `salt` in base64, and `iterations` are options. */
+  /** The options are `hash`, `salt` (base64) and `iterations`. */
   saltPassword: (password: Uint8Array, { hash, salt, iterations }: JobOptions): Uint8Array =>
     saltedPassword(
       hash === "sha256" ? "sha256" : "sha512",

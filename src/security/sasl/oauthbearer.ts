@@ -1,5 +1,5 @@
-// OAUTHBEARER (RFC 7628): the client shows a token. Who is refused is told so as a challenge, says that it has heard it,
-// and only then the login has failed.
+// Server side of OAUTHBEARER (RFC 7628). An invalid token gets an error challenge, and the login
+// only fails after the client acknowledges it.
 
 import type { TokenKey, TokenRules } from "../jwt.ts";
 import { lacksKey, readToken } from "../jwt.ts";
@@ -11,7 +11,10 @@ const BEARER = /^auth=Bearer +([\w.~+/=-]+)$/i;
 
 type ClientMessage = { readonly authorizationId: string; readonly token: string };
 
-/** A header and pairs of names and values, with a separator behind each and one more at the end. */
+/**
+ * Parses a header followed by key-value pairs. Each ends with a separator, and one more ends the
+ * message.
+ */
 function readFirst(message: Uint8Array): ClientMessage | undefined {
   const [header = "", ...rest] = textOf(message)?.split("\u0001") ?? [];
   const [, authorizationId = ""] = HEADER.exec(header) ?? [];
@@ -21,7 +24,7 @@ function readFirst(message: Uint8Array): ClientMessage | undefined {
 }
 
 export class OauthBearerExchange implements SaslExchange {
-  /** As they are when a message comes. */
+  /** Returns the current signing keys. */
   readonly #keys: () => readonly TokenKey[];
   readonly #rules: TokenRules;
   readonly #nowMs: () => number;
@@ -41,16 +44,16 @@ export class OauthBearerExchange implements SaslExchange {
   take(message: Uint8Array): SaslStep {
     if (this.#refusal !== undefined) return this.#refuse(this.#refusal);
     const found = readFirst(message);
-    if (found === undefined) return this.#refuse("its message is none of OAUTHBEARER");
+    if (found === undefined) return this.#refuse("malformed OAUTHBEARER message");
     const token = readToken(found.token, this.#keys(), this.#rules, this.#nowMs());
     if (typeof token === "string") {
-      this.#refusal = `the token is not believed: ${token}`;
+      this.#refusal = `invalid token: ${token}`;
       return { is: "challenge", bytes: bytesOf('{"status":"invalid_token"}') };
     }
     const { user, endsAtMs } = token;
     const other = found.authorizationId;
     if (other !== "" && other !== user) {
-      return this.#refuse(`${user}: the client asks to be ${other}`);
+      return this.#refuse(`${user}: the client requested authorization id ${other}`);
     }
     return { is: "accepted", bytes: new Uint8Array(0), user, endsAtMs };
   }

@@ -1,5 +1,5 @@
-// PLAIN (RFC 4616) beside users and passwords of the settings: one message has all. Its answers are Kafka's
-// (`PlainSaslServer`).
+// Server side of PLAIN (RFC 4616), with users and passwords from the settings. Error messages match
+// Kafka's `PlainSaslServer`.
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Refused, SaslExchange, SaslStep } from "../../../protocol/src/sasl/exchange.ts";
@@ -9,7 +9,9 @@ const INVALID = "Authentication failed: Invalid username or password";
 
 export class PlainExchange implements SaslExchange {
   readonly #passwords: ReadonlyMap<string, string>;
-  /** Fresh bytes: what is compared is not the passwords. */
+  /**
+   * Random HMAC key. Comparing HMACs keeps the comparison constant-time for any password length.
+   */
   readonly #key: Uint8Array;
 
   constructor(passwords: ReadonlyMap<string, string>, key: Uint8Array) {
@@ -28,7 +30,7 @@ export class PlainExchange implements SaslExchange {
     if (user === "") return refused("Authentication failed: username not specified");
     if (password === "") return refused("Authentication failed: password not specified");
     const known = this.#passwords.get(user);
-    // An unknown user takes as long as a wrong password.
+    // Compare even for an unknown user, so timing doesn't reveal which users exist.
     const isRight = this.#areSame(password, known ?? "") && known !== undefined;
     if (!isRight) {
       const why = known === undefined ? "there is no such user" : "the password is wrong";

@@ -1,5 +1,5 @@
-// The node's side of SCRAM: two messages of the client, and nothing is believed that they do not prove. An unknown
-// user is spoken with to the end, with a credential that nobody can have the password of.
+// Server side of SCRAM. An unknown user goes through the whole exchange with a decoy credential
+// that no password matches, so clients can't tell which users exist.
 
 import { timingSafeEqual } from "node:crypto";
 import { base64Of, bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
@@ -15,17 +15,20 @@ export type TokenLogin = {
 };
 
 export type ScramUsers = {
-  /** By its id; undefined: there is none, or its time is over. */
+  /** Returns undefined if the token doesn't exist or has expired. */
   tokenOf(tokenId: string): TokenLogin | undefined;
-  /** Undefined: there is no such user, or it has none for this hash. */
+  /** Returns undefined if the user doesn't exist or has no credential for this hash. */
   credentialOf(user: string): ScramCredential | undefined;
-  /** What salts of unknown users are made from: the same ones each time, and on each node. */
+  /** Seeds the decoy salts. Must be the same on every attempt and on every node. */
   readonly secret: Uint8Array;
-  /** As users have them here. */
+  /** Iteration count for decoys, chosen to match real users. */
   readonly iterations: number;
 };
 
-/** `gs2-header` without channel binding, which TLS of Node gives no means for. `a=` may be who wants to be somebody else. */
+/**
+ * The `gs2-header` must not request channel binding, which we don't support. `a=` is the optional
+ * authorization id.
+ */
 const FIRST =
   /^(?<header>[ny],(?:a=(?<authorizationId>[^,]*))?,)(?<bare>n=(?<user>(?:[^,=\0]|=2C|=3D)+),r=(?<nonce>[!-+\--~]+)(?<extensions>(?:,[A-Za-z]+=[^,\0]+)*))$/;
 const FINAL =
@@ -36,12 +39,14 @@ const NONCE_BYTES = 24;
 type FirstRound = {
   readonly user: string;
   readonly header: string;
-  /** Both halves; librdkafka before 2.6.1 repeats its own before them. */
+  /**
+   * Accepted forms of the combined nonce. librdkafka before 2.6.1 repeats its own part in front.
+   */
   readonly nonces: readonly string[];
   readonly credential: ScramCredential;
   readonly isKnown: boolean;
   readonly token: TokenLogin | undefined;
-  /** Both first messages, as both sides sign them. */
+  /** The first message of each side, which both sides sign. */
   readonly messages: string;
 };
 
@@ -66,18 +71,18 @@ export class ScramExchange implements SaslExchange {
 
   take(message: Uint8Array): SaslStep {
     const text = textOf(message);
-    if (text === undefined || this.#isOver) return this.#refuse("a message that is none of SCRAM");
+    if (text === undefined || this.#isOver) return this.#refuse("malformed SCRAM message");
     return this.#firstRound === undefined ? this.#first(text) : this.#final(text, this.#firstRound);
   }
 
   #first(text: string): SaslStep {
     const found = FIRST.exec(text)?.groups;
-    if (found === undefined) return this.#refuse("its first message is none of SCRAM");
+    if (found === undefined) return this.#refuse("malformed first SCRAM message");
     const { header = "", bare = "", nonce: theirs = "", extensions = "" } = found;
     const user = nameOf(found["user"] ?? "");
     const other = found["authorizationId"];
     if (other !== undefined && other !== "" && nameOf(other) !== user) {
-      return this.#refuse(`${user}: the client asks to be ${nameOf(other)}`);
+      return this.#refuse(`${user}: the client requested authorization id ${nameOf(other)}`);
     }
     const isByToken = BY_TOKEN.test(extensions);
     const token = isByToken ? this.#users.tokenOf(user) : undefined;
@@ -96,7 +101,7 @@ export class ScramExchange implements SaslExchange {
   #final(text: string, firstRound: FirstRound): SaslStep {
     const { user, header, nonces, credential, isKnown, token, messages } = firstRound;
     const found = FINAL.exec(text)?.groups;
-    if (found === undefined) return this.#refuse(`${user}: its last message is none of SCRAM`);
+    if (found === undefined) return this.#refuse(`${user}: malformed final SCRAM message`);
     if (!nonces.includes(found["nonce"] ?? ""))
       return this.#refuse(`${user}: the nonce has changed`);
     if (found["binding"] !== base64Of(bytesOf(header))) {
@@ -122,7 +127,7 @@ export class ScramExchange implements SaslExchange {
   #decoyCredential(user: string): ScramCredential {
     const key = hmac(this.#hash, this.#users.secret, user);
     const number = key.subarray(0, 17).reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
-    // Kafka's tools make salts of 130 bits, written like this.
+    // Mimics the salts of Kafka's tools: 130 bits in base 36.
     const salt = bytesOf((number >> 6n).toString(36));
     return { salt, iterations: this.#users.iterations, storedKey: key, serverKey: key };
   }
@@ -130,7 +135,7 @@ export class ScramExchange implements SaslExchange {
   #refuse(why: string): Refused {
     this.#isOver = true;
     const mechanism = this.#hash === "sha256" ? "SCRAM-SHA-256" : "SCRAM-SHA-512";
-    // Kafka's words (`SaslServerAuthenticator`).
+    // Kafka's message (`SaslServerAuthenticator`).
     const tells = `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
     return { is: "refused", tells, why };
   }

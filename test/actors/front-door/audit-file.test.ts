@@ -36,5 +36,5 @@ test("an audit file makes room for the next one, and goes on where it was", () =
   assert.equal(read("/audit/a.log.3"), "none");
   file.write("x".repeat(2 * 1024 * 1024));
   file.write("y");
-  assert.deepEqual(logged, ["lines of the audit log are lost"]);
+  assert.deepEqual(logged, ["audit log lines were lost"]);
 });

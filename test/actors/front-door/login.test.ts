@@ -194,7 +194,7 @@ describe("a login", () => {
     assert.equal(answers[0]!.errorCode, FAILED);
     assert.equal(answers[0]!.authBytes.length, 0);
     assert.equal(door.refusals.length, 2);
-    assert.ok(door.refusals.every((line) => line.startsWith("the login has failed: ")));
+    assert.ok(door.refusals.every((line) => line.startsWith("login failed: ")));
     door.assertAtRest();
   });
 
@@ -328,7 +328,7 @@ describe("a session that has an end", () => {
     door.advance(60_001);
     client.send(MetadataRequest, 9, metadata);
     assert.equal(client.ended, "end");
-    assert.match(door.refusals.join(), /the session is over/);
+    assert.match(door.refusals.join(), /the session expired/);
   });
 
   it("cannot become another user's, nor go on by another mechanism", () => {
@@ -359,6 +359,6 @@ it("a session is over when what the client has shown ends, though others last fo
   assert.equal(login.lifetimeMs, 5_000);
   assert.equal(login.refusalOf(metadataKey), undefined);
   clock.nowMs = 5_001;
-  assert.match(login.refusalOf(metadataKey) ?? "", /the session is over/);
+  assert.match(login.refusalOf(metadataKey) ?? "", /the session expired/);
   assert.equal(login.refusalOf(handshakeKey), undefined);
 });

@@ -1,5 +1,5 @@
-// Lines of text at the end of a file, one write at a time. What comes meanwhile waits, up to a bound; a file that is full
-// makes room for the next one.
+// Appends lines to a rotating file, one write at a time. Lines that arrive during a write are
+// buffered up to a limit, and dropped beyond it.
 
 import { lengthOf } from "../../../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
@@ -7,7 +7,7 @@ import type { Routine } from "../../../runtime/routine.ts";
 import { tryDisk } from "../../../runtime/routine.ts";
 import type { FrontDoorOutbox } from "../services.ts";
 
-/** A new file is begun above the first, and so many are kept beside it. */
+/** The file rotates at `fileBytesMax`, and `filesKept` old files are kept. */
 export type AuditBounds = { readonly fileBytesMax: number; readonly filesKept: number };
 
 const WAITING_BYTES_MAX = 1024 * 1024;
@@ -20,7 +20,7 @@ export class AuditFile {
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
   #isWriting = false;
-  /** Undefined: it has to be looked up. */
+  /** Undefined until the file has been opened. */
   #size: number | undefined;
   #lost = 0;
 
@@ -51,8 +51,10 @@ export class AuditFile {
       const written = yield* this.#append(chunks);
       if (!written.ok) this.#lost += chunks.length;
       if (this.#lost === 0) continue;
-      const reason = written.ok ? "they came faster than they could be written" : written.detail;
-      this.#out.log("error", "lines of the audit log are lost", { lines: this.#lost, reason });
+      const reason = written.ok
+        ? "lines arrived faster than they could be written"
+        : written.detail;
+      this.#out.log("error", "audit log lines were lost", { lines: this.#lost, reason });
       this.#lost = 0;
     }
     this.#isWriting = false;
@@ -78,7 +80,7 @@ export class AuditFile {
     return written;
   }
 
-  /** The next line looks anew what is there. */
+  /** Makes the next write reopen the file. */
   #failed(outcome: Outcome<unknown>): Outcome<unknown> {
     this.#size = undefined;
     return outcome;
@@ -92,7 +94,7 @@ export class AuditFile {
     return created.ok || created.fault === "EEXIST" ? yield* tryDisk("size", { path }) : created;
   }
 
-  /** The oldest goes, and each of the others gets the next number. */
+  /** Deletes the oldest file and renumbers the others. */
   *#makeRoom(): Routine<void> {
     const { filesKept } = this.#bounds;
     const numbered = (number: number): string =>

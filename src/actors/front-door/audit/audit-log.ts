@@ -1,6 +1,6 @@
-// Who has come in, who was refused, and who has changed what, each with the rule that decided it: a line of JSON each, in
-// files that hold nothing else. One user's refusals, failed logins, and what is read are written out a few at a time and
-// counted beyond that.
+// The audit log: one JSON line for each login, denial and administrative change, with the ACL that
+// decided it. Denials, failed logins and reads are rate-limited: a few lines are written and the
+// rest are counted.
 
 import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -29,9 +29,9 @@ const denials: readonly number[] = [
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ];
-/** More than there are error codes. */
+/** Upper bound on the number of error codes. */
 const CODES = 1024;
-/** Of one request, which may name thousands of topics. */
+/** Limit per request, which can name thousands of topics. */
 const RULES_MAX = 20;
 
 export class AuditLog {
@@ -41,7 +41,7 @@ export class AuditLog {
   readonly #reads: CountedLines;
   readonly #counts = new Float64Array(CODES);
 
-  /** Each worker has a file of its own. */
+  /** Each worker writes its own file. */
   constructor(directory: string, out: FrontDoorOutbox, clock: Clock, bounds = auditBounds) {
     this.#file = new AuditFile(`${directory}/audit-${out.workerIndex}.log`, bounds, out);
     this.#clock = clock;
@@ -61,7 +61,7 @@ export class AuditLog {
     }));
   }
 
-  /** Of something that a request names. */
+  /** Records an authorization decision for a resource that the request names. */
   decided(context: RequestContext, handler: Handler, need: Need, isAllowed: boolean): void {
     const { connection, config } = context;
     if (!isAllowed) {
@@ -88,7 +88,7 @@ export class AuditLog {
     }
   }
 
-  /** Of all requests that are answered it notes those that change something. */
+  /** Called for every response. Logs only the APIs in `changes`. */
   answered(context: RequestContext, handler: Handler, request: Fields, response: Fields): void {
     const named = changes.get(handler.apiKey);
     if (named === undefined) return;
@@ -105,7 +105,7 @@ export class AuditLog {
     });
     const isNothingDone = errors.length > 0 && this.#counts[1] === 0;
     if (!isNothingDone) return this.#write({ event: "change", ...what() });
-    // What was denied has a line already.
+    // Denials have already been logged.
     if (errors.every((code) => denials.includes(code))) return;
     this.#refusals.add(
       { event: "change refused", user: textOf(context.connection.principal) },
@@ -113,7 +113,7 @@ export class AuditLog {
     );
   }
 
-  /** The node stops: what has been counted is written now. */
+  /** Writes the pending counts at shutdown. */
   drain(): void {
     for (const counted of [this.#refusals, this.#reads]) counted.flush(Infinity);
   }
@@ -136,7 +136,7 @@ function requestFields({ connection, clientId }: RequestContext, { name }: Handl
 const rulesOf = (context: RequestContext, need: Need): readonly string[] =>
   rulesFor(context.services.authorizer, context, need);
 
-/** Empty: everybody may. */
+/** Returns an empty string if no permission is needed. */
 function textOfNeed(need: Need): string {
   if ("allOf" in need) return need.allOf.map(textOfNeed).join(" and ");
   if ("anyOf" in need) return need.anyOf.map(textOfNeed).join(" or ");
@@ -144,8 +144,7 @@ function textOfNeed(need: Need): string {
   return `${need.operation} on ${need.resource.type} ${need.resource.name}`;
 }
 
-// Which requests change something for others, and what they name. Values are left out: configs and credentials may be
-// secrets.
+// ------------------------------------------------------------ administrative changes
 
 type ResourceNames = (request: Fields) => readonly unknown[];
 
@@ -174,7 +173,10 @@ const picked =
       Object.fromEntries(fields.map((field) => [field, one[field]])),
     );
 
-/** By the key of the API. */
+/**
+ * Maps the key of each mutating API to a function that lists the resources in a request. Values are
+ * omitted because configs and credentials can be secret.
+ */
 export const changes: ReadonlyMap<number, ResourceNames> = new Map([
   [19, each("topics")],
   [20, (request) => [...listIn(request, "topicNames"), ...each("topics")(request)]],
@@ -199,10 +201,11 @@ export const changes: ReadonlyMap<number, ResourceNames> = new Map([
   [81, (request) => [request["voterId"]]],
 ]);
 
-// Lines that would be alike: a few are written, the rest is counted, and the count is a line when their time is over.
+// ------------------------------------------------------------ rate limiting
 
 type LineBounds = { readonly linesMax: number; readonly withinMs: number };
 
+/** Writes the first few similar lines of each window, then one line with the count of the rest. */
 class CountedLines {
   readonly #limiter: LogLimiter;
   readonly #withinMs: number;
@@ -224,7 +227,10 @@ class CountedLines {
     this.#write = write;
   }
 
-  /** `alike`: what the lines have in common. The rest is worked out if it is written. */
+  /**
+   * Lines with equal `shared` fields count toward the same limit. `rest` is only called if the line
+   * is written.
+   */
   add(shared: Fields, rest: () => Fields): void {
     const notWritten = this.#limiter.allow(JSON.stringify(shared), this.#clock.monotonicMs());
     if (!this.#isCounting) {
@@ -243,7 +249,7 @@ class CountedLines {
     this.#isCounting = false;
   }
 
-  /** Of those whose time is over by then. */
+  /** Writes the counts of all windows that end by `untilMs`. */
   flush(untilMs: number): void {
     for (const [shared, notWritten] of this.#limiter.takeEnded(untilMs)) {
       this.#write({ ...(JSON.parse(shared) as Fields), notWritten });

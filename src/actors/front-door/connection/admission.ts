@@ -1,23 +1,23 @@
-// Admission of request bodies: a pool of bytes that all connections of a worker share. A frame takes
-// its bytes out of the pool before its body is read and gives them back when its request has been
-// answered. Who finds no room waits in line, first come first served: a large frame at the head is
-// never passed by small ones behind it. A frame larger than the whole pool is admitted alone.
+// Admission control for request bodies: a byte budget shared by all connections of a worker. A
+// frame reserves its bytes before its body is read, and returns them once the request is answered.
+// Frames that don't fit wait in FIFO order, so small frames can't starve a large one. A frame
+// larger than the whole pool is admitted alone.
 //
-// Bytes are taken for what a frame's length claims, and the body may never come; or they come, and a disk
-// that stands still keeps their answers. So frames have pools by size: who claims much and sends nothing
-// keeps others from sending much, until the idle rules end it, and no number of batches that wait for the
-// disk keeps anybody from asking for metadata.
+// A reservation can be held for a long time: the body may never arrive, or a stalled disk may delay
+// the response. Each size class therefore has its own pool. A client that announces a large frame
+// and sends nothing only blocks other large frames (until it times out), and batches waiting for
+// the disk can't block Metadata requests.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 
-/** Frames up to a size, and their share of all that may be taken. Of records there are few in a tiny one. */
+/** Size classes and their shares of the budget. The smallest class rarely carries records. */
 const CLASSES = [
   { frameBytesMax: 4 * 1024, share: 1 / 16 },
   { frameBytesMax: 64 * 1024, share: 3 / 16 },
   { frameBytesMax: Infinity, share: 3 / 4 },
 ] as const;
 
-/** What a connection sees of the pools. */
+/** The part of the pools that a connection uses. */
 export type Admission = Pick<AdmissionPool, "take" | "giveBack" | "stopWaiting">;
 
 export class AdmissionPools implements Admission {
@@ -58,14 +58,14 @@ export class AdmissionPools implements Admission {
 export class AdmissionPool {
   readonly bytesMax: number;
   #bytes = 0;
-  /** Connection id -> what it waits for, in the order of arrival. */
+  /** Waiting frames by connection id, in arrival order. */
   readonly #waiting = new Map<number, { readonly bytes: number; readonly admitted: () => void }>();
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax;
   }
 
-  /** Bytes taken out at present. */
+  /** Bytes currently reserved. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -75,8 +75,8 @@ export class AdmissionPool {
   }
 
   /**
-   * True: the bytes are taken. False: `admitted` is called once they have been taken for
-   * `connectionId`, unless it stops waiting before.
+   * Returns true if the bytes were reserved. Otherwise queues the connection and calls `admitted`
+   * once they are, unless `stopWaiting` is called first.
    */
   take(connectionId: number, bytes: number, admitted: () => void): boolean {
     assert(!this.#waiting.has(connectionId), "a connection waits for one frame at a time");
@@ -90,7 +90,7 @@ export class AdmissionPool {
 
   giveBack(bytes: number): void {
     this.#bytes -= bytes;
-    assert(this.#bytes >= 0, "more bytes were given back than taken");
+    assert(this.#bytes >= 0, "more bytes were returned than reserved");
     this.#admitNext();
   }
 

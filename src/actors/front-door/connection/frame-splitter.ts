@@ -1,63 +1,64 @@
-// Cuts the bytes of one connection into request frames: an int32 length, then that many bytes. The
-// bytes may arrive cut anywhere. A length is checked before anything is allocated for it, and the
-// caller decides when the body may be read ("admit"), so a length alone costs no memory.
+// Splits a connection's byte stream into request frames: an int32 length followed by that many
+// bytes. Chunks can break anywhere. The length is validated before anything is allocated, and the
+// caller decides when to read the body ("admit"), so a length alone costs no memory.
 //
-// A frame that lies within one received chunk is a view of that chunk. One that spans chunks is
-// gathered once, in a lent buffer. Such a buffer, or a chunk that holds one frame and nothing else, can
-// be given to another worker without a copy. Of a frame that says it is large the beginning is gathered
-// apart, and moved when enough of it has come to be believed.
+// A frame that fits in one chunk is a view of that chunk. A frame that spans chunks is copied into
+// a pooled buffer. That buffer, or a chunk that holds exactly one frame, can be transferred to
+// another worker without copying. A large frame starts in a small buffer, which grows as the bytes
+// actually arrive.
 
 import type { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
 import { release } from "../../../../protocol/src/base/bytes.ts";
 
-/** Why a connection's bytes cannot be Kafka frames. */
+/** Reasons why a connection's bytes aren't valid Kafka frames. */
 export type FrameProblem = "negativeLength" | "tooLong" | "http" | "tls";
 
 export type Frame = {
-  /** Without the length. */
+  /** Excludes the length prefix. */
   readonly bytes: Uint8Array;
-  /** Nobody else needs anything of its ArrayBuffer, so the buffer may be given away. */
+  /** True if nothing else uses the underlying ArrayBuffer, so it can be transferred. */
   readonly ownsBuffer: boolean;
-  /** Where its buffer belongs when the request has been answered. */
+  /** The pool that the buffer returns to once the request is answered. */
   readonly lender: BufferPool | undefined;
-  /** Somebody may still look at the bytes after the answer: the buffer is not used again. */
+  /** True if the bytes may still be read after the response. The buffer is then not reused. */
   isHeld: boolean;
-  /** Its memory counts no more: nobody needs the bytes. */
+  /** True once the frame's memory has been released. */
   isDone: boolean;
 };
 
 /**
- * `needBytes`: all that was pushed is used up. `admit`: a frame of `frameLength` bytes begins; call
- * `admit()` when its body may be read. `frame`: take it with `takeFrame()`. `bad`: `problem` says
- * why; nothing can be read any more.
+ * - `needBytes`: all pushed bytes have been consumed.
+ * - `admit`: a frame of `frameLength` bytes has started. Call `admit()` to read its body.
+ * - `frame`: a frame is ready for `takeFrame()`.
+ * - `bad`: the stream is invalid (see `problem`), and nothing more can be read.
  */
 export type SplitterState = "needBytes" | "admit" | "frame" | "bad";
 
 const LENGTH_BYTES = 4;
 
 /**
- * Frames up to this length get their buffer at once, and longer ones when there is one already. Else room is
- * made for so many times what has come: who announces 100 MiB and sends none must not have them allocated,
- * since the C library keeps up to 32 MiB of what was freed in each of its arenas. At worst a 256th is copied
- * twice, or 64 KiB.
+ * Frames up to this length get a full buffer right away, as do longer ones if the pool already has
+ * one. Otherwise the buffer starts small and grows by `GROWTH_FACTOR`. A client that announces 100
+ * MiB and sends nothing must not trigger that allocation, because the C library keeps up to 32 MiB
+ * of freed memory per arena. At worst, 64 KiB or 1/256 of the frame is copied twice.
  */
 const TRUSTED_BYTES = 2 ** 20;
 const FIRST_ROOM_BYTES = 64 * 1024;
 const GROWTH_FACTOR = 256;
 
 export class FrameSplitter {
-  /** It may rise while frames come. */
+  /** Raised after a successful login. */
   #frameBytesMax: number;
   readonly #lender: BufferPool;
-  /** Received and not yet used: chunks in order, and the place in the first of them. */
+  /** Unconsumed chunks in order. `#at` is the position in the first one. */
   #chunks: Uint8Array[] = [];
   #at = 0;
-  /** A frame is a view of the first of them. */
+  /** True if a frame is a view of the first chunk. */
   #isFirstViewed = false;
   #length = 0;
   #lengthBytes = 0;
   #admitted = false;
-  /** A frame that spans chunks. */
+  /** Buffer for a frame that spans chunks. */
   #gathered: Uint8Array<ArrayBuffer> | undefined;
   #gatheredBytes = 0;
   #frame: Frame | undefined;
@@ -73,12 +74,12 @@ export class FrameSplitter {
     this.#frameBytesMax = frameBytesMax;
   }
 
-  /** The chunk is the splitter's from now on. */
+  /** Takes ownership of the chunk. */
   push(chunk: Uint8Array): void {
     if (chunk.length > 0 && this.#problem === undefined) this.#chunks.push(chunk);
   }
 
-  /** The length of the frame that has begun. */
+  /** Length of the current frame. */
   get frameLength(): number {
     return this.#length;
   }
@@ -87,12 +88,12 @@ export class FrameSplitter {
     return this.#problem;
   }
 
-  /** Whether part of a frame has arrived, its length included. */
+  /** Whether any part of a frame has arrived, even just its length. */
   get isInsideFrame(): boolean {
     return this.#lengthBytes > 0;
   }
 
-  /** Goes on as far as possible. */
+  /** Consumes as much input as possible. */
   next(): SplitterState {
     if (this.#problem !== undefined) return "bad";
     if (this.#frame !== undefined) return "frame";
@@ -109,7 +110,7 @@ export class FrameSplitter {
     return this.#frame === undefined ? "needBytes" : "frame";
   }
 
-  /** The body of the frame that has begun may be read. */
+  /** Allows the current frame's body to be read. */
   admit(): void {
     this.#admitted = true;
   }
@@ -125,8 +126,8 @@ export class FrameSplitter {
   }
 
   /**
-   * Nothing more will be read: what was gathered for it is freed at once. Left to the garbage collector, connections
-   * that come and go in the middle of frames would keep tens of megabytes.
+   * Stops reading and frees the buffered input immediately. If this were left to the garbage
+   * collector, connections that drop in mid-frame would tie up tens of megabytes.
    */
   stop(): void {
     if (this.#gathered !== undefined) this.#lender.giveBack(this.#gathered.buffer);
@@ -211,14 +212,14 @@ function frameOf(bytes: Uint8Array, ownsBuffer: boolean, lender?: BufferPool): F
   return { bytes, ownsBuffer, lender, isHeld: false, isDone: false };
 }
 
-/** Whether the chunk, and its buffer, hold nothing outside of [from, to). */
+/** Whether [from, to) covers the whole chunk and its underlying buffer. */
 function isAllOf(chunk: Uint8Array, from: number, to: number): boolean {
   return from === 0 && to === chunk.length && chunk.buffer.byteLength === chunk.length;
 }
 
-// Other protocols that come to the wrong port show themselves in their first four bytes.
+// The first four bytes identify clients that speak another protocol on this port.
 
-/** Handshake record, SSL 3.0 to TLS 1.3: 0x16 0x03 0x00-0x04, then the length's high byte. */
+/** A handshake record of SSL 3.0 to TLS 1.3: 0x16 0x03 0x00-0x04, then the length's high byte. */
 function isTlsRecord(firstBytes: number): boolean {
   return firstBytes >>> 16 === 0x1603 && ((firstBytes >>> 8) & 0xff) <= 4;
 }

@@ -1,4 +1,22 @@
-// What a client connection (kafka-channel.ts) needs of its front door, and what it is told about itself.
+// One client connection. Dispatches requests in order, sends responses in the same order, and
+// applies backpressure to the socket. It doesn't interpret requests.
+//
+// A request is dispatched without waiting for the previous response, so pipelined requests are
+// served in parallel. Reading and dispatching pause while any of these is true:
+//   - The worker's admission pools have no room for the next frame.
+//   - The client is throttled by a quota (KIP-219).
+//   - The connection has reached its limit of requests in flight.
+//   - Too many response bytes are unsent because the client isn't reading.
+//   - The next request is bulky (a fetch) and another bulky request is running. This keeps a
+//     pipelining client from making the broker hold one large response per request.
+//   - The next request is bulky, it was sent before the previous bulky response could be read, and
+//     the worker's response memory is full. Nothing shows that this client reads at all.
+//
+// States:
+//   open      reads requests and sends responses
+//   draining  dispatches nothing new, and ends once all running requests are answered
+//   ending    flushes written bytes and discards input
+//   closed    drops late responses and only releases their frames
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
@@ -17,7 +35,7 @@ import { FrameSplitter } from "./frame-splitter.ts";
 export type ConnectionBounds = {
   readonly frameBytesMax: number;
   readonly requestsInFlightMax: number;
-  /** Answers that have not left: above it nothing more is dispatched. One answer may pass it. */
+  /** Dispatching pauses above this many unsent response bytes. A single response can exceed it. */
   readonly unsentBytesMax: number;
 };
 
@@ -28,101 +46,84 @@ export type ConnectionFacts = {
   readonly local: SocketAddress;
 };
 
-/** What a connection needs of its front door. */
+/** The front door, as seen by a connection. */
 export type ConnectionOwner = {
   readonly pool: Admission;
-  /** Where frames are gathered. */
+  /** Provides buffers for frames that span chunks. */
   readonly lender: BufferPool;
   readonly bounds: ConnectionBounds;
-  /** Bytes of answers in memory, over all connections of the worker. */
+  /** Tracks unsent response bytes across all connections of the worker. */
   readonly memory: Pick<ResponseMemory, "count" | "isFilling" | "isFull" | "wait" | "stopWaiting">;
-  /** Monotonic. */
+  /** Monotonic clock. */
   readonly nowMs: () => number;
   socket(command: SocketCommand): void;
-  /** Whether the frame's request may have a bulky answer. */
+  /** Whether the frame's request can have a very large response. */
   isBulky(frame: Frame): boolean;
-  /** Starts serving; the answer comes through `Connection.answer`, now or later. */
+  /** Starts serving a request. The response arrives through `KafkaChannel.answer`, now or later. */
   dispatch(connection: KafkaChannel, request: PendingRequest): void;
   loggedIn(connection: KafkaChannel): void;
   loginFailed(connection: KafkaChannel, why: string): void;
-  /** Is to hear `unmute` when the time is over. */
+  /** The owner must call `unmute` after `forMs`. */
   muted(connection: KafkaChannel, forMs: number): void;
-  /** Its bytes are no Kafka frames; the connection ends by itself. */
+  /** The client sent something other than Kafka frames. The connection then closes itself. */
   sentGarbage(connection: KafkaChannel, problem: FrameProblem): void;
 };
 
-// One client connection: bytes in, requests out in their order, answers back in the same order, and
-// the bounds that pause its socket. It knows nothing of what requests mean.
-//
-// A request is dispatched as soon as the one before it has been dispatched, so a pipelining client is
-// served in parallel; answers wait for each other in a ResponseQueue. Nothing more is read or
-// dispatched while
-//   - the worker's pools have no room for the next frame's body,
-//   - the client has to pause for a quota (KIP-219): the answer that says so has left,
-//   - as many requests as allowed are unanswered,
-//   - too many bytes of answers have not left, because the client does not read them, or
-//   - the next request may have a bulky answer (a fetch) and another such request is running: one
-//     client cannot make the broker hold one large answer for each request it pipelines, or
-//   - it may, was sent before the last such answer could be read, and the worker's memory for answers is
-//     full: nothing shows that its client reads at all.
-//
-//   open      reads and answers
-//   draining  dispatches nothing more; ends when all that was dispatched is answered
-//   ending    what was written still leaves; hears nothing
-//   closed    answers that come now are dropped, and only give their frame's bytes back
-
-/** A request from its dispatch to its answer. */
+/** A request that has been dispatched but not answered. */
 export type PendingRequest = {
   readonly frame: Frame;
   readonly frameBytes: number;
   readonly isBulky: boolean;
   readonly slot: Slot;
-  /** When the last of its bytes had come. */
+  /** Arrival time of the frame's last byte. */
   readonly arrivedMs: number;
-  /** Whether a bound kept it from being dispatched at once. */
+  /** Whether a limit delayed its dispatch. */
   readonly hasWaited: boolean;
 };
 
-/** From here on, where memory is filling, it is asked how much has left before another answer is made. */
+/**
+ * When response memory is filling up, a write of this size must be confirmed by the socket before
+ * the next request is dispatched.
+ */
 const LARGE_ANSWER_BYTES = 64 * 1024;
 
 type State = "open" | "draining" | "ending" | "closed";
 
 export class KafkaChannel {
   readonly facts: ConnectionFacts;
-  /** Told by the client in ApiVersions (KIP-511); for logs only. */
+  /** Name and version from ApiVersions (KIP-511), for logs and metrics. */
   #clientSoftware: string | undefined;
-  /** Who the client is: nobody in particular until it has logged in. */
+  /** ANONYMOUS until the client authenticates. */
   #principal: Principal = ANONYMOUS;
-  /** Undefined: nobody has to log in by this listener. */
+  /** Undefined if the listener doesn't use SASL. */
   readonly login: Login | undefined;
   #lastActiveMs: number;
-  /** Where its requests are counted, from the first on. */
+  /** Undefined until the first request is served. */
   #counters: ConnectionCounters | undefined;
-  /** What it has to keep to, where there are quotas. */
+  /** Quota state. Created on first use. */
   #account: Account | undefined;
   readonly #owner: ConnectionOwner;
   readonly #splitter: FrameSplitter;
   readonly #queue = new ResponseQueue();
   #state: State = "open";
-  /** A whole frame that waits for its dispatch. */
+  /** A complete frame that's waiting to be dispatched. */
   #waitingFrame: Frame | undefined;
   #arrivedMs = 0;
   #hasWaited = false;
-  /** Bytes out of the pool for a frame that has not been dispatched. */
+  /** Bytes reserved in the pool for a frame that hasn't been dispatched yet. */
   #admittedBytes = 0;
   #waitsForAdmission = false;
   #runningRequests = 0;
   #bulkyRequests = 0;
   #bufferedBytes = 0;
-  /** Of large answers that were written, and of which it is not yet known how much has left. */
+  /** Bytes of large writes for which the socket hasn't reported progress yet. */
   #unconfirmedBytes = 0;
-  /** What `memory.unsentBytes` holds of ours. */
+  /** This connection's share of `memory.unsentBytes`. */
   #countedBytes = 0;
-  /** What comes next was sent before the client could read its last bulky answer. */
+  /** True if the next request was sent before the client could read its last bulky response. */
   #isAhead = false;
   #isPaused = false;
-  /** 0: it is not muted. */
+  /** 0 if not muted. */
   #mutedUntilMs = 0;
   #isAdvancing = false;
 
@@ -183,29 +184,31 @@ export class KafkaChannel {
     return this.#state;
   }
 
-  /** Requests that are being served. */
   get runningRequests(): number {
     return this.#runningRequests;
   }
 
-  /** Bytes of answers that have not left for the system. */
+  /** Response bytes that haven't been handed to the operating system. */
   get unsentBytes(): number {
     if (this.#state === "closed") return 0;
     const heldBytes = this.#state === "ending" ? 0 : this.#queue.heldBytes;
     return heldBytes + this.untakenBytes;
   }
 
-  /** Those that were written: what waits for an earlier answer is not the client's doing. */
+  /**
+   * Bytes written but not yet taken by the client. Excludes responses that wait for an earlier one,
+   * since the client isn't causing that delay.
+   */
   get untakenBytes(): number {
     return this.#bufferedBytes + this.#unconfirmedBytes;
   }
 
-  /** Whether part of a frame is there and the rest is awaited from the client, not from us. */
+  /** Whether we're waiting for the client to send the rest of a frame. */
   get awaitsRestOfFrame(): boolean {
     return this.#state === "open" && !this.#isPaused && this.#splitter.isInsideFrame;
   }
 
-  // ------------------------------------------------------------ events of the socket
+  // ------------------------------------------------------------ socket events
 
   received(chunk: Uint8Array, nowMs: number): void {
     if (this.#state !== "open") return;
@@ -228,7 +231,6 @@ export class KafkaChannel {
     this.#advance();
   }
 
-  /** The socket is gone. */
   closed(): void {
     this.#state = "closed";
     this.#countUnsent();
@@ -239,7 +241,7 @@ export class KafkaChannel {
     return this.#mutedUntilMs > 0;
   }
 
-  /** Nothing is read or dispatched before that time. */
+  /** Pauses reading and dispatching for `forMs`. */
   mute(nowMs: number, forMs: number): void {
     if (this.#state !== "open" || nowMs + forMs <= this.#mutedUntilMs) return;
     this.#mutedUntilMs = nowMs + forMs;
@@ -251,7 +253,7 @@ export class KafkaChannel {
     this.#advance();
   }
 
-  // ------------------------------------------------------------ answers
+  // ------------------------------------------------------------ responses
 
   answer(request: PendingRequest, answer: EncodedResponse, nowMs: number): void {
     this.#runningRequests -= 1;
@@ -269,7 +271,9 @@ export class KafkaChannel {
     this.#advance();
   }
 
-  /** Nobody reads the request's bytes any more. One that may wait for long says so before its answer. */
+  /**
+   * Releases a request's memory. Handlers that can wait a long time call this before responding.
+   */
   releaseFrame(frame: Frame, frameBytes = frame.bytes.length): void {
     if (frame.isDone) return;
     frame.isDone = true;
@@ -277,7 +281,7 @@ export class KafkaChannel {
     this.#owner.pool.giveBack(frameBytes);
   }
 
-  /** Writes the answers whose turn it is, all in one write. */
+  /** Sends all responses that are ready, in a single write. */
   #send(): void {
     let chunks: readonly Uint8Array[] | undefined;
     for (let answer = this.#queue.take(); answer !== undefined; answer = this.#queue.take()) {
@@ -307,7 +311,7 @@ export class KafkaChannel {
 
   // ------------------------------------------------------------ reading
 
-  /** Dispatches what has arrived as far as the bounds allow, and pauses the socket where they stop. */
+  /** Dispatches as many requests as the limits allow, then pauses the socket if a limit was hit. */
   #advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
@@ -315,9 +319,9 @@ export class KafkaChannel {
     this.#isAdvancing = false;
   }
 
-  /** False when there is nothing more to do for now. */
+  /** Returns false when no more progress is possible for now. */
   #step(): boolean {
-    // A frame that has begun is served all the same: its memory is not to be held for as long as the pause is.
+    // Finish an admitted frame even when muted, so its memory isn't held for the whole pause.
     if (this.isMuted && this.#admittedBytes === 0) return this.#pause();
     if (this.#waitingFrame !== undefined) return this.#tryDispatch(this.#waitingFrame);
     if (this.#waitsForAdmission) return this.#pause();
@@ -346,7 +350,10 @@ export class KafkaChannel {
     return this.unsentBytes <= (memory.isFull ? 0 : bounds.unsentBytesMax);
   }
 
-  /** What is untold is told in a moment, and nearly always has left: not worth a pause of the socket. */
+  /**
+   * Unconfirmed writes are reported shortly and have almost always been sent, so they don't pause
+   * the socket.
+   */
   #waitForRoom(): boolean {
     return this.#unconfirmedBytes > 0 ? false : this.#pause();
   }
@@ -405,13 +412,13 @@ export class KafkaChannel {
   #resume(): boolean {
     if (!this.#isPaused) return false;
     this.#isPaused = false;
-    // Until now nobody has listened: it was not the client that was silent.
+    // Time spent paused isn't client idle time.
     this.#lastActiveMs = this.#owner.nowMs();
     this.#owner.socket({ do: "resume", connectionId: this.facts.id });
     return false;
   }
 
-  /** Gives back what was taken for a request that will never be dispatched. */
+  /** Releases the memory of a request that will never be dispatched. */
   #stopReading(): void {
     const waiting = this.#waitingFrame;
     waiting?.lender?.giveBack(waiting.bytes.buffer as ArrayBuffer);
@@ -425,9 +432,9 @@ export class KafkaChannel {
     if (bytes > 0) this.#owner.pool.giveBack(bytes);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ closing
 
-  /** Reads nothing more; ends when everything dispatched so far has been answered. */
+  /** Stops reading, and closes once all dispatched requests have been answered. */
   endAfterAnswers(): void {
     if (this.#state !== "open") return;
     this.#state = "draining";
@@ -436,12 +443,12 @@ export class KafkaChannel {
     if (this.#queue.length === 0) this.end();
   }
 
-  /** Lets what was written leave, then ends. */
+  /** Flushes written bytes, then closes. */
   end(): void {
     this.#leave("end");
   }
 
-  /** Ends at once. */
+  /** Closes immediately. */
   destroy(): void {
     this.#leave("destroy");
   }
@@ -450,8 +457,8 @@ export class KafkaChannel {
     assert(this.#state !== "closed", "a closed connection cannot be ended");
     if (this.#state === "ending" && how === "end") return;
     this.#state = "ending";
-    // A socket that nobody reads would not see the client's own end, and unread bytes would turn ours
-    // into a reset that overtakes the last answers. What still comes is dropped in `received`.
+    // Keep reading: a paused socket wouldn't see the client's FIN, and unread bytes would turn our
+    // FIN into a reset that discards the last responses. `received` drops any further input.
     this.#resume();
     this.#owner.socket({ do: how, connectionId: this.facts.id });
     this.#countUnsent();
@@ -465,26 +472,34 @@ function lengthOf(chunks: readonly Uint8Array[]): number {
   return bytes;
 }
 
-// Keeps the responses of one connection in the order of its requests (SocketServer of Kafka promises
-// it, clients rely on it): a request opens a slot when it is dispatched, the slot is filled whenever
-// its answer is there, and filled slots leave from the head only.
+// ------------------------------------------------------------ response order
 
-/** The bytes of a response; `nothing` for a request that gets none; `close` ends the connection. */
+/**
+ * The response bytes, `nothing` if the request gets no response, or `close` to close the
+ * connection.
+ */
 export type EncodedResponse = readonly Uint8Array[] | "nothing" | "close";
 
 type Slot = { answer: EncodedResponse | undefined; bytes: number };
 
+/**
+ * Keeps responses in request order, which Kafka clients rely on. Each request opens a slot when
+ * it's dispatched. Slots are filled in any order, but only leave from the head.
+ */
 class ResponseQueue {
-  /** One array for good: what an old one held when it was let go would be taken for alive. */
+  /**
+   * Never replace this array: the garbage collector would treat a discarded array's contents as
+   * live.
+   */
   readonly #slots: Slot[] = [];
   #heldBytes = 0;
 
-  /** Requests that have been dispatched and whose answers have not left. */
+  /** Number of dispatched requests whose responses haven't been written. */
   get length(): number {
     return this.#slots.length;
   }
 
-  /** Bytes of answers that wait for an earlier one. */
+  /** Bytes of responses that are waiting for an earlier one. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
@@ -503,7 +518,7 @@ class ResponseQueue {
     this.#heldBytes += slot.bytes;
   }
 
-  /** The answer at the head, if it is there; it leaves the queue. */
+  /** Removes and returns the first response, if it's ready. */
   take(): EncodedResponse | undefined {
     const slot = this.#slots[0];
     if (slot?.answer === undefined) return undefined;

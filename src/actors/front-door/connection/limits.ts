@@ -1,11 +1,11 @@
-// How many connections may be open: `max.connections`, `max.connections.per.ip` and its overrides
-// (SocketServer, ConnectionQuotas of Kafka). A connection above a limit is closed at once.
+// Decides which connections may stay open: limits on their number, and idle timeouts.
 //
-// The system spreads connections over the workers that listen, so each of these keeps its share of
-// `max.connections`, rounded up. The limit per address is kept per worker in full: a share of a small
-// limit would refuse clients that are within it.
+// A connection over `max.connections` or `max.connections.per.ip` is closed immediately, as in
+// Kafka's `ConnectionQuotas`. The OS spreads connections across workers, so each worker enforces
+// its share of `max.connections`, rounded up. Each worker allows the full per-address limit,
+// because a share of a small limit would reject clients that are within it.
 //
-// Whatever the settings say, descriptors are left for files: a process that has none left writes nothing.
+// Regardless of the settings, some file descriptors are reserved so the node can still open files.
 
 import type { BrokerSettings } from "../../../config/broker-config.ts";
 import { bitsOfAddress } from "../../../security/host-bits.ts";
@@ -20,10 +20,10 @@ type Settings = Pick<
 
 export class ConnectionLimits {
   readonly #doorCount: number;
-  /** What there are file descriptors for, at all doors together. */
+  /** File descriptors available for connections, across all front doors. */
   readonly #descriptors: number;
   #settings: Settings;
-  /** By the bits of the address: it can be written in many ways. */
+  /** Keyed by address bits, because an address has many spellings. */
   #overrides: ReadonlyMap<string, number>;
   #count = 0;
   readonly #byAddress = new Map<string, number>();
@@ -45,7 +45,7 @@ export class ConnectionLimits {
     return this.#count;
   }
 
-  /** Counts a connection in; the limit that forbids it, when one does (then it is not counted). */
+  /** Counts a new connection. If it exceeds a limit, returns that limit and doesn't count it. */
   open(address: string): Limit | undefined {
     const { maxConnections, maxConnectionsPerIp } = this.#settings;
     if (this.#count >= Math.ceil(maxConnections / this.#doorCount)) return "max.connections";
@@ -78,15 +78,14 @@ function overridesIn({ maxConnectionsPerIpOverrides }: Settings): ReadonlyMap<st
   );
 }
 
-// Which connections have been silent for too long.
-//   - `connections.max.idle.ms` for one that has nothing going on, as in Kafka;
-//   - half a minute for one whose client has begun a frame and does not go on: it holds memory that
-//     was set aside for the frame, and no client stops in the middle of a request on purpose; ten
-//     seconds when others wait for that memory;
-//   - half a minute for one that leaves an answer lying while the memory for answers is full: its client
-//     connects again when it goes on reading;
-//   - ten seconds for one whose client does not come to the end of its login;
-//   - half a minute for one that was told to end and whose client does not let go.
+// ------------------------------------------------------------ idle timeouts
+//
+//   idle          `connections.max.idle.ms` without any activity, as in Kafka.
+//   halfFrame     30 s of silence in mid-frame, or 10 s if other frames are waiting for memory. The
+//                 frame holds a reservation, and no healthy client stops in mid-request.
+//   takesNothing  30 s without reading a response while response memory is full.
+//   notLoggedIn   10 s without completing the login.
+//   lingers       30 s after we started closing, if the client hasn't closed its side.
 
 const HALF_FRAME_MS = 30_000;
 const HALF_FRAME_UNDER_PRESSURE_MS = 10_000;
@@ -97,10 +96,10 @@ const SWEEP_MOST_MS = 1_000;
 
 type Verdict = "idle" | "notLoggedIn" | "halfFrame" | "takesNothing" | "lingers";
 
-/** What is said of it where the client is to blame. */
+/** Log messages for the verdicts that are the client's fault. */
 export const reasonOf: Readonly<Partial<Record<Verdict, string>>> = {
   halfFrame: "incomplete request: the client stopped sending",
-  notLoggedIn: "the login takes too long",
+  notLoggedIn: "the login timed out",
   takesNothing: "the client does not read its responses, and memory for responses is full",
 };
 
@@ -110,21 +109,21 @@ type ConnectionActivity = Pick<
 > & { readonly login?: { readonly isLate: boolean } | undefined };
 
 type MemoryPressure = {
-  /** Frames of other connections wait for memory. */
+  /** Other connections' frames are waiting for memory. */
   readonly framesWait: boolean;
-  /** Answers fill the memory there is for them. */
+  /** Response memory is full. */
   readonly answersPileUp: boolean;
 };
 
 export class IdleRules {
   readonly #idleMs: number;
 
-  /** Negative: connections may be idle for ever. */
+  /** A negative value disables the idle timeout. */
   constructor(connectionsMaxIdleMs: number) {
     this.#idleMs = connectionsMaxIdleMs < 0 ? Infinity : connectionsMaxIdleMs;
   }
 
-  /** Often enough that nobody stays much longer than allowed. */
+  /** Short enough that connections don't outlive their timeout by much. */
   get sweepIntervalMs(): number {
     return Math.min(SWEEP_MOST_MS, Math.max(SWEEP_LEAST_MS, this.#idleMs / 4));
   }

@@ -1,4 +1,4 @@
-// The listeners of a front door: all are open or none is, and none before the worker has heard of the cluster.
+// Opens a front door's listeners, either all of them or none, once the worker has metadata.
 
 import type { Outbox, ReplyTo } from "../../../runtime/actor.ts";
 import type { DoorListener, FrontDoorProtocol } from "../messages.ts";
@@ -11,9 +11,9 @@ type ListenersOutbox = Pick<Outbox<FrontDoorProtocol>, "socket" | "reply" | "log
 export class Listeners {
   readonly #out: ListenersOutbox;
   readonly #backlog: number;
-  /** Those that were asked for, by name. */
+  /** Requested listeners by name. */
   readonly #listeners = new Map<string, DoorListener>();
-  /** Names of those that have not answered yet. */
+  /** Names of the listeners that are still opening. */
   readonly #awaited = new Set<string>();
   #request: Args<"open"> | undefined;
   #replyTo: ReplyTo<OpenReply> | undefined;
@@ -30,15 +30,14 @@ export class Listeners {
     this.#listenWhenReady();
   }
 
-  /** There is an image of the cluster. */
   imageReceived(): void {
     this.#hasImage = true;
     this.#listenWhenReady();
   }
 
   /**
-   * A worker that has started anew among others knows nothing at first. Whoever came then would hear that
-   * there are no topics, no groups and no features, some of it for good.
+   * A restarted worker starts with empty metadata. Clients that connected at that point would see
+   * no topics, groups or features, and would cache some of that permanently.
    */
   #listenWhenReady(): void {
     if (this.#request === undefined || !this.#hasImage) return;
@@ -71,7 +70,7 @@ export class Listeners {
     this.#answer({ ...listener, reason });
   }
 
-  /** Every worker has a listener of its own, and all of them read the same files. */
+  /** Only worker 0 logs, because every worker reloads the same files. */
   renewed({ listener, outcome }: Args<"listenerRenewed">): void {
     if (this.#out.workerIndex !== 0) return;
     if (outcome.ok) {

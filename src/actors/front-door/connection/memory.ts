@@ -1,31 +1,31 @@
-// How much memory requests and answers may take on one worker thread: `queued.max.request.bytes` and 64 MiB
-// of answers for a whole node, and less where a container allows the process little. A node that is killed
-// for its memory serves nobody; one with small bounds makes clients wait for each other.
+// Memory limits for one worker's requests and responses. A node allows `queued.max.request.bytes`
+// for requests and 64 MiB for responses, or less in a small container. Tight limits only make
+// clients wait, whereas running out of memory kills the node.
 
 import type { BrokerSettings } from "../../../config/broker-config.ts";
 
 const MEBIBYTE = 1024 * 1024;
-/** Answers of a whole node that may be in memory before it counts as full. */
+/** Response memory for the whole node. */
 const ANSWER_BYTES_MAX = 64 * MEBIBYTE;
-/** What a node takes before the first client comes: code, heaps of two threads, buffers kept for later. */
+/** Baseline use of an idle node: code, two thread heaps, and pooled buffers. */
 const NODE_ITSELF_BYTES = 150 * MEBIBYTE;
-/** A buffer may be up to twice as large as the request or answer in it. */
+/** A buffer can be up to twice the size of the request or response in it. */
 const BYTES_FOR_EACH_COUNTED = 2;
-/** Of what is left for clients. */
+/** Fraction of client memory that goes to requests. */
 const REQUESTS_SHARE = 2 / 3;
-/** With less, hardly two clients would be served at a time. */
+/** With less, the node could barely serve two clients at once. */
 const CLIENT_BYTES_LEAST = 24 * MEBIBYTE;
 
 export type MemoryBounds = {
-  /** Of request frames, from the admission of their bodies to their answers. */
+  /** Limit for request frames, from admission until the response. */
   readonly requestBytesMax: number;
-  /** Of answers that clients have not taken. */
+  /** Limit for responses that clients haven't read. */
   readonly answerBytesMax: number;
 };
 
 type Settings = Pick<BrokerSettings, "queuedMaxRequestBytes" | "staticProperties">;
 
-/** `processBytesMax`: what the container, or the machine, has for the process. */
+/** `processBytesMax` is the memory limit of the container or machine. */
 export function memoryBounds(
   { queuedMaxRequestBytes, staticProperties }: Settings,
   processBytesMax: number,
@@ -43,24 +43,28 @@ export function memoryBounds(
   };
 }
 
-// What the answers of one worker take in memory, from their reading until their clients have taken them.
-// Kafka hands files to the kernel and has no such memory; here it is bounded in three steps: fetches read
-// less when it fills (fetch-budget.ts); when it is full a connection gets one answer at a time, and a
-// request that was sent before the last answer could be read waits until it is not (connection.ts); and
-// who then takes nothing for a while is let go (idle-rules.ts).
+// ------------------------------------------------------------ response memory
 
+/**
+ * Tracks the memory that one worker's responses use until clients have read them. Kafka doesn't
+ * need this, because it sends straight from files. We limit it in three steps:
+ *
+ * 1. As it fills up, fetches read less (fetch/reader.ts).
+ * 2. When it's full, each connection gets one response at a time, and pipelined fetches wait
+ * (kafka-channel.ts).
+ * 3. A client that then reads nothing for a while is disconnected (limits.ts).
+ */
 export class ResponseMemory {
   readonly bytesMax: number;
   #unsentBytes = 0;
-  /** Connection id -> what goes on when there is room, in the order of arrival. */
+  /** Callbacks to run when there's room again, by connection id in arrival order. */
   readonly #waiting = new Map<number, () => void>();
 
-  /** From more than `bytesMax` on it counts as full. */
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax;
   }
 
-  /** Of answers that clients have not taken, over all connections of the worker. */
+  /** Response bytes that clients haven't read, across all connections of the worker. */
   get unsentBytes(): number {
     return this.#unsentBytes;
   }
@@ -69,7 +73,7 @@ export class ResponseMemory {
     return this.#unsentBytes > this.bytesMax;
   }
 
-  /** From here on it is worth a message to know how much of an answer has left. */
+  /** Above this level, connections ask their sockets to confirm large writes. */
   get isFilling(): boolean {
     return this.#unsentBytes > this.bytesMax / 2;
   }
@@ -78,7 +82,7 @@ export class ResponseMemory {
     return this.#waiting.size;
   }
 
-  /** Of one connection so many more, or less, are unsent now. */
+  /** Adds one connection's change in unsent bytes, which can be negative. */
   count(bytes: number): void {
     this.#unsentBytes += bytes;
     for (const [connectionId, resume] of this.#waiting) {

@@ -1,18 +1,20 @@
-// Rows of plain numbers by name. Names come from clients, so there is a bound: a name that finds no row left
-// is counted in one row for all such. Once an hour those that were not used since are given to other names, if
-// any ask, and what they had counted is gone, as Kafka forgets the sensors of clients that have left.
+// Compact counter storage: named rows of numbers in one Float64Array, and the row layouts.
+//
+// Row names come from clients, so the number of rows is limited. Once the table is full, new names
+// share the `OTHERS` row. At most once an hour, a full table evicts idle rows and their counts, the
+// way Kafka expires the sensors of inactive clients.
 //
 // Hot.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { HISTOGRAM_CELLS } from "../../../base/histogram.ts";
 
-/** The row of all that have none. No topic, listener or user can be called so, nor any JSON text. */
+/** Name of the overflow row. It can't collide with a topic, listener, user or JSON-encoded name. */
 export const OTHERS = "(others)";
 
 /**
- * What a worker tells of a table. `cells` are the bytes of a Float64Array, row by row as in `names`; one that is
- * free has no name, and zeros.
+ * A snapshot of a table. `cells` holds the bytes of a Float64Array, with rows in the order of
+ * `names`. Free rows have an empty name and are all zeros.
  */
 export type TableReading = { readonly names: readonly string[]; readonly cells: Uint8Array };
 
@@ -21,32 +23,34 @@ const FIRST_ROWS = 4;
 
 export class CountTable {
   readonly width: number;
-  /** All rows, one behind the other. Ask `at` first: when the table grows this is another array. */
+  /**
+   * All rows, back to back. Call `at` before reading this: growing the table replaces the array.
+   */
   cells: Float64Array;
-  /** Another one when a row has been taken away: places that somebody remembers are to be asked for again. */
+  /** Changes when rows may have been evicted. Cached positions must then be looked up again. */
   generation = 0;
   readonly #rowsMax: number;
   readonly #rows = new Map<string, number>([[OTHERS, 0]]);
-  /** Rows that were given away once, the free ones included. */
+  /** Number of rows ever allocated, including free ones. */
   #rowCount = 1;
   readonly #free: number[] = [];
-  /** What each row added up to when idle ones were looked for. */
+  /** Each row's sum at the last sweep. */
   #sums: readonly number[] = [];
   #sweptMs = -Infinity;
 
-  /** `namesMax` rows beside the one for others. */
+  /** `namesMax` excludes the overflow row. */
   constructor(width: number, namesMax: number) {
     this.width = width;
     this.#rowsMax = namesMax + 1;
     this.cells = new Float64Array(FIRST_ROWS * width);
   }
 
-  /** Where the cells of its row begin; that of others when there is none left. */
+  /** Index of the row's first cell. Falls back to the overflow row if the table is full. */
   at(name: string, nowMs: number): number {
     return (this.#rows.get(name) ?? this.#admit(name, nowMs)) * this.width;
   }
 
-  /** All rows, whether they have counted anything or not. */
+  /** Includes rows that are all zeros. */
   read(): TableReading {
     const names = new Array<string>(this.#rowCount).fill("");
     for (const [name, row] of this.#rows) names[row] = name;
@@ -79,7 +83,7 @@ export class CountTable {
     this.cells = cells;
   }
 
-  /** Frees the rows that have counted nothing since the last time. */
+  /** Frees the rows that haven't changed since the last sweep. */
   #sweep(nowMs: number): void {
     if (nowMs - this.#sweptMs < IDLE_MS) return;
     this.#sweptMs = nowMs;
@@ -94,16 +98,15 @@ export class CountTable {
   }
 }
 
-// What is counted of a topic, of an API on a listener, and of a user or client id: the name of each number
-// and its place in the row of a table.
+// ------------------------------------------------------------ row layouts
 
-/** Requests are counted for each partition that they name, as Kafka does. */
+/** As in Kafka, a request counts once for each partition that it names. */
 export const topicCell = {
-  /** Records that were appended. */
+  /** Records appended. */
   messagesIn: 0,
   bytesIn: 1,
   bytesOut: 2,
-  /** Of batches that were too large. */
+  /** Bytes of batches that were too large. */
   bytesRejected: 3,
   produceRequests: 4,
   failedProduceRequests: 5,
@@ -113,10 +116,10 @@ export const topicCell = {
 export const TOPIC_CELLS = Object.keys(topicCell).length;
 
 export const userCell = {
-  /** Of whole requests and responses. */
+  /** Sizes of whole requests and responses. */
   bytesIn: 0,
   bytesOut: 1,
-  /** From requests to their responses, less the time in which they waited for others. */
+  /** Time from request to response, excluding queue time and remote time. */
   requestUs: 2,
 } as const;
 export const USER_CELLS = Object.keys(userCell).length;
@@ -126,39 +129,39 @@ export const listenerCell = {
   closed: 1,
   loggedIn: 2,
   loginsFailed: 3,
-  /** For having been idle too long. */
+  /** Closed for being idle. */
   expired: 4,
 } as const;
 export const LISTENER_CELLS = Object.keys(listenerCell).length;
 
-/** More than any API has. */
+/** Upper bound on the number of versions of any API. */
 const VERSIONS = 32;
 const ERROR_CODES = Math.max(...Object.values(ErrorCode)) + 2;
 
-/** Requests by version, and errors by code: one cell for each. */
+/** One cell per request version, followed by one per error code. */
 export const apiCell = {
   responseBytes: 0,
   firstVersion: 1,
-  /** That of code -1 is before it. */
+  /** The cell for error code -1 comes just before this one. */
   noError: 1 + VERSIONS + 1,
 } as const;
 
 const FIRST_HISTOGRAM = 1 + VERSIONS + ERROR_CODES;
 
-/** Histograms of an API, and where each begins. */
+/** Offsets of an API's histograms. */
 export const apiHistogram = {
   requestBytes: FIRST_HISTOGRAM,
-  /** From the last byte of a request that had to wait for nobody to its response. */
+  /** Total time of requests that didn't wait, from the last request byte to the response. */
   atOnceUs: FIRST_HISTOGRAM + HISTOGRAM_CELLS,
-  /** The same of one that had to wait, and three parts of it: */
+  /** Total time of requests that waited. The next three histograms break it down. */
   totalUs: FIRST_HISTOGRAM + 2 * HISTOGRAM_CELLS,
-  /** before it was looked at, because of what the client had asked earlier; */
+  /** Time spent behind the client's earlier requests. */
   queueUs: FIRST_HISTOGRAM + 3 * HISTOGRAM_CELLS,
-  /** for records, or for the other members of a group; */
+  /** Time spent waiting for records or for other group members. */
   remoteUs: FIRST_HISTOGRAM + 4 * HISTOGRAM_CELLS,
-  /** and what is left. */
+  /** The remaining time. */
   localUs: FIRST_HISTOGRAM + 5 * HISTOGRAM_CELLS,
-  /** For which clients above their quota had to pause. */
+  /** Throttle time imposed by quotas. */
   throttledUs: FIRST_HISTOGRAM + 6 * HISTOGRAM_CELLS,
 } as const;
 export const API_CELLS = FIRST_HISTOGRAM + 7 * HISTOGRAM_CELLS;

@@ -1,6 +1,5 @@
-// What one worker counts of its clients' requests, as plain numbers that only grow: by topic, by API and
-// listener, by user, and by client id. Quotas and metrics read it; who wants to know of the node adds up what
-// its workers have (reading.ts).
+// One worker's request counters: by topic, by API and listener, by user, and by client id.
+// reading.ts adds them up for the whole node.
 //
 // Hot.
 
@@ -24,12 +23,12 @@ import {
 import type { CountersReading } from "./reading.ts";
 import { nameOf } from "./reading.ts";
 
-/** Names that clients bring along: of topics, of users and of client ids each. */
+/** Row limit for each table whose names come from clients: topics, users and client ids. */
 const NAMES_MAX = 10_000;
 
 /**
- * A produce or fetch request counts as failed when the broker could not carry it out, and not for what a client
- * is told so that it goes on elsewhere or otherwise (`ReplicaManager.appendToLocalLog`, `readFromLog`).
+ * Errors that don't count as failed requests, because they just redirect or correct the client
+ * (`ReplicaManager.appendToLocalLog`, `readFromLog`).
  */
 const expectedOfProduce: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NONE,
@@ -70,20 +69,20 @@ export class Counters {
   readonly clients = new CountTable(USER_CELLS, NAMES_MAX);
   readonly #listeners = new CountTable(LISTENER_CELLS, Infinity);
   readonly #topics = new CountTable(TOPIC_CELLS, NAMES_MAX);
-  /** Of a request that was counted lately: reading the clock would cost more than counting. */
+  /** Time of the most recent request. Cached because reading the clock costs more than counting. */
   nowMs = 0;
 
   ofConnection(listener: string): ConnectionCounters {
     return new ConnectionCounters(this, listener);
   }
 
-  /** What becomes of connections to a listener. */
+  /** Counts a connection event on a listener. */
   connection(listener: string, what: keyof typeof listenerCell): void {
     const at = this.#listeners.at(listener, this.nowMs);
     this.#listeners.cells[at + listenerCell[what]]! += 1;
   }
 
-  /** One batch for a topic that there is, and what became of it. */
+  /** Counts one batch sent to an existing topic. */
   produced(topic: string, records: number, bytes: number, errorCode: ErrorCode): void {
     const at = this.#topics.at(topic, this.nowMs);
     const { cells } = this.#topics;
@@ -98,7 +97,7 @@ export class Counters {
     }
   }
 
-  /** What one partition gave to a fetch. */
+  /** Counts one partition of a fetch response. */
   fetched(topic: string, bytes: number, errorCode: ErrorCode): void {
     const at = this.#topics.at(topic, this.nowMs);
     const { cells } = this.#topics;
@@ -118,12 +117,8 @@ export class Counters {
   }
 }
 
-// Counts the requests of one connection. It remembers in which rows they are counted, since a client sends
-// the same few kinds of requests under the same client id.
-//
-// Hot.
+// ------------------------------------------------------------ per connection
 
-/** What is counted of a request that has been served. */
 export type ServedRequest = {
   readonly apiVersion: number;
   readonly clientId: string | null;
@@ -134,26 +129,32 @@ export type ServedRequest = {
 };
 export type ServedFrame = {
   readonly frameBytes: number;
-  /** Of its response. */
+  /** `bytes` is the size of the response. */
   readonly slot: { readonly bytes: number };
   readonly arrivedMs: number;
 };
 
-/** Clients may call themselves by 32 KiB: such are counted with the others, and nothing keeps their names. */
+/**
+ * Client ids can be 32 KiB long. Ids over this limit go to the overflow row and aren't retained.
+ */
 const CLIENT_ID_LENGTH_MAX = 255;
 
-// Constants of this module cost nothing; properties of an object of another one do.
+// Destructured because module constants are faster than properties of an imported object.
 const { firstVersion, noError, responseBytes } = apiCell;
 const { requestBytes, atOnceUs, totalUs, queueUs, remoteUs, localUs, throttledUs } = apiHistogram;
 const { bytesIn: userBytesIn, bytesOut: userBytesOut, requestUs } = userCell;
 
+/**
+ * Counts one connection's requests. Caches row positions, since a client repeats the same few APIs
+ * under the same client id.
+ */
 export class ConnectionCounters {
   readonly #counters: Counters;
   readonly #listener: string;
-  /** By API key, where its row begins. */
+  /** Row positions by API key. */
   readonly #apis: (number | undefined)[] = [];
   #principal: Principal | undefined;
-  /** undefined: that of the next request is looked up. */
+  /** Undefined forces a lookup on the next request. */
   #clientId: string | null | undefined;
   #userAt = 0;
   #clientAt = 0;
@@ -164,7 +165,7 @@ export class ConnectionCounters {
     this.#listener = listener;
   }
 
-  /** Of the last request. One that is too long to be kept is not known. */
+  /** Client id of the last request, or undefined if it was too long to keep. */
   get clientId(): string | null | undefined {
     return this.#clientId;
   }

@@ -1,10 +1,10 @@
-// Reads what the workers of a node have counted, and adds it up.
+// Adds up the counters of a node's workers for metrics.
 
 import { Histogram, HISTOGRAM_CELLS, ZEROS_AT } from "../../../base/histogram.ts";
 import type { TableReading } from "./count-table.ts";
 import { apiCell, apiHistogram, listenerCell, OTHERS, topicCell, userCell } from "./count-table.ts";
 
-/** What one worker has counted, fit to cross to another thread. */
+/** One worker's counters, in a form that can be sent to another thread. */
 export type CountersReading = {
   readonly listeners: TableReading;
   readonly topics: TableReading;
@@ -18,7 +18,7 @@ export type TopicCounts = Counts<typeof topicCell>;
 export type ListenerCounts = Counts<typeof listenerCell>;
 export type UserCounts = Counts<typeof userCell>;
 
-/** What was asked of one API on one listener. */
+/** Counts for one API on one listener. */
 export class ApiCounts {
   readonly listener: string;
   readonly apiKey: number;
@@ -30,7 +30,7 @@ export class ApiCounts {
     this.#cells = cells;
   }
 
-  /** The same API on another listener, or another worker. */
+  /** Adds the counts of the same API on another listener or worker. */
   plus(other: ApiCounts): ApiCounts {
     const cells = this.#cells.map((count, at) => count + other.#cells[at]!);
     return new ApiCounts(this.listener, this.apiKey, cells);
@@ -52,14 +52,16 @@ export class ApiCounts {
     return new Histogram(this.#histogram("requestBytes"));
   }
 
-  /** In microseconds, of all requests: most are not throttled. */
+  /** Throttle time in microseconds. Requests that weren't throttled count as 0. */
   get throttled(): Histogram {
     const cells = this.#histogram("throttledUs");
     cells[ZEROS_AT]! += this.requestBytes.count - new Histogram(cells).count;
     return new Histogram(cells);
   }
 
-  /** In microseconds, of all requests: who had to wait for nobody waited for 0. */
+  /**
+   * Request time in microseconds. Requests that didn't wait count as 0 queue time and remote time.
+   */
   time(part: "totalUs" | "queueUs" | "remoteUs" | "localUs"): Histogram {
     const cells = this.#histogram(part);
     const atOnce = this.#histogram("atOnceUs");
@@ -78,7 +80,7 @@ export class ApiCounts {
   }
 }
 
-/** What was asked of each API, wherever. */
+/** Sums each API's counts across listeners. */
 export function overListeners(apis: readonly ApiCounts[]): readonly ApiCounts[] {
   const sums = new Map<number, ApiCounts>();
   for (const api of apis) sums.set(api.apiKey, sums.get(api.apiKey)?.plus(api) ?? api);
@@ -90,7 +92,7 @@ export type NodeCounts = {
   readonly topics: ReadonlyMap<string, TopicCounts>;
   readonly apis: readonly ApiCounts[];
   readonly users: ReadonlyMap<string, UserCounts>;
-  /** `clientId` is null for a client that told none. */
+  /** `clientId` is null if the client didn't send one. */
   readonly clients: readonly (UserCounts & { user: string; clientId: string | null })[];
 };
 
@@ -114,7 +116,7 @@ export function addUp(workers: readonly CountersReading[]): NodeCounts {
   };
 }
 
-/** A name for a row that is told by two things, whatever characters they have. */
+/** Builds an unambiguous row name from two parts that can contain any characters. */
 export function nameOf(first: string, second: string | number | null): string {
   return JSON.stringify([first, second]);
 }
@@ -144,14 +146,13 @@ function labelled<Cell extends Readonly<Record<string, number>>>(
   return counts as Counts<Cell>;
 }
 
-// Which clients are connected: libraries and their versions, by listener. They call themselves what they like, so
-// that only so many are told apart.
+// ------------------------------------------------------------ client software
 
 const KINDS_MAX = 50;
 
 export type ClientSoftware = {
   readonly listener: string;
-  /** `unknown` for clients that do not say. */
+  /** `unknown` if the client didn't report it. */
   readonly name: string;
   readonly version: string;
   readonly connections: number;
@@ -159,10 +160,14 @@ export type ClientSoftware = {
 
 type Connection = {
   readonly facts: { readonly listener: string };
-  /** Name and version, with a space between them. */
+  /** Name and version, separated by a space. */
   readonly clientSoftware: string | undefined;
 };
 
+/**
+ * Counts connections by listener, client library and version. Clients choose these names, so only
+ * `KINDS_MAX` combinations are kept apart.
+ */
 export function clientSoftwareOf(connections: Iterable<Connection>): readonly ClientSoftware[] {
   const counts = new Map<string, ClientSoftware>();
   for (const { facts, clientSoftware = "unknown unknown" } of connections) {

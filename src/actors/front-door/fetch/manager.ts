@@ -1,5 +1,4 @@
-// Everything that fetches of one worker share: sessions, standing watches, parked fetches, and the
-// memory their answers may take.
+// State shared by all fetches of a worker: sessions, watches, parked fetches, and the read budget.
 
 import type { Environment } from "../../../runtime/actor.ts";
 import type { ResponseMemory } from "../connection/memory.ts";
@@ -9,7 +8,7 @@ import { FetchBudget } from "./reader.ts";
 import { FetchSessionCache, FetchSessions } from "./sessions.ts";
 import { FetchWatches, Purgatory } from "./watches.ts";
 
-/** Partitions that all sessions of a node name together, some 300 bytes each. */
+/** Limit on partitions across all sessions of a node. Each takes about 300 bytes. */
 const SESSION_PARTITIONS_MAX = 200_000;
 
 export class FetchManager {

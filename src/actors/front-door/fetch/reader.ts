@@ -1,5 +1,5 @@
-// The reads of one fetch request: which partitions are asked, within what, and whether what they gave
-// is enough to answer.
+// Reads the partitions of one fetch request within the client's byte limits and the worker's memory
+// budget, and decides whether there's enough data to respond.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -17,7 +17,7 @@ import type { FetchResult } from "./sessions.ts";
 
 const READ_TIMEOUT_MS = 30_000;
 
-/** Whether it is a broker that asks, to replicate. */
+/** Whether the request comes from a replicating broker. */
 export function isFromReplica({ replicaId, replicaState }: FetchRequest): boolean {
   return Math.max(replicaId, replicaState.replicaId) >= 0;
 }
@@ -28,11 +28,11 @@ export class FetchReader {
   readonly #set: FetchSet;
   readonly #readCommitted: boolean;
   readonly isReplica: boolean;
-  /** What the client may have by its own limit and ours. */
+  /** The smallest of the client's limit, the broker's limit, and the quota. */
   readonly #bytesWanted: number;
-  /** What it may have as memory stands. */
+  /** `#bytesWanted`, reduced to what the memory budget allows. */
   #bytesMax = 0;
-  /** Of the partitions looked at so far, in that order; undefined: to be asked again. */
+  /** Replies in read order. Undefined means the partition must be read again. */
   readonly #replies = new Map<FetchPartition, FetchReply | undefined>();
   #bytes = 0;
   #hiddenPartitions = 0;
@@ -51,7 +51,6 @@ export class FetchReader {
     this.isReplica = isFromReplica(request);
   }
 
-  /** What is known of the partitions by now. */
   get results(): FetchResult[] {
     const results: FetchResult[] = [];
     for (const [partition, reply] of this.#replies) {
@@ -60,7 +59,7 @@ export class FetchReader {
     return results;
   }
 
-  /** Reads every partition that is due, within what the client may have and memory allows. */
+  /** Reads all partitions that are due. */
   *read(): Routine<void> {
     const { leadership } = this.#context.services;
     if (!leadership.isConfirmed) yield* leadership.awaitConfirmation();
@@ -75,7 +74,7 @@ export class FetchReader {
     budget.giveBack(granted);
   }
 
-  /** One is not asked when a watch stands on it that would have told of more to read. */
+  /** Skips partitions whose watch shows that there's nothing new. */
   *#readDue(bytesMax: number): Routine<void> {
     const readable: FetchPartition[] = [];
     this.#hiddenPartitions = 0;
@@ -104,8 +103,8 @@ export class FetchReader {
   }
 
   /**
-   * Whether waiting would bring nothing: there is enough to read, something is wrong, or no partition can
-   * get more records.
+   * Whether waiting is pointless: there's enough data, there's an error, or no partition can
+   * receive more records.
    */
   get mustAnswerNow(): boolean {
     const { maxWaitMs } = this.#request;
@@ -117,20 +116,20 @@ export class FetchReader {
     );
   }
 
-  /** Of records. */
+  /** Record bytes read so far. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Bytes that must become readable before the fetch is answered. */
+  /** Bytes still needed to reach the request's minimum. */
   get missingBytes(): number {
     const missing = Math.min(this.#request.minBytes, this.#bytesMax) - this.#bytes;
     return missing <= 0 || this.#bytes === 0 ? missing : missing - this.#bytesLeftOut;
   }
 
   /**
-   * Only whole batches are returned, so a limit is hardly ever reached. A partition with more records than it
-   * gave counts as if it had (`DelayedFetch.tryComplete`).
+   * Only whole batches are returned, so a partition rarely fills its limit exactly. If it has more
+   * records, it counts as full (`DelayedFetch.tryComplete`).
    */
   get #bytesLeftOut(): number {
     let sum = 0;
@@ -142,10 +141,10 @@ export class FetchReader {
     return sum;
   }
 
-  /** Keeps no records while nobody can have them, and hears of whatever becomes readable. */
+  /** Drops the records read so far, so a parked fetch holds no memory, and watches for new data. */
   park(parked: ParkedFetch): void {
     for (const partition of this.#set.due.all()) {
-      // One that is not there, or does not answer, tells of nothing.
+      // A missing or unresponsive partition can't be watched.
       if (partition.fetchableEnd < 0) continue;
       this.#watch(partition);
       if (!this.#isAtEnd(partition)) this.#replies.set(partition, undefined);
@@ -158,14 +157,14 @@ export class FetchReader {
     this.#set.unpark(parked);
   }
 
-  /** The answer is given, or nobody waits for it. Who has nothing to read need not be looked at next time. */
+  /** Call when the fetch is done. In a session, caught-up partitions are skipped next time. */
   end(): void {
     if (!this.#set.isKept) return this.#set.release();
     for (const partition of this.#set.due.all())
       if (this.#isAtEnd(partition)) this.#watch(partition);
   }
 
-  /** It is due again when the watch tells of more. */
+  /** The partition becomes due again when its watch reports new data. */
   #watch(partition: FetchPartition): void {
     const { watches } = this.#context.services.fetches;
     watches.join(partition, this.#set, this.#context.nowMs);
@@ -184,7 +183,8 @@ export class FetchReader {
     const isHidden = invisibleErrors.has(errorCode);
     this.#replies.set(partition, failedRead(errorCode, isHidden ? [] : null));
     partition.noteFetchableEnd(-1);
-    // A partition that the client cannot see holds nobody up; it may be one of many (KafkaApis.handleFetch).
+    // An invisible partition doesn't force an early response, since the others may get data
+    // (`KafkaApis.handleFetch`).
     if (isHidden) this.#hiddenPartitions += 1;
     else this.#hasError = true;
   }
@@ -216,7 +216,7 @@ export class FetchReader {
 
   #find(partition: FetchPartition): TopicState | ErrorCode {
     const topic = this.#topic(partition);
-    // An id that has been a topic's in this session is one of a topic that is gone (CachedPartition).
+    // An id that this session resolved earlier belongs to a deleted topic (`CachedPartition`).
     const name = partition.resolveName(topic?.name);
     if (name === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
     const refusal = this.#context.refusalOfTopic?.(name);
@@ -224,20 +224,20 @@ export class FetchReader {
     const { currentLeaderEpoch } = partition.position;
     const found = findPartition(this.#context, topic, partition.index, currentLeaderEpoch);
     if (typeof found === "number") return found;
-    // Nobody replicates from this node, so whoever says so is in no replica set
-    // (Partition.followerReplicaOrThrow).
+    // Our followers don't use Kafka's Fetch, so a caller that claims to be a replica isn't in the
+    // replica set (`Partition.followerReplicaOrThrow`).
     if (this.isReplica) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    // Kafka fails over it where it reads.
+    // Kafka throws when it reads with a negative limit.
     const bytesMax = Math.min(partition.position.maxBytes, this.#request.maxBytes);
     if (bytesMax < 0) return ErrorCode.UNKNOWN_SERVER_ERROR;
     partition.locate(this.#context.services.refs.of(topic!, partition.index), this.#readCommitted);
     return topic!;
   }
 
-  /** What the partition would say, if a watch stands on it and it has nothing to read there. */
+  /** The partition's cached empty reply, if its watch shows that there's nothing to read. */
   #answerAtEnd(partition: FetchPartition, topic: TopicState): FetchReply | undefined {
     const { currentLeaderEpoch, lastFetchedEpoch } = partition.position;
-    // Who does not wait is told how things are now, not how they were when we last heard of them.
+    // A fetch that doesn't wait must see the current state, so it can't use the cached reply.
     if (this.#request.maxWaitMs <= 0 || lastFetchedEpoch >= 0) return undefined;
     const { leaderEpoch } = topic.partitions[partition.index]!;
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch) return undefined;
@@ -246,7 +246,7 @@ export class FetchReader {
   }
 }
 
-/** The offset behind the last of these batches. */
+/** The offset after the last batch. */
 function endOf(batches: Uint8Array, fetchOffset: number): number {
   let end = fetchOffset;
   for (let at = 0; at < batches.length; at += batchSizeOf(batches, at)) {
@@ -255,26 +255,20 @@ function endOf(batches: Uint8Array, fetchOffset: number): number {
   return end;
 }
 
-/** For the client there is no such partition. */
+/** Errors that make a partition invisible to the client. */
 const invisibleErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ]);
 
-// Reads the partitions of a fetch within its byte limits (KIP-74, ReplicaManager.readFromLog): in
-// order, each up to its own limit and to what the request has left; the first partition that has
-// anything gives its first batch whole, however large, and from then on the limits are hard.
-//
-// Kafka reads one partition after another. Here as many are asked at once as the limits allow even if
-// each gives all it may; what they did not use is left for the next wave. With a single partition, or
-// with nothing to read, that is one round of questions.
+// ------------------------------------------------------------ byte limits
 
 export const noRecords = new Uint8Array(0);
 
 /**
- * The answer of a partition that cannot be read (`FetchResponse.partitionResponse`). Kafka tells of no
- * aborted transactions where it has not got as far as the log, and of none being known where it has.
+ * The reply for a partition that can't be read (`FetchResponse.partitionResponse`). Kafka's aborted
+ * transactions are an empty list if it failed before reaching the log, and null otherwise.
  */
 export function failedRead(
   errorCode: ErrorCode,
@@ -294,11 +288,18 @@ export function failedRead(
 type ReadOptions = {
   readonly bytesMax: number;
   readonly readCommitted: boolean;
-  /** How to ask a partition for up to so many bytes, or for its first batch whole. */
+  /** Builds a read of at most `maxBytes`. With `wholeFirst`, the first batch can exceed that. */
   readonly question: (partition: FetchPartition, maxBytes: number, wholeFirst: boolean) => Effect;
 };
 
-/** Replies in the order of the partitions. */
+/**
+ * Reads partitions within the limits of KIP-74 (`ReplicaManager.readFromLog`), and returns the
+ * replies in order. Each partition gets its own limit or whatever the request has left, whichever
+ * is less. The first partition with data returns at least one whole batch, however large.
+ *
+ * Kafka reads partitions one by one. Here, each round reads as many in parallel as would fit if all
+ * of them filled their limits, and unused bytes carry over to the next round.
+ */
 function* readInRounds(
   partitions: readonly FetchPartition[],
   options: ReadOptions,
@@ -314,7 +315,7 @@ function* readInRounds(
     for (const [place, partition] of round.entries()) {
       let reply = replyOf(answers[place]!);
       if (!left.foundRecords && place > 0 && hasMoreThanItGave(reply, partition, options)) {
-        // The first partition with records, and its first batch is larger than its limit.
+        // This is the first partition with records, and its first batch exceeds its limit.
         const [again] = yield* askAll<FetchReply>([
           options.question(partition, limitOf(partition, left.bytes), true),
         ]);
@@ -327,7 +328,7 @@ function* readInRounds(
   return replies;
 }
 
-/** The partitions that may all give as much as they may; at least one. */
+/** The next partitions whose limits all fit in `bytesLeft`. Always at least one. */
 function nextRound(
   partitions: readonly FetchPartition[],
   from: number,
@@ -369,7 +370,10 @@ function fetchableEndOf(reply: FetchReply, readCommitted: boolean): number {
   return readCommitted ? reply.lastStableOffset : reply.highWatermark;
 }
 
-/** What a batch larger than its limit took from the others is not given twice. */
+/**
+ * Deducts a reply from the remaining bytes. Drops its records if an oversized first batch used up
+ * their room.
+ */
 function applyLimit(left: Remaining, reply: FetchReply): FetchReply {
   const bytes = reply.records.length;
   if (bytes === 0) return reply;
@@ -380,33 +384,35 @@ function applyLimit(left: Remaining, reply: FetchReply): FetchReply {
 }
 
 /**
- * A partition that does not answer is being moved, recovered or removed: the client looks for its
- * leader again. Consumers take no other retriable code for it (FetchCollector).
+ * A partition that doesn't reply is being moved, recovered or removed, so the client should look up
+ * the leader again. Consumers accept no other retriable error for this (`FetchCollector`).
  */
 function replyOf(answer: Outcome<FetchReply>): FetchReply {
   return answer.ok ? answer.value : failedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 }
 
-// How many bytes one fetch may read. The client and `fetch.max.bytes` give the upper bound; answers
-// of this worker that are still in memory, because their clients have not taken them, lower it. Kafka
-// hands files to the kernel and has no such memory to bound.
-//
-// What others are reading at this moment counts as if they got all they may. That is seldom so, and
-// over soon: who would be left with little waits for them rather than ask again and again for a few
-// kilobytes (the bench's row `tail-100` with two workers: 1.6 to 2.1 x the records).
-//
-// The limits of a fetch are soft (KIP-74): the first batch is returned whole whatever they are, so a
-// small budget slows a consumer down and never stops it.
+// ------------------------------------------------------------ memory budget
 
-/** What every fetch gets, however full the memory is. */
+/** Minimum grant, even when memory is full. */
 export const FETCH_BUDGET_LEAST = 64 * 1024;
-/** What is not worth waiting for more: consumers take so much of a partition by default. */
+/**
+ * A grant of this size isn't worth waiting to improve. It's the consumer's default per-partition
+ * limit.
+ */
 const ENOUGH_BYTES = 1024 * 1024;
-/** Reads that take longer than this wait for a disk that stands still, and are not waited for. */
+/** Longest wait for other reads. A read that takes longer is stuck on a slow disk. */
 const WAIT_MS = 5;
 
 type Memory = Pick<ResponseMemory, "bytesMax" | "unsentBytes">;
 
+/**
+ * Limits how much a worker's fetches may read while unsent responses fill its memory. Fetch limits
+ * are soft (KIP-74), so a small grant slows a consumer down but never blocks it.
+ *
+ * Reads in progress count with their full grant, although they rarely use it and finish quickly. A
+ * fetch that would get little therefore waits for them, instead of returning a few kilobytes at a
+ * time. This gives 1.6 to 2.1 times the throughput in the `tail-100` benchmark with two workers.
+ */
 export class FetchBudget {
   readonly #memory: Memory;
   readonly #waiting = new Set<Signal>();
@@ -416,12 +422,12 @@ export class FetchBudget {
     this.#memory = memory;
   }
 
-  /** Bytes that fetches may be reading at present. */
+  /** Bytes granted to reads in progress. */
   get granted(): number {
     return this.#granted;
   }
 
-  /** At most `wanted`; give it back when the answer has been handed over. */
+  /** Grants at most `wanted` bytes. Call `giveBack` when the read is done. */
   *take(wanted: number): Routine<number> {
     const isShort = this.#granted > 0 && this.#free < Math.min(wanted, ENOUGH_BYTES);
     if (isShort || this.#waiting.size > 0) {
@@ -441,7 +447,7 @@ export class FetchBudget {
     this.#callNext();
   }
 
-  /** Half of what there is: who comes at the same time finds something too. */
+  /** Offers only half of the free memory, which leaves some for concurrent fetches. */
   get #free(): number {
     const { bytesMax, unsentBytes } = this.#memory;
     return Math.floor((bytesMax - unsentBytes - this.#granted) / 2);

@@ -1,15 +1,15 @@
-// What a fetch request means in the light of its session (KIP-227), and what of the results goes into
-// its answer.
+// Incremental fetch sessions (KIP-227): which partitions a request covers, which of them go into
+// the response, and which sessions are cached.
 //
 //   session id  epoch  meaning
-//   0           -1     no session, none wanted
-//   0            0     full fetch; may found a session
-//   n            0     ends session n, full fetch; may found another
-//   n           -1     ends session n, full fetch
-//   n           e > 0  incremental: changes of the session's partitions; all of them are fetched
+//   0           -1     full fetch without a session
+//   0            0     full fetch that may create a session
+//   n            0     closes session n, then a full fetch that may create another
+//   n           -1     closes session n, then a full fetch
+//   n           e > 0  incremental fetch: updates the session's partitions and fetches them all
 //
-// A full answer tells of every partition asked for. An incremental one tells only of those with
-// records, an error, a diverging epoch, or a high watermark or log start other than told before.
+// A full response includes every requested partition. An incremental response includes only those
+// with records, an error, a diverging epoch, or a new high watermark or log start offset.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
@@ -28,7 +28,6 @@ type OpenedFetch = Opened &
     | { readonly kind: "incremental"; readonly session: FetchSession; readonly nextEpoch: number }
   );
 
-/** What came of one partition. */
 export type FetchResult = { readonly partition: FetchPartition; readonly reply: FetchReply };
 
 export type FetchConclusion = {
@@ -70,7 +69,7 @@ export class FetchSessions {
   #openIncremental(session: FetchSession, request: FetchRequest, nowMs: number): OpenedFetch {
     const changes = partitionsOf(request, session.usesTopicIds);
     if (!this.#cache.hasRoomFor(changes.size)) {
-      // The client starts over with a full request and learns there that it gets no session.
+      // The client falls back to a full request, which won't get a session.
       this.#cache.remove(session);
       return refused(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     }
@@ -89,9 +88,9 @@ export class FetchSessions {
     return { kind: "incremental", session, nextEpoch: session.epoch, set };
   }
 
-  // ------------------------------------------------------------ the answer
+  // ------------------------------------------------------------ the response
 
-  /** `results`: one for each partition that was looked at, in reading order. */
+  /** `results` has one entry per partition that was checked, in read order. */
   conclude(opened: OpenedFetch, results: readonly FetchResult[], nowMs: number): FetchConclusion {
     switch (opened.kind) {
       case "refused":
@@ -105,7 +104,7 @@ export class FetchSessions {
     }
   }
 
-  /** For a client that may have nothing yet: its session stands where it stood, and a new one is not founded. */
+  /** An empty result for a throttled client. Doesn't mark anything as sent or create a session. */
   concludeThrottled(opened: OpenedFetch): FetchConclusion {
     if (opened.kind === "incremental") return this.#concludeIncremental(opened, []);
     return { errorCode: ErrorCode.NONE, sessionId: 0, results: [] };
@@ -127,7 +126,7 @@ export class FetchSessions {
   ): FetchConclusion {
     const isStillThere = this.#cache.get(session.id) === session;
     if (isStillThere && session.epoch !== nextEpoch) {
-      // Somebody else has used the session meanwhile: this client's view of it is out of date.
+      // Another request used the session in the meantime, so this one's view is stale.
       const errorCode = ErrorCode.INVALID_FETCH_SESSION_EPOCH;
       return { errorCode, sessionId: session.id, results: [] };
     }
@@ -149,7 +148,7 @@ function keyOf(name: string, topicId: string, usesTopicIds: boolean): TopicKey {
   return usesTopicIds ? { name: null, topicId } : { name, topicId: ZERO_UUID };
 }
 
-/** The partitions that a request names; of one named twice the last mention holds. */
+/** The partitions in a request. If one is listed twice, the last entry wins. */
 function partitionsOf({ topics }: FetchRequest, usesTopicIds: boolean): FetchPartitions {
   const partitions: FetchPartitions = new Map();
   for (const { topic, topicId, partitions: ofTopic } of topics) {
@@ -167,22 +166,14 @@ function partitionsOf({ topics }: FetchRequest, usesTopicIds: boolean): FetchPar
   return partitions;
 }
 
-// The fetch sessions of one worker (KIP-227) within `max.incremental.fetch.session.cache.slots`, with
-// Kafka's rules of who has to go for whom (FetchSessionCache):
-//   1. a session that nobody has used for two minutes goes first, the longest unused one;
-//   2. else, among sessions older than two minutes, the one with the fewest partitions goes, if the
-//      newcomer has more than it (or as many);
-//   3. else the newcomer gets no session and keeps sending full requests.
-//
-// Sessions belong to no connection: a client may go on with one from another connection of the same
-// worker. Ids are random and tell the worker, so one worker never takes another's for its own.
+// ------------------------------------------------------------ the session cache
 
-/** `FetchSessionCache.MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS` of Kafka. */
+/** Kafka's `FetchSessionCache.MIN_INCREMENTAL_FETCH_SESSION_EVICTION_MS`. */
 export const EVICTION_AFTER_MS = 120_000;
 
 type FetchSession = {
   readonly id: number;
-  /** What the next request must bring. */
+  /** Epoch expected in the next request. */
   epoch: number;
   readonly usesTopicIds: boolean;
   readonly set: FetchSet;
@@ -192,7 +183,7 @@ type FetchSession = {
 
 export type FetchSessionCacheOptions = {
   readonly slots: number;
-  /** Bounds memory, which slots alone do not: a session may name any number of partitions. */
+  /** Limits memory. Slots alone don't, because a session can have any number of partitions. */
   readonly partitionsMax: number;
   readonly workerIndex: number;
   readonly workerCount: number;
@@ -201,10 +192,21 @@ export type FetchSessionCacheOptions = {
 
 const SESSION_ID_MAX = 0x7fff_ffff;
 
+/**
+ * One worker's sessions, limited by `max.incremental.fetch.session.cache.slots`. A full cache
+ * follows the rules of Kafka's `FetchSessionCache`:
+ *
+ * 1. Evict the least recently used session if it has been idle for two minutes.
+ * 2. Otherwise, evict the smallest session older than two minutes, unless the new one is smaller.
+ * 3. Otherwise, create no session. The client keeps sending full requests.
+ *
+ * A client can continue its session on any connection to the same worker. Ids are random but encode
+ * the worker, so one worker never mistakes another's session for its own.
+ */
 export class FetchSessionCache {
   readonly #options: FetchSessionCacheOptions;
   readonly #sessions = new Map<number, FetchSession>();
-  /** Size per session as counted in `#partitionCount`. */
+  /** Each session's contribution to `#partitionCount`. */
   readonly #sizes = new Map<number, number>();
   #partitionCount = 0;
   #evictions = 0;
@@ -233,7 +235,7 @@ export class FetchSessionCache {
     return this.#sessions.get(id);
   }
 
-  /** A new session over the set, or none when nobody may be sent away for it. */
+  /** Creates a session. Returns undefined if the cache is full and nothing can be evicted. */
   create(set: FetchSet, usesTopicIds: boolean, nowMs: number): FetchSession | undefined {
     const { slots, partitionsMax } = this.#options;
     const { partitions } = set;
@@ -253,14 +255,13 @@ export class FetchSessionCache {
     return session;
   }
 
-  /** The session was used, and its partitions may be others than before. */
+  /** Marks the session as used and recounts its partitions. */
   touch(session: FetchSession, nowMs: number): void {
-    assert(this.#sessions.get(session.id) === session, "a session that was removed is used");
+    assert(this.#sessions.get(session.id) === session, "a removed session was used");
     session.lastUsedMs = nowMs;
     this.#count(session);
   }
 
-  /** Whether the cache could hold so many partitions more. */
   hasRoomFor(partitionsMore: number): boolean {
     return this.#partitionCount + partitionsMore <= this.#options.partitionsMax;
   }
@@ -279,7 +280,7 @@ export class FetchSessionCache {
   }
 
   #tryEvict(newcomerSize: number, nowMs: number): boolean {
-    // Only looked for when the cache is full, so a walk over the slots is cheap enough.
+    // This only runs when the cache is full, so a linear scan is cheap enough.
     let longestUnused: FetchSession | undefined;
     let smallest: FetchSession | undefined;
     for (const session of this.#sessions.values()) {

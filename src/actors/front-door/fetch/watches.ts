@@ -1,5 +1,7 @@
-// One partition of a fetch request or of a fetch session: where the client stands, what it was told
-// last, and how it hears of more.
+// Tracks which partitions a fetch needs to read, and wakes parked fetches when data arrives.
+//
+// A `FetchSet` holds the `FetchPartition`s of a request or session. `FetchWatches` marks them as
+// due when their partitions report new data, and wakes the set's `ParkedFetch` in the `Purgatory`.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Linked } from "../../../base/linked-list.ts";
@@ -13,10 +15,10 @@ import { placePartition } from "../../partition/messages.ts";
 import type { FrontDoorProtocol } from "../messages.ts";
 import { noRecords } from "./reader.ts";
 
-/** How a request names a topic: by name below Fetch 13, by id from then on. */
+/** A topic by name (before Fetch v13) or by id. */
 export type TopicKey = { readonly name: string | null; readonly topicId: string };
 
-/** What a request says of one partition. */
+/** A request's parameters for one partition. */
 type FetchPosition = {
   readonly fetchOffset: number;
   readonly currentLeaderEpoch: number;
@@ -24,33 +26,34 @@ type FetchPosition = {
   readonly maxBytes: number;
 };
 
-/** Whom to ask: a partition, as readers of one isolation level see it. */
+/** A partition actor and the isolation level to read it at. */
 type FetchSource = {
   readonly ref: ActorRef<PartitionProtocol>;
   readonly readCommitted: boolean;
 };
 
+/** One partition of a fetch: the client's position, what it was last sent, and its watch. */
 export class FetchPartition implements Linked<FetchPartition> {
   readonly topic: TopicKey;
   readonly index: number;
   position: FetchPosition;
 
-  /** What the topic was called when it was found last; undefined: it never was. */
+  /** The topic's name at the last successful lookup. */
   #foundName: string | undefined;
 
-  // What the client was told last (CachedPartition of Kafka); -1: tell it again.
+  // Values last sent to the client, as in Kafka's `CachedPartition`. -1 forces a resend.
   #sentHighWatermark = -1;
   #sentLogStartOffset = -1;
 
-  /** Known when the topic was found. */
+  /** Set once the topic has been found. */
   #source: FetchSource | undefined;
-  /** Where reading ended last time it was looked; -1 when that is not known. */
+  /** End of the readable range at the last check, or -1 if unknown. */
   #fetchableEnd = -1;
-  /** By which its set hears that there is more to read, and its slot among those who do. */
+  /** The watch that reports new data, and this partition's slot in it. */
   watch: PartitionWatch | undefined;
   watchSlot = -1;
 
-  // Its place among those of its set that are due.
+  // Links in the set's `due` list.
   before: FetchPartition | undefined;
   after: FetchPartition | undefined;
   isLinked = false;
@@ -107,27 +110,27 @@ export class FetchPartition implements Linked<FetchPartition> {
   }
 }
 
-/** Tells partitions of one request or session apart. */
+/** Unique key of a partition within a request or session. */
 export function fetchPartitionKey(topic: TopicKey, index: number): string {
   return `${topic.name ?? topic.topicId}/${index}`;
 }
 
-/** In the order in which they are to be read. */
+/** In read order. */
 export type FetchPartitions = Map<string, FetchPartition>;
 
-// Partitions that a client fetches together: those of its session, or of one request without one. Only
-// those that are due are looked at; the others have nothing to read, and a watch tells when they have. So
-// a fetch costs what has changed, not what there is.
-
+/**
+ * The partitions of a session, or of a single request without one. Only due partitions are read.
+ * The others are caught up and watched, so a fetch's cost depends on what changed.
+ */
 export class FetchSet {
   readonly partitions: FetchPartitions;
-  /** In the order in which they are to be read. */
+  /** Partitions to read, in order. */
   readonly due = new LinkedList<FetchPartition>();
-  /** The fetch that waits for more at present. */
+  /** The fetch that's currently waiting for data. */
   #parked: ParkedFetch | undefined;
-  /** Whether it is a session's, and will be fetched again. */
+  /** Whether the set belongs to a session and will be fetched again. */
   #isKept = false;
-  /** Until when the watches of those that are not due need no look (monotonic). */
+  /** Monotonic time at which the watches of skipped partitions must be renewed. */
   watchedUntilMs = 0;
   #imageOffset = -1;
 
@@ -136,7 +139,7 @@ export class FetchSet {
     for (const partition of partitions.values()) this.due.add(partition);
   }
 
-  /** What the partitions that are due may give, but for a first batch that is larger. */
+  /** Sum of the due partitions' byte limits. An oversized first batch can exceed it. */
   get bytesDue(): number {
     let bytes = 0;
     for (const { position } of this.due.all()) bytes += Math.max(0, position.maxBytes);
@@ -174,7 +177,7 @@ export class FetchSet {
     return partition.isLinked;
   }
 
-  /** The client names a partition, perhaps once more: it wants to hear of it. */
+  /** Adds a partition or updates its position, and marks it as due. */
   upsert(key: string, named: FetchPartition): void {
     const known = this.partitions.get(key);
     if (known === undefined) this.partitions.set(key, named);
@@ -190,19 +193,21 @@ export class FetchSet {
     partition.leaveWatch();
   }
 
-  /** Who was served goes behind those who were not, so that nobody starves. */
+  /** Moves a partition that returned data behind the others, so none of them starves. */
   moveToEnd(partition: FetchPartition): void {
     if (this.due.delete(partition)) this.due.add(partition);
   }
 
-  /** All partitions are due when the metadata is not what it was: topics may have gone, come, or be refused. */
+  /**
+   * Marks every partition as due after a metadata change, which may have affected topics or ACLs.
+   */
   follow(imageOffset: number): void {
     if (imageOffset === this.#imageOffset) return;
     this.#imageOffset = imageOffset;
     for (const partition of this.partitions.values()) this.due.add(partition);
   }
 
-  /** It will not be fetched again. A fetch that waits still hears of more, and calls this when it ends. */
+  /** Drops the set's watches. A parked fetch keeps them, and calls this again when it ends. */
   release(): void {
     this.#isKept = false;
     if (this.#parked !== undefined) return;
@@ -210,35 +215,36 @@ export class FetchSet {
   }
 }
 
-// Standing watches on partitions, seen from the front door: one on a partition for all fetches of this
-// worker that wait for it. A partition with nothing new then costs no message at all, neither a read nor a
-// watch, however many clients ask, and however often; with news it costs one. A watch that is told while
-// no fetch is parked is taken off, for a partition that is read all the time needs none.
-//
-// A watch ends with the partition's actor. One that is closed or removed says so; one whose worker has
-// died cannot, so a watch on another worker counts for some seconds only and is then set again. Those of
-// our own worker end when we do.
+// ------------------------------------------------------------ watches
 
 type Readable = FrontDoorProtocol["partitionReadable"]["args"];
 type Out = Pick<Outbox<FrontDoorProtocol>, "tell" | "self" | "workerIndex" | "workerCount">;
 
-/** How long records may stay unnoticed after another worker has died, at worst. */
+/** Longest time that records can go unnoticed after another worker dies. */
 const REMOTE_TRUST_MS = 5000;
 
 type Watcher = { readonly partition: FetchPartition; readonly set: FetchSet };
 
 type PartitionWatch = {
   readonly source: FetchSource;
-  /** Up to where the partition has told us, or was asked not to. */
+  /** The partition only reports data beyond this offset. */
   notifiedEnd: number;
-  /** Until when it counts without being set again (monotonic). */
+  /** Monotonic time at which the watch must be renewed. */
   trustedUntilMs: number;
-  /** What the partition says to everybody who stands at `toldEnd`, once somebody has heard of it. */
+  /** Cached reply for a fetch at `notifiedEnd`, once a read has returned one. */
   answerAtEnd: FetchReply | undefined;
-  /** Those who are to hear of more, and with which set. All have seen as much as `toldEnd`, or more. */
+  /** The fetch partitions to notify. All of them have seen at least `notifiedEnd`. */
   readonly waiting: Slots<Watcher>;
 };
 
+/**
+ * Keeps one watch per partition for all of this worker's fetches. An idle partition then costs no
+ * messages, however many clients poll it, and new data costs one. A watch that fires while no fetch
+ * is parked is removed, because a partition that's read constantly doesn't need one.
+ *
+ * A closed or removed partition notifies its watchers, but one whose worker died can't. Watches on
+ * other workers therefore expire after a few seconds and are renewed.
+ */
 export class FetchWatches {
   readonly #out: Out;
   readonly #watches = new Map<string, PartitionWatch>();
@@ -251,14 +257,14 @@ export class FetchWatches {
     return this.#watches.size;
   }
 
-  /** What a read would bring, if that is nothing and we would have heard of more. */
+  /** Returns the cached empty reply if the watch guarantees that a read would find nothing. */
   answerAtEnd({ source, position }: FetchPartition, nowMs: number): FetchReply | undefined {
     const watch = this.#watches.get(keyOf(source!.ref.key, source!.readCommitted));
     const isAtEnd = watch?.notifiedEnd === position.fetchOffset && nowMs < watch.trustedUntilMs;
     return isAtEnd ? watch.answerAtEnd : undefined;
   }
 
-  /** The partition has said so, to one who had read up to `visibleEnd` then. */
+  /** Caches a reply for later fetches if it ends exactly where the watch does. */
   noteAnswer({ source, fetchableEnd }: FetchPartition, reply: FetchReply): void {
     const watch = this.#watches.get(keyOf(source!.ref.key, source!.readCommitted));
     if (fetchableEnd < 0 || watch?.notifiedEnd !== fetchableEnd || watch.answerAtEnd !== undefined)
@@ -266,7 +272,7 @@ export class FetchWatches {
     watch.answerAtEnd = reply.records.length === 0 ? reply : { ...reply, records: noRecords };
   }
 
-  /** From now on the set hears when more can be read of it than up to its `visibleEnd`. */
+  /** Notifies the set when the partition has data beyond its `fetchableEnd`. */
   join(partition: FetchPartition, set: FetchSet, nowMs: number): void {
     partition.leaveWatch();
     const { fetchableEnd } = partition;
@@ -278,7 +284,7 @@ export class FetchWatches {
     partition.watch = watch;
   }
 
-  /** Sets watches on other workers again that have stood for long. */
+  /** Renews the set's watches on other workers once they've expired. */
   renew(set: FetchSet, nowMs: number): void {
     if (nowMs < set.watchedUntilMs) return;
     set.watchedUntilMs = nowMs + REMOTE_TRUST_MS;
@@ -290,10 +296,10 @@ export class FetchWatches {
   onReadable({ partition, readCommitted, fetchableEnd, bytes, errorCode }: Readable): void {
     const key = keyOf(partition, readCommitted);
     const watch = this.#watches.get(key);
-    // One that was taken off a moment ago may still be heard of.
+    // A notification can arrive just after its watch was removed.
     if (watch === undefined) return;
     if (errorCode !== ErrorCode.NONE) {
-      // The partition has dropped the watch by itself; reading it will tell the clients why.
+      // The partition has dropped the watch. The next read returns the error to the clients.
       this.#watches.delete(key);
       for (const { partition: each, set } of watch.waiting.all()) {
         set.due.add(each);
@@ -301,13 +307,13 @@ export class FetchWatches {
       }
       return;
     }
-    // It may have been told before the watch was set anew, further on.
+    // The notification may predate a renewal at a later offset.
     watch.notifiedEnd = Math.max(watch.notifiedEnd, fetchableEnd);
     watch.answerAtEnd = undefined;
     for (const { partition: each, set } of watch.waiting.all()) {
       const { parked } = set;
       if (parked === undefined) {
-        // The next fetch looks at it, or is told again when it parks.
+        // The next fetch reads the partition, and watches it again if it parks.
         set.due.add(each);
         each.leaveWatch();
       } else if (fetchableEnd > each.fetchableEnd) {
@@ -315,7 +321,8 @@ export class FetchWatches {
         each.noteFetchableEnd(fetchableEnd);
         parked.readable(Math.min(bytes, each.position.maxBytes));
       } else if (bytes === 0) {
-        // The log begins elsewhere, or has more behind an open transaction: the answer is to tell that.
+        // The log start moved, or data arrived behind an open transaction. The response must report
+        // that.
         set.due.add(each);
       }
     }
@@ -335,7 +342,7 @@ export class FetchWatches {
     return watch;
   }
 
-  /** Never moves it forwards: those who wait may not have heard yet of what they would then not be told. */
+  /** Callers must not move the offset forward, or current watchers could miss a notification. */
   #set(watch: PartitionWatch, afterOffset: number, nowMs: number): void {
     const { ref, readCommitted } = watch.source;
     const { self: watcher, workerIndex, workerCount } = this.#out;
@@ -351,13 +358,15 @@ function keyOf(partition: string, readCommitted: boolean): string {
   return readCommitted ? `${partition} committed` : partition;
 }
 
-// Fetches that wait for more to read: parked until enough bytes have become visible, until something
-// needs an answer now (an error, a drain, the connection's end), or until their time is over, which
-// their own routine waits for (DelayedFetch of Kafka).
+// ------------------------------------------------------------ parked fetches
 
+/**
+ * A fetch that's waiting for data (Kafka's `DelayedFetch`). It wakes when there are enough bytes,
+ * on an error or a drain, or when its connection closes. The handler enforces the timeout.
+ */
 export class ParkedFetch {
   readonly connectionId: number;
-  /** Among all that are parked. */
+  /** Position in the purgatory. */
   slot = -1;
   readonly signal: Signal = newSignal();
   #missingBytes: number;
@@ -368,12 +377,12 @@ export class ParkedFetch {
     this.#missingBytes = missingBytes;
   }
 
-  /** Nobody waits for the answer any more. */
+  /** True if the connection has closed. */
   get isAbandoned(): boolean {
     return this.#isAbandoned;
   }
 
-  /** So many bytes more can be read. */
+  /** Reports newly readable bytes. */
   readable(bytes: number): void {
     this.#missingBytes -= bytes;
     if (this.#missingBytes <= 0) this.answerNow();
@@ -392,7 +401,7 @@ export class ParkedFetch {
 export class Purgatory {
   readonly #parked = new Slots<ParkedFetch>();
   #isDraining = false;
-  /** How often there was not enough to read in time. */
+  /** Number of fetches that timed out before enough data arrived. */
   #expired = 0;
 
   get expired(): number {
@@ -421,7 +430,7 @@ export class Purgatory {
     }
   }
 
-  /** Answers all that wait, and from now on whoever would. */
+  /** Wakes all parked fetches. Later fetches don't wait. */
   drain(): void {
     this.#isDraining = true;
     for (const fetch of this.#parked.all()) fetch.answerNow();

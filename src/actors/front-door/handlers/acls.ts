@@ -1,5 +1,10 @@
-// What requests about ACLs have in common (`AclApis`). As by Kafka, who leaves a code at 0 has the connection
-// ended.
+// Handlers that describe, create and delete ACLs (Kafka's `AclApis`). All three return
+// SECURITY_DISABLED if no authorizer is configured.
+//
+// Versions of all three:
+// - v1: pattern types
+// - v2: flexible
+// - v3: user resources
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -22,7 +27,7 @@ import type { Unanswered } from "../responses.ts";
 import { closeConnection } from "../responses.ts";
 import { handler } from "./handler.ts";
 
-/** The requests have no time of their own. */
+/** These requests have no timeout field. */
 const TIMEOUT_MS = 60_000;
 
 const withoutAuthorizer = {
@@ -30,7 +35,7 @@ const withoutAuthorizer = {
   errorMessage: "No Authorizer is configured on the broker",
 };
 
-/** Of one ACL, or of a filter for them: the codes that must be given. Undefined: they are. */
+/** Like Kafka, closes the connection if an ACL or filter has a code of 0 (UNKNOWN). */
 function closeIfCodesMissing(acls: readonly (readonly number[])[]): Unanswered | undefined {
   return acls.some((codes) => codes.includes(0))
     ? closeConnection(
@@ -39,7 +44,7 @@ function closeIfCodesMissing(acls: readonly (readonly number[])[]): Unanswered |
     : undefined;
 }
 
-/** Without what each version says of the message itself. */
+/** The filter fields that DescribeAcls and DeleteAcls share. */
 type Filter = Omit<DescribeAclsRequest, "unknownTags">;
 
 function codesOf(filter: Filter): readonly number[] {
@@ -59,12 +64,9 @@ function filterOf(filter: Filter): AclFilter {
   };
 }
 
-// DescribeAcls: v1-3. ACLs that match a filter, resource by resource, as this worker knows them.
+// ------------------------------------------------------------ DescribeAcls
 //
-// Version notes:
-// - v1: kinds of patterns
-// - v2: flexible
-// - v3: users as resources
+// Returns the matching ACLs from this worker's image, grouped by resource.
 
 export const describeAcls = handler({
   request: DescribeAclsRequest,
@@ -97,12 +99,7 @@ function byPattern(acls: readonly Acl[]): DescribeAclsResponse["resources"] {
   });
 }
 
-// CreateAcls: v1-3. Refused where there is no authorizer: nobody would keep to them.
-//
-// Version notes:
-// - v1: kinds of patterns
-// - v2: flexible
-// - v3: users as resources
+// ------------------------------------------------------------ CreateAcls
 
 export const createAcls = handler({
   request: CreateAclsRequest,
@@ -147,12 +144,9 @@ export const createAcls = handler({
   },
 });
 
-// DeleteAcls: v1-3. Removes the ACLs that match filters, and tells which. Refused where there is no authorizer.
+// ------------------------------------------------------------ DeleteAcls
 //
-// Version notes:
-// - v1: kinds of patterns
-// - v2: flexible
-// - v3: users as resources
+// Deletes the ACLs that match the filters, and returns them.
 
 export const deleteAcls = handler({
   request: DeleteAclsRequest,
@@ -171,7 +165,7 @@ export const deleteAcls = handler({
     const end = closeIfCodesMissing(request.filters.map(codesOf));
     if (end !== undefined) return end;
     if (config.authorizer === null) {
-      // The controller's words: Kafka has deletions answered there.
+      // Kafka's controller answers deletions, and words this differently than its brokers do.
       const refusal = { ...withoutAuthorizer, errorMessage: "No Authorizer is configured." };
       return { filterResults: request.filters.map(() => ({ ...refusal, matchingAcls: [] })) };
     }

@@ -1,11 +1,4 @@
-// JoinGroup: v0-9. A member enters a classic group and waits for its next generation.
-//
-// Version notes:
-// - v0: the session timeout is the rebalance timeout too
-// - v4: a new member is told its id and comes again with it (KIP-394)
-// - v5: static members (KIP-345)
-// - v7: without a protocol, null instead of ""
-// - v9: a leader may be told to leave the assignment as it is (KIP-814)
+// Handlers for membership in classic groups: JoinGroup, SyncGroup, Heartbeat and LeaveGroup.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -31,6 +24,15 @@ import { askGroup } from "../ask-group.ts";
 import type { RequestContext } from "../request-context.ts";
 import { waitingForOthers } from "../request-context.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ JoinGroup
+//
+// Joins the group and waits for its next generation.
+// - v0: the session timeout is also the rebalance timeout
+// - v4: a new member receives its id and must rejoin with it (KIP-394)
+// - v5: static members (KIP-345)
+// - v7: a missing protocol is null instead of ""
+// - v9: the leader can be asked to skip the assignment (KIP-814)
 
 const REBALANCE_TIMEOUT_FROM_VERSION = 1;
 const KNOWN_MEMBER_ID_FROM_VERSION = 4;
@@ -65,7 +67,7 @@ export const joinGroup = handler({
           ? request.rebalanceTimeoutMs
           : request.sessionTimeoutMs,
       protocolType: request.protocolType,
-      // The frame is not kept for as long as members wait.
+      // Copied so the frame can be released while the member waits.
       protocols: request.protocols.map(({ name, metadata }) => ({
         name,
         metadata: metadata.slice(),
@@ -75,7 +77,7 @@ export const joinGroup = handler({
       reason: request.reason,
     };
     connection.releaseFrame(context.frame);
-    // Parked for as long as the members want to wait for one another; the group bounds that.
+    // No timeout here: the group enforces the rebalance timeout.
     const joined = askGroup(context, "joinGroup", args, Infinity);
     const reply = yield* waitingForOthers(context, joined);
     return joinResponse(
@@ -103,11 +105,11 @@ function joinResponse({ apiVersion }: RequestContext, reply: JoinReply) {
   };
 }
 
-// SyncGroup: v0-5. The leader of a classic group hands out the assignments, all others fetch theirs.
+// ------------------------------------------------------------ SyncGroup
 //
-// Version notes:
+// The group leader submits the assignments, and every member receives its own.
 // - v3: static members (KIP-345)
-// - v5: protocol type and name are compared (KIP-559)
+// - v5: protocol type and name are checked (KIP-559)
 
 const PROTOCOL_FROM_VERSION = 5;
 const noBytes = new Uint8Array(0);
@@ -121,7 +123,7 @@ export const syncGroup = handler({
   ],
 
   *handle(context, request) {
-    // KIP-559: from then on they are always said (`SyncGroupRequest`).
+    // Both fields are required from v5 on (KIP-559, `SyncGroupRequest`).
     const lacksProtocol = request.protocolType === null || request.protocolName === null;
     if (lacksProtocol && context.apiVersion >= PROTOCOL_FROM_VERSION) {
       return failedSync(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
@@ -134,14 +136,14 @@ export const syncGroup = handler({
       groupInstanceId: request.groupInstanceId,
       protocolType: request.protocolType,
       protocolName: request.protocolName,
-      // The frame is not kept for as long as members wait.
+      // Copied so the frame can be released while the member waits.
       assignments: request.assignments.map(({ memberId, assignment }) => ({
         memberId,
         assignment: assignment.slice(),
       })),
     };
     context.connection.releaseFrame(context.frame);
-    // Parked until the leader has come; the group bounds that.
+    // No timeout here: the group limits how long members wait for the leader.
     const synced = askGroup(context, "syncGroup", args, Infinity);
     const reply = yield* waitingForOthers(context, synced);
     return isRefused(reply) ? failedSync(reply.refused) : { ...reply };
@@ -152,9 +154,8 @@ function failedSync(errorCode: ErrorCode) {
   return { errorCode, assignment: noBytes };
 }
 
-// Heartbeat: v0-4. A member of a classic group is alive.
+// ------------------------------------------------------------ Heartbeat
 //
-// Version notes:
 // - v3: static members (KIP-345)
 
 export const heartbeat = handler({
@@ -174,17 +175,16 @@ export const heartbeat = handler({
     const args = { groupId, generationId, memberId, groupInstanceId };
     const reply = yield* askGroup(context, "heartbeat", args, context.config.requestTimeoutMs);
     const errorCode = isRefused(reply) ? reply.refused : reply.errorCode;
-    // Nobody's session ends while groups are being loaded (`GroupCoordinatorService.heartbeat`).
+    // Sessions don't expire while groups are loading (`GroupCoordinatorService.heartbeat`).
     const isLoading = errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     return { errorCode: isLoading ? ErrorCode.NONE : errorCode };
   },
 });
 
-// LeaveGroup: v0-5. Members leave a classic group.
+// ------------------------------------------------------------ LeaveGroup
 //
-// Version notes:
-// - v0-v2: one member, whose error is that of the request
-// - v3: several, by instance id as well (KIP-345)
+// - v0-v2: one member, whose error is the top-level error
+// - v3: multiple members, also by instance id (KIP-345)
 // - v5: reasons (KIP-800)
 
 const BATCHED_FROM_VERSION = 3;

@@ -1,7 +1,4 @@
-// DescribeClientQuotas: v0-1 (KIP-546). The quotas of all entities that a filter matches.
-//
-// Version notes:
-// - v1: flexible
+// Handlers that describe and alter client quotas (KIP-546). Both are flexible from v1.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -18,6 +15,8 @@ import { onCluster } from "../../../security/authorizer.ts";
 import { askControllerOrRefuse } from "../ask-controller.ts";
 import { errorText } from "../responses.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ DescribeClientQuotas
 
 export const describeClientQuotas = handler({
   request: DescribeClientQuotasRequest,
@@ -40,7 +39,7 @@ export const describeClientQuotas = handler({
   },
 });
 
-/** `strict`: it has no types that the filter does not name. */
+/** With `strict`, the entity must have no types beyond those in the filter. */
 function matchesFilter(
   entity: QuotaEntity,
   filter: readonly Component[],
@@ -67,11 +66,11 @@ const ANY = 2;
 type Component = DescribeClientQuotasRequest["components"][number];
 type FilterError = { readonly errorCode: ErrorCode; readonly errorMessage: string };
 
-/** As `ClientQuotaCache.describeClientQuotas` has it. */
+/** Same checks as Kafka's `ClientQuotaCache.describeClientQuotas`. */
 function validateFilter(components: readonly Component[]): FilterError | undefined {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {
-    if (entityType === "") return invalid("An entity of the request has no type.");
+    if (entityType === "") return invalid("An entity in the request has no type.");
     if (types.has(entityType)) return invalid(`The type ${entityType} is named more than once.`);
     types.add(entityType);
     if (!isEntityType(entityType)) {
@@ -95,10 +94,9 @@ function invalid(errorMessage: string): FilterError {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }
 
-// AlterClientQuotas: v0-1 (KIP-546). A change holds on every worker of this node when it is answered.
+// ------------------------------------------------------------ AlterClientQuotas
 //
-// Version notes:
-// - v1: flexible
+// Responds once the change is in effect on every worker of this node.
 
 export const alterClientQuotas = handler({
   request: AlterClientQuotasRequest,
@@ -131,20 +129,24 @@ export const alterClientQuotas = handler({
       errorMessage: errorText(errorMessage),
       entity: inKafkasOrder(alterations[at]!.entity),
     }));
-    // One that is named twice has one answer.
+    // An entity that's listed twice gets one result.
     const byEntity = new Map(answered.map((entry) => [JSON.stringify(entry.entity), entry]));
     return { entries: [...byEntity.values()] };
   },
 });
 
-/** The controller takes no others from nodes: NaN and minus infinity are refused there as what is too small. */
+/**
+ * The controller only accepts finite numbers from nodes. NaN and -Infinity become values that it
+ * rejects as too small.
+ */
 function finite(value: number): number {
   return Number.isNaN(value) ? 0 : Math.max(-Number.MAX_VALUE, Math.min(value, Number.MAX_VALUE));
 }
 
-// The order of an entity's parts in responses. Kafka's hash map puts `client-id` before `user`, and clients that
-// compare the lists depend on it.
-
+/**
+ * Kafka's hash map puts `client-id` before `user`, and clients that compare the lists depend on
+ * that order.
+ */
 function inKafkasOrder<Part extends { readonly entityType: string }>(
   parts: readonly Part[],
 ): Part[] {

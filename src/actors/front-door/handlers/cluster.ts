@@ -1,9 +1,4 @@
-// DescribeCluster: v0-2. The brokers and the controller, as clients of this listener reach them.
-//
-// Version notes:
-// - v1: the kind of endpoint asked for (KIP-919); a broker's listener knows of brokers only
-// - v2: fenced brokers, when asked for
-// - with a tag of our own, what this node remembers
+// Handlers for the cluster as a whole: DescribeCluster, UpdateFeatures and UnregisterBroker.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { HistoryEvent, SettingChanged } from "../../../../protocol/src/kafka/history-event.ts";
@@ -30,6 +25,13 @@ import { askControllerOrRefuse } from "../ask-controller.ts";
 import { aliveEndpoints, anyController, endpointOf } from "../endpoints.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ DescribeCluster
+//
+// Returns the brokers and the controller for the client's listener. Our own tagged field carries
+// history queries.
+// - v1: endpoint type (KIP-919); only broker endpoints are supported
+// - v2: fenced brokers on request
 
 const BROKERS = 1;
 const CONTROLLERS = 2;
@@ -79,12 +81,13 @@ function fencedEndpoints(context: RequestContext) {
     .filter((endpoint) => endpoint !== undefined);
 }
 
-// A client's question to this node's history. It is told of topics, groups and settings that it may describe, and of who
-// asked for a change if it may describe the cluster.
-
 const utf8 = new TextEncoder();
 
-/** Null: the question is not understood, or nobody answers. */
+/**
+ * Answers a history query with the events that the client may describe. The principal behind a
+ * change is only included if the client may describe the cluster. Returns null if the query is
+ * invalid or the history actor doesn't reply.
+ */
 function* askHistory(context: RequestContext, question: Uint8Array): Routine<Uint8Array | null> {
   const query = historyQueryIn(question);
   if (query === undefined) return null;
@@ -117,7 +120,7 @@ function maySee(context: RequestContext, event: HistoryEvent): boolean {
     case "shared":
       return authorizer.allows(context, "DESCRIBE", { type: "GROUP", name: event.group });
     default:
-      // As Metadata tells everybody.
+      // Metadata reveals the same to every client.
       return true;
   }
 }
@@ -136,12 +139,12 @@ function withVisibleTopics(context: RequestContext, event: HistoryEvent): Histor
   return { ...event, topics };
 }
 
-// UpdateFeatures: v0-2. Finalized levels of features, up or down: all of a request, or nothing.
+// ------------------------------------------------------------ UpdateFeatures
 //
-// Version notes:
-// - v0: a downgrade is allowed by a flag, which Kafka looks at no more: all are upgrades
-// - v1: kinds of upgrades; it may be only checked (KIP-778)
-// - v2: one error for the whole request
+// Upgrades or downgrades finalized feature levels, all or nothing.
+// - v0: Kafka now ignores the downgrade flag, so every update is an upgrade
+// - v1: upgrade types and validate-only (KIP-778)
+// - v2: a single top-level error
 
 const ONE_ERROR_FROM_VERSION = 2;
 
@@ -176,10 +179,11 @@ export const updateFeatures = handler({
   },
 });
 
-// UnregisterBroker: v0. A broker that will not come back is forgotten (KIP-631). One that is there comes
-// back with its next start.
+// ------------------------------------------------------------ UnregisterBroker
+//
+// Removes a decommissioned broker (KIP-631). A live broker registers again when it restarts.
 
-/** The request has no time of its own. */
+/** The request has no timeout field. */
 const TIMEOUT_MS = 60_000;
 
 export const unregisterBroker = handler({

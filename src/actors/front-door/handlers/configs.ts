@@ -1,4 +1,4 @@
-// What AlterConfigs and IncrementalAlterConfigs answer, and which broker configs may be asked of.
+// Handlers that describe, list and alter the configs of topics, brokers and groups.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -43,7 +43,7 @@ type AlterResponse = NamedResource & {
   readonly errorMessage: string | null;
 };
 
-/** Configs of brokers, and of whatever else has no ACLs of its own, belong to the cluster. */
+/** Resources without their own ACLs, such as brokers, need the permission on the cluster. */
 function needOfConfigs(operation: Operation, { resourceType, resourceName }: NamedResource): Need {
   if (resourceType === ResourceType.TOPIC) return onTopic(operation, resourceName);
   if (resourceType === ResourceType.GROUP) return onGroup(operation, resourceName);
@@ -58,7 +58,6 @@ function refusedConfigs(
   return { errorCode, errorMessage, resourceType, resourceName };
 }
 
-/** What came of each resource. */
 function alterResponses(
   results: ReplyOf<ControllerProtocol, "changeConfigs">["results"],
 ): readonly AlterResponse[] {
@@ -70,7 +69,7 @@ function alterResponses(
   }));
 }
 
-/** A broker is asked about itself alone (`ConfigHelper`). */
+/** A broker only describes its own configs (`ConfigHelper`). */
 function problemOfBrokerId(nodeId: number, resourceName: string): string | undefined {
   if (!/^[+-]?\d+$/.test(resourceName)) {
     return `Broker id must be an integer, but it is: ${resourceName}`;
@@ -81,10 +80,9 @@ function problemOfBrokerId(nodeId: number, resourceName: string): string | undef
   return undefined;
 }
 
-// DescribeConfigs: v1-4. Keys with their values, where those come from, and what they mean, out of the
-// image and this broker's settings.
+// ------------------------------------------------------------ DescribeConfigs
 //
-// Version notes:
+// Answered from the metadata image and this broker's settings.
 // - v1: sources and synonyms (KIP-226)
 // - v3: types and documentation (KIP-569)
 
@@ -111,7 +109,7 @@ export const describeConfigs = handler({
     const results = request.resources.map((resource) => {
       const { resourceType, resourceName } = resource;
       const { configurationKeys } = resource;
-      // Kafka takes an empty list for all of them as well (`ConfigHelper`).
+      // Kafka also treats an empty list as "all keys" (`ConfigHelper`).
       const keys = configurationKeys?.length === 0 ? null : configurationKeys;
       const described = describe(context, { ...resource, configurationKeys: keys });
       if ("errorCode" in described) {
@@ -176,7 +174,7 @@ function describeBroker(
 ): DescribeResult {
   const { resourceName: name, configurationKeys } = resource;
   if (name === "") {
-    // As stored, used or not: who wants to take one out has to see it.
+    // Includes stored keys that have no effect, so an operator can find and delete them.
     const stored = image.configsOf(ResourceType.BROKER, "");
     return { configs: describeBrokerDefaults(stored, configurationKeys) };
   }
@@ -199,11 +197,11 @@ function refusal(errorCode: ErrorCode, errorMessage: string | null): DescribeRes
   return { errorCode, errorMessage };
 }
 
-// ListConfigResources: v0-1 (KIP-1142). Names of the resources that have, or may have, configs.
+// ------------------------------------------------------------ ListConfigResources
 //
-// Version notes:
+// Lists the resources that can have configs (KIP-1142).
 // - v0: client metrics subscriptions only
-// - v1: any kinds of resources; none named means all
+// - v1: any resource type; an empty list means all types
 
 const BROKER_LOGGER = 8;
 const ALL_TYPES: readonly number[] = [
@@ -255,10 +253,9 @@ function resourcesOf({ image, services }: RequestContext, resourceType: number) 
   }
 }
 
-// AlterConfigs: v0-2. Replaces all configs of a resource: keys that are not named return to their
-// defaults.
+// ------------------------------------------------------------ AlterConfigs
 //
-// Version notes:
+// Replaces all configs of a resource. Omitted keys revert to their defaults.
 // - v2: flexible
 
 export const alterConfigs = handler({
@@ -293,10 +290,9 @@ export const alterConfigs = handler({
   },
 });
 
-// IncrementalAlterConfigs: v0-1 (KIP-339). Edits single keys: 0 sets, 1 deletes, 2 and 3 add to and
-// take from a list.
+// ------------------------------------------------------------ IncrementalAlterConfigs
 //
-// Version notes:
+// Edits individual keys (KIP-339). The operations are 0 set, 1 delete, 2 append and 3 subtract.
 // - v1: flexible
 
 export const incrementalAlterConfigs = handler({

@@ -1,7 +1,4 @@
-// ConsumerGroupHeartbeat: v0-1. A member of a consumer group joins, reports, and leaves (KIP-848).
-//
-// Version notes:
-// - v1: subscription by pattern; clients make their own member id
+// Handlers for groups that use the consumer rebalance protocol (KIP-848).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -20,6 +17,11 @@ import { askGroup, askGroups } from "../ask-group.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ ConsumerGroupHeartbeat
+//
+// Members use this one request to join, stay in and leave the group.
+// - v1: subscription patterns; clients generate their own member ids
+
 export const consumerGroupHeartbeat = handler({
   request: ConsumerGroupHeartbeatRequest,
   response: ConsumerGroupHeartbeatResponse,
@@ -30,7 +32,7 @@ export const consumerGroupHeartbeat = handler({
         allOf(onGroup("READ", groupId), ...(names ?? []).map((name) => onTopic("DESCRIBE", name))),
       refused: failedHeartbeat,
     }),
-    // Those that a pattern matches.
+    // For topics that match a subscription pattern.
     sessionTopics({
       needs: (name) => onTopic("DESCRIBE", name),
       errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -65,14 +67,13 @@ function failedHeartbeat(errorCode: ErrorCode) {
   return { errorCode, memberEpoch: 0, heartbeatIntervalMs: 0 };
 }
 
-// ConsumerGroupDescribe: v0-1. State, epochs and members of consumer groups (KIP-848).
+// ------------------------------------------------------------ ConsumerGroupDescribe
 //
-// Version notes:
-// - v1: which protocol a member speaks (KIP-1099)
+// - v1: each member's protocol (KIP-1099)
 
 type Group = Draft<typeof ConsumerGroupDescribeResponse>["groups"][number];
 
-const UNSEEN_TOPICS = "Members of the group read topics that the client must not describe.";
+const UNSEEN_TOPICS = "The group uses topics that the client is not authorized to describe.";
 const MemberType = { CLASSIC: 0, CONSUMER: 1 } as const;
 
 export const consumerGroupDescribe = handler({
@@ -161,7 +162,7 @@ function described(
   };
 }
 
-/** Topics that are gone cannot be told. */
+/** Omits deleted topics, whose names are unknown. */
 function named({ image }: RequestContext, topics: readonly AssignedTopic[]) {
   const topicPartitions = topics.flatMap(({ topicId, partitions }) => {
     const topicName = image.topicById(topicId)?.name;
@@ -170,8 +171,7 @@ function named({ image }: RequestContext, topics: readonly AssignedTopic[]) {
   return { topicPartitions };
 }
 
-// Whether groups may speak the consumer protocol here (`KafkaApis.isConsumerGroupProtocolEnabled`).
-
+/** Kafka's `KafkaApis.isConsumerGroupProtocolEnabled`. */
 function isConsumerProtocolServed({ image, config }: RequestContext): boolean {
   const level = image.features().get("group.version") ?? 0;
   return level > 0 && config.group.rebalanceProtocols.includes("consumer");

@@ -1,8 +1,9 @@
-// CreateDelegationToken: v1-3. What the client gets of it, beside the id, is made here and kept nowhere.
+// Handlers that create, renew, expire and describe delegation tokens (KIP-48). A token's HMAC is
+// derived from its id on demand, and is never written to the metadata.
 //
-// Version notes:
+// Versions:
 // - v2: flexible
-// - v3: for another user than the one who asks
+// - v3: tokens for another user; the response includes the requester (Create and Describe)
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { CreateDelegationTokenRequest } from "../../../../protocol/src/kafka/messages/38-create-delegation-token.ts";
@@ -35,6 +36,8 @@ import { handler } from "./handler.ts";
 const TIMEOUT_MS = 30_000;
 const REQUESTER_FROM_VERSION = 3;
 const USER = "User";
+
+// ------------------------------------------------------------ CreateDelegationToken
 
 function ownerOf(request: CreateDelegationTokenRequest, { principal }: RequestContext): Principal {
   const { ownerPrincipalName: name, ownerPrincipalType: type } = request;
@@ -111,42 +114,40 @@ export const createDelegationToken = handler({
   },
 });
 
-// RenewDelegationToken: v1-2, flexible from v2 on.
+// ----------------------------------------------------- RenewDelegationToken, ExpireDelegationToken
 
 export const renewDelegationToken = handler({
   request: RenewDelegationTokenRequest,
   response: RenewDelegationTokenResponse,
   versions: [1, 2],
-  // Its owner may, and those whom the token names.
+  // The controller checks that the caller is the owner or is named in the token.
   access: nothingNeeded,
   handle: (context, { hmac, renewPeriodMs }) =>
     changeToken(context, "renewToken", hmac, renewPeriodMs),
 });
 
-// ExpireDelegationToken: v1-2, flexible from v2 on.
-
 export const expireDelegationToken = handler({
   request: ExpireDelegationTokenRequest,
   response: ExpireDelegationTokenResponse,
   versions: [1, 2],
-  // Its owner may, and those whom the token names.
+  // The controller checks that the caller is the owner or is named in the token.
   access: nothingNeeded,
   handle: (context, { hmac, expiryTimePeriodMs }) =>
     changeToken(context, "expireToken", hmac, expiryTimePeriodMs),
 });
 
-// RenewDelegationToken and ExpireDelegationToken: what the client shows is found among the tokens of the metadata, and the
-// controller is asked by its id.
-
 type TokenChange = { readonly errorCode: ErrorCode; readonly expiryTimestampMs: number };
 
-/** Kafka's word for no time is its brokers' own; its controller leaves the field as it is. */
+/**
+ * Kafka's brokers return an expiry of -1 with an error, but its controller leaves the field at 0.
+ */
 const notAllowed: TokenChange = {
   errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,
   expiryTimestampMs: -1,
 };
 const failedChange = (errorCode: ErrorCode): TokenChange => ({ errorCode, expiryTimestampMs: 0 });
 
+/** Finds the token by its HMAC, and forwards the change to the controller by token id. */
 function* changeToken(
   context: RequestContext,
   how: "renewToken" | "expireToken",
@@ -163,12 +164,10 @@ function* changeToken(
   return { errorCode, expiryTimestampMs: expiresMs };
 }
 
-// DescribeDelegationToken: v1-3. Tokens that the client has to do with, and those that it may see; without a list of owners
-// all of them, with an empty one none.
+// ------------------------------------------------------------ DescribeDelegationToken
 //
-// Version notes:
-// - v2: flexible
-// - v3: who has asked for a token, beside its owner
+// Returns the tokens that name the client or that it may describe. A null owner list means all
+// owners, and an empty list means none.
 
 type Party = { readonly principalType: string; readonly principalName: string };
 
@@ -233,8 +232,10 @@ export const describeDelegationToken = handler({
   },
 });
 
-// Who may ask for anything about delegation tokens: whoever has logged in, and not by one (`KafkaApis.allowTokenRequests`).
-
+/**
+ * Token requests require an authenticated client that didn't log in with a token
+ * (`KafkaApis.allowTokenRequests`).
+ */
 function mayAskForTokens({ principal }: { readonly principal: Principal }): boolean {
   return principal !== ANONYMOUS && principal.isByToken !== true;
 }

@@ -1,21 +1,20 @@
-// Fetch: v4-18.
+// The Fetch handler. All of Fetch's version checks are in this file.
 //
-// Reads the partitions of the request, or of its session, and answers at once when there is enough to
-// read, or when anything is wrong with a partition; else it parks until enough has become visible, or
-// `max_wait_ms` is over, and then reads again what has changed (DelayedFetch of Kafka). Partitions
-// under a standing watch that have nothing new are not asked at all.
+// Reads the partitions of the request or its session, and responds immediately if there's enough
+// data or any partition has an error. Otherwise the fetch parks until enough data arrives or
+// `max_wait_ms` elapses, and then rereads what changed (Kafka's `DelayedFetch`). Record batches go
+// from the partition to the socket without being copied.
 //
-// Record batches are never copied: they leave as they came from the partition, between the pieces of
-// the response.
-//
-// Version notes:
+// Versions:
 // - v4: isolation level, aborted transactions
 // - v5: log start offset
 // - v7: sessions (KIP-227)
-// - v9: current leader epoch; v12: last fetched epoch, diverging epoch
-// - v11: rack and preferred read replica; there is one replica, so none is ever preferred
-// - v13: topics by id
-// - v15: who replicates says so in a tagged field; v16: where the leader is, beside errors 6 and 74
+// - v9: current leader epoch
+// - v11: rack and preferred read replica (we never suggest one)
+// - v12: last fetched epoch, diverging epoch
+// - v13: topic ids
+// - v15: the replica id moves to a tagged field
+// - v16: leader hints with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
@@ -41,7 +40,7 @@ type PartitionResponse = TopicResponse["partitions"][number];
 
 const TOPIC_IDS_FROM_VERSION = 13;
 const LEADER_HINTS_FROM_VERSION = 16;
-/** Clients of these versions do not know KAFKA_STORAGE_ERROR. */
+/** Clients up to this version don't know KAFKA_STORAGE_ERROR. */
 const STORAGE_ERROR_AFTER_VERSION = 5;
 
 export const fetch = handler({
@@ -82,7 +81,7 @@ export const fetch = handler({
   },
 });
 
-/** Nothing but this code is what Kafka answers to an isolation level that there is not. */
+/** Matches Kafka's response to an invalid isolation level. */
 function refuseAll({ sessionId, topics }: FetchRequest, usesTopicIds: boolean): Response {
   const errorCode = ErrorCode.UNKNOWN_SERVER_ERROR;
   const responses = usesTopicIds
@@ -99,12 +98,12 @@ function refused(partitionIndex: number, code: ErrorCode): PartitionResponse {
   return { partitionIndex, ...reply };
 }
 
-/** The connection may close between any two steps. */
+/** The connection can close at any `yield`. */
 function isConnected({ connection }: RequestContext): boolean {
   return connection.state !== "closed";
 }
 
-/** Waits until enough has become readable, an answer is due for another reason, or time is over. */
+/** Waits until there's enough data, the fetch is woken for another reason, or it times out. */
 function* park(context: RequestContext, reader: FetchReader, maxWaitMs: number): Routine<void> {
   const { purgatory } = context.services.fetches;
   const parked = purgatory.park(context.connection.facts.id, reader.missingBytes);
@@ -114,7 +113,7 @@ function* park(context: RequestContext, reader: FetchReader, maxWaitMs: number):
   purgatory.leave(parked, !isWoken);
 }
 
-// ------------------------------------------------------------------ the response
+// ------------------------------------------------------------ the response
 
 function respond(
   context: RequestContext,
@@ -141,7 +140,8 @@ function respond(
     partitions.push(partitionResponse(context, partition, reply, leaders));
   }
   const { nodeEndpoints } = leaders;
-  // The tagged field is there for versions that know it only; a replica knows the others' addresses.
+  // Only set the tagged field if there are hints, since older versions lack it. Replicas already
+  // know the addresses.
   const hints = nodeEndpoints.length === 0 || isReplica ? {} : { nodeEndpoints };
   return { errorCode, sessionId, responses, ...hints };
 }

@@ -1,9 +1,9 @@
-// FindCoordinator: v0-6. Which broker coordinates a group, or a transactional id. There is no coordinator of share
-// groups, which is told as an invalid request, as by a broker that has them switched off.
+// The FindCoordinator handler, for groups and transactional ids. Share groups get INVALID_REQUEST,
+// as on a Kafka broker that has them disabled.
 //
-// Version notes:
-// - v1: kinds of keys; before, every key is a group
-// - v4: several keys, each with an error of its own (KIP-699)
+// Versions:
+// - v1: key types; in v0 every key is a group
+// - v4: multiple keys, each with its own error (KIP-699)
 // - v6: share groups (KIP-932)
 
 import type { TopicState } from "../../../metadata/image.ts";
@@ -61,7 +61,7 @@ export const findCoordinator = handler({
     const found = keys.map((each) => find(context, keyType, each, topic));
     if (isBatched) return { coordinators: found };
     const only = withoutKey(found[0]!);
-    // In these versions Kafka says the name of the code that says nothing.
+    // In these versions, Kafka sends "NONE" as the message on success.
     const isFound = only.errorCode === ErrorCode.NONE;
     return { ...only, ...(isFound && { errorMessage: "NONE" }) };
   },

@@ -1,8 +1,4 @@
-// ListGroups: v0-5. The groups that this node coordinates.
-//
-// Version notes:
-// - v4: by state (KIP-518)
-// - v5: by type (KIP-848)
+// Handlers that list, describe and delete groups.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -27,6 +23,12 @@ import { askGroups, coordinatorsOf, errorOfCoordinator } from "../ask-group.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ ListGroups
+//
+// Lists the groups that this node coordinates.
+// - v4: state filter (KIP-518)
+// - v5: type filter (KIP-848)
+
 type ListReply = ReplyOf<GroupCoordinatorProtocol, "listGroups">;
 
 export const listGroups = handler({
@@ -50,7 +52,8 @@ export const listGroups = handler({
     const listed = outcomes.map((outcome): ListReply =>
       outcome.ok ? outcome.value : { errorCode: errorOfCoordinator(outcome), groups: [] },
     );
-    // One that is no coordinator any more has no groups; one that is loading does not know yet.
+    // NOT_COORDINATOR just means no groups here. Any other error, such as loading, fails the
+    // request.
     const failed = listed.find(
       ({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NOT_COORDINATOR,
     );
@@ -69,12 +72,12 @@ export const listGroups = handler({
   },
 });
 
-// DescribeGroups: v0-6. State and members of classic groups.
+// ------------------------------------------------------------ DescribeGroups
 //
-// Version notes:
+// Describes classic groups.
 // - v3: authorized operations
 // - v4: static members
-// - v6: GROUP_ID_NOT_FOUND (KIP-1043); before, a group that is not there is dead
+// - v6: GROUP_ID_NOT_FOUND (KIP-1043); earlier versions report a missing group as Dead
 
 const OPERATIONS_FROM_VERSION = 3;
 const NOT_FOUND_FROM_VERSION = 6;
@@ -138,7 +141,9 @@ function described(context: RequestContext, groupId: string, reply: DescribedGro
   };
 }
 
-// DeleteGroups: v0-2. Removes groups that nobody is in, and their offsets.
+// ------------------------------------------------------------ DeleteGroups
+//
+// Deletes empty groups and their offsets.
 
 export const deleteGroups = handler({
   request: DeleteGroupsRequest,

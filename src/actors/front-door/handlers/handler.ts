@@ -1,6 +1,5 @@
-// How an API is served, declared as data: its messages, the versions served and advertised, what a client
-// needs to be allowed, and a routine that reads from the request to the response. handlers/index.ts lists
-// them all; that listing is what ApiVersions tells.
+// Declares a Kafka API: its messages, versions, required permissions, and the routine that serves
+// it. To add an API, call `handler` in the file for its subject and list the result in index.ts.
 
 import type { InferShape, Message, Shape } from "../../../../protocol/src/kafka/schema.ts";
 import type { ErrorCounter } from "../../../../protocol/src/kafka/schema/error-counter.ts";
@@ -18,31 +17,31 @@ type Versions = readonly [min: number, max: number];
 export type Declaration<Q extends Shape, A extends Shape> = {
   readonly request: Message<Q>;
   readonly response: Message<A>;
-  /** Served; a request of another version ends its connection. */
+  /** Supported versions. A request with any other version closes the connection. */
   readonly versions: Versions;
-  /** Told by ApiVersions where that is not the same. */
+  /** Versions that ApiVersions reports. Default: `versions`. */
   readonly advertised?: Versions;
-  /** The response may be so large that a connection gets one of its kind at a time. */
+  /** Set if responses can be very large. A connection runs one such request at a time. */
   readonly isBulky?: boolean;
-  /** What a client needs to be allowed, and what is answered for what it is refused. */
+  /** Required permissions, and the responses for denials. */
   readonly access: Access<InferShape<Q>, ResponseShape<A>>;
-  /** Serves what is left of the request when that has been taken out. */
+  /** Serves the authorized part of the request. */
   readonly handle: (
     context: RequestContext,
     request: InferShape<Q>,
   ) => Routine<ResponseShape<A> | Unanswered>;
-  /** What an unsupported version is answered, in version 0. Without it the connection ends. */
+  /** Builds a v0 response for an unsupported version. By default the connection is closed. */
   readonly answerUnsupported?: (context: RequestContext) => ResponseShape<A>;
 };
 
-/** A declaration whose types of request and response only it knows. */
+/** A declaration with its request and response types erased. */
 export type Handler = {
   readonly apiKey: number;
   readonly name: string;
   readonly versions: Versions;
   readonly advertised: Versions;
   readonly isBulky: boolean;
-  /** As declared, for the table in the docs. */
+  /** The rules as declared. Used to generate the table in docs/AUTHORIZATION.md. */
   readonly access: AnyAccess;
   readonly rule: AnyRule;
   readonly decode: (reader: Reader, version: number) => unknown;

@@ -1,12 +1,5 @@
-// ApiVersions: v0-4. The support table, and the features of the cluster.
-//
-// A version we do not know is answered in version 0 with error 35 and the range that we know
-// (KIP-511); its body is not looked at. The response header is version 0 whatever the body is.
-//
-// Version notes:
-// - v1: throttle time
-// - v3: flexible; the client tells its name and version; features as tagged fields
-// - v4: a supported feature may have 0 as its least level
+// Handlers for the requests that set up a connection: ApiVersions, SaslHandshake and
+// SaslAuthenticate.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -27,11 +20,19 @@ import { takeToken } from "../login/login.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ ApiVersions
+//
+// Returns the supported APIs and the cluster's features. An unknown version gets a v0 response with
+// UNSUPPORTED_VERSION and our version range (KIP-511). The response header is always v0.
+// - v1: throttle time
+// - v3: flexible; client name and version; features in tagged fields
+// - v4: a supported feature can have a minimum level of 0
+
 const VERSIONS = [0, 4] as const;
 const SOFTWARE_FROM_VERSION = 3;
 const ZERO_LEVELS_FROM_VERSION = 4;
 const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
-/** Long enough for any honest name, short enough for a log line. */
+/** Long enough for any real client name, and short enough for a log line. */
 const SOFTWARE_CHARACTERS_MAX = 64;
 
 export const apiVersions = handler({
@@ -52,7 +53,7 @@ export const apiVersions = handler({
     return {
       errorCode: ErrorCode.NONE,
       apiKeys: context.services.supportedApis,
-      // Clients of before version 4 take a least level of 0 for a mistake (KAFKA-17011).
+      // Clients before v4 reject a minimum level of 0 (KAFKA-17011).
       supportedFeatures: supportedFeatures.filter(
         ({ minVersion }) => minVersion > 0 || context.apiVersion >= ZERO_LEVELS_FROM_VERSION,
       ),
@@ -75,10 +76,12 @@ function finalizedFeatures({ image }: RequestContext) {
   }));
 }
 
-// SaslHandshake: v0-1. The client chooses a mechanism. Who names another than there are is told which, and let go.
+// ------------------------------------------------------------ SaslHandshake
 //
-// Version notes:
-// - v1: SaslAuthenticate comes next; after v0 tokens come bare (login/bare-token.ts)
+// Selects a mechanism. For an unsupported one, returns the supported list and closes the
+// connection.
+// - v0: raw tokens follow, without request headers (login/login.ts)
+// - v1: SaslAuthenticate requests follow
 
 export const saslHandshake = handler({
   request: SaslHandshakeRequest,
@@ -96,11 +99,10 @@ export const saslHandshake = handler({
   },
 });
 
-// SaslAuthenticate: v0-2. One message of a login. A failure is told late, and is the last thing that the connection
-// hears.
+// ------------------------------------------------------------ SaslAuthenticate
 //
-// Version notes:
-// - v1: how long the session lasts (KIP-368)
+// One step of a login. A failure is reported after a delay, and then the connection is closed.
+// - v1: session lifetime (KIP-368)
 // - v2: flexible
 
 const noBytes = new Uint8Array(0);

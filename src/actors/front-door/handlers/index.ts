@@ -1,4 +1,4 @@
-// The support table: every API that a node serves. Only what stands here is told to clients.
+// Every API that a node serves, in API key order. ApiVersions advertises exactly this list.
 
 import type { SupportedApi } from "../services.ts";
 import { produce } from "./produce.ts";
@@ -113,7 +113,7 @@ export const handlers: readonly Handler[] = [
   removeRaftVoter,
 ];
 
-/** By API key; a hole for what is not served. */
+/** Indexed by API key, with holes for unsupported APIs. */
 export const handlerByKey: readonly (Handler | undefined)[] = handlers.reduce<
   (Handler | undefined)[]
 >((table, each) => {

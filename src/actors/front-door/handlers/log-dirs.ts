@@ -1,11 +1,11 @@
-// DescribeLogDirs: v1-5. What lies in each data directory: the size of each partition, and the space on
-// its volume. The volumes are asked of this worker's broker, the sizes of the partitions themselves.
+// The DescribeLogDirs handler. Gets volume space from this worker's broker actor, and log sizes
+// from the partitions.
 //
-// Version notes:
+// Versions:
 // - v2: flexible
-// - v3: an error of the whole request
-// - v4: space on the volume (KIP-827)
-// - v5: whether the directory takes no more partitions: here, while its disk is full or hangs
+// - v3: top-level error
+// - v4: volume space (KIP-827)
+// - v5: cordoned directories; here, those whose disk is full or hanging
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -60,7 +60,7 @@ export const describeLogDirs = handler({
   },
 });
 
-/** Partitions with a replica here; null in the request means all of them. */
+/** The requested partitions that have a replica on this node. Null topics means all. */
 function wantedOf(context: RequestContext, { topics }: DescribeLogDirsRequest): TopicPartitions[] {
   const { image } = context;
   const isHere = (name: string) => (index: number) =>
@@ -94,7 +94,7 @@ function* describeTopics(context: RequestContext, wanted: readonly TopicPartitio
     name,
     partitions: indexes.flatMap((partitionIndex) => {
       const answer = answers[place++]!;
-      // A log that cannot be described just now is left out; the response has no place for its error.
+      // The response has no per-partition error, so a log that can't be described is omitted.
       if (!answer.ok || answer.value.errorCode !== ErrorCode.NONE) return [];
       const { logDirectory, sizeBytes: partitionSize, offsetLag } = answer.value;
       return [{ logDirectory, partitionIndex, partitionSize, offsetLag, isFutureKey: false }];

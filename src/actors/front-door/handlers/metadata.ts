@@ -1,15 +1,5 @@
-// Metadata: v0-13. Brokers, and topics with their partitions, out of the image: nobody is asked.
-//
-// A topic that does not exist is answered with error 3 and, where broker and request allow it, created
-// meanwhile; the client asks again, as it does for any topic that is not there yet.
-//
-// Version notes:
-// - v0: no topics means all of them; from v1 null does, and none means none
-// - v4: the request may forbid creation
-// - v5: offline replicas; v7: leader epochs
-// - v8: authorized operations; those of the cluster until v10
-// - v10: topic ids in the response; v12: topics may be asked for by id
-// - v13: an error of the whole request
+// Handlers that describe topics and their partitions: Metadata and DescribeTopicPartitions. Both
+// answer from the metadata image.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -44,6 +34,19 @@ import type { RequestContext } from "../request-context.ts";
 import type { ResponseOf } from "../responses.ts";
 import { askAnotherNode } from "../responses.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ Metadata
+//
+// A missing topic gets UNKNOWN_TOPIC_OR_PARTITION. If auto-creation is allowed, the topic is
+// created in the background and the client finds it when it retries.
+// - v0: an empty list means all topics; from v1, null means all
+// - v4: the request can disable auto-creation
+// - v5: offline replicas
+// - v7: leader epochs
+// - v8: authorized operations (the cluster's only until v10)
+// - v10: topic ids in the response
+// - v12: topic ids in the request
+// - v13: top-level error
 
 type Response = ResponseOf<typeof MetadataResponse>;
 type TopicResponse = Response["topics"][number];
@@ -84,7 +87,7 @@ function meansAll({ topics }: MetadataRequest, { apiVersion }: RequestContext): 
 
 const byName = ({ name }: TopicState): RequestedTopic => ({ name, topicId: ZERO_UUID });
 
-/** A topic that is missing, and would be created, takes the right to do that as well. */
+/** If the request would auto-create the topic, it also needs CREATE. */
 function toDescribe(
   asked: RequestedTopic,
   context: RequestContext,
@@ -124,7 +127,7 @@ function respond(
   };
 }
 
-/** v10 and v11 have the fields for it, but brokers of their time could not serve it (KIP-516). */
+/** v10 and v11 have topic id fields, but Kafka only supports them from v12 (KIP-516). */
 function isByIdTooEarly(
   { name, topicId }: RequestedTopic,
   { apiVersion }: RequestContext,
@@ -147,7 +150,7 @@ function describeTopics(context: RequestContext, request: MetadataRequest): Topi
   if (topics === null || meansAll(request, context)) {
     return context.image.topics().map(describe);
   }
-  // If any topic is named by its id, names are not looked at (KafkaApis.handleTopicMetadataRequest).
+  // If any topic is given by id, names are ignored (`KafkaApis.handleTopicMetadataRequest`).
   return topics.some(({ topicId }) => topicId !== ZERO_UUID)
     ? describeById(context, topics, describe)
     : describeByName(context, request, topics, describe);
@@ -190,7 +193,7 @@ function describeByName(
     };
   });
   if (createsMissing(context, request)) {
-    // Internal topics are made by whoever coordinates through them, with settings of their own.
+    // Internal topics have their own settings, and are created when a coordinator is first needed.
     const names = missing.filter((name) => !isInternalTopic(name));
     context.services.autoCreation.start(names, payerOf(context, true));
   }
@@ -215,9 +218,10 @@ function operationsAsked(context: RequestContext, request: MetadataRequest, name
   return { topicAuthorizedOperations: isAsked ? context.operationsOn("TOPIC", name) : NOT_ASKED };
 }
 
-// DescribeTopicPartitions: v0 (KIP-966). Topics with their partitions in pages: a response holds a
-// bounded number of partitions, and a cursor says where the next one goes on. Topics come sorted by
-// name; a request that names none means all.
+// ------------------------------------------------------------ DescribeTopicPartitions
+//
+// Returns topics sorted by name, in pages with a limited number of partitions and a cursor to the
+// next page (KIP-966). An empty topic list means all topics.
 
 type Page = ResponseOf<typeof DescribeTopicPartitionsResponse>;
 type PageTopic = Page["topics"][number];
@@ -257,7 +261,7 @@ export const describeTopicPartitions = handler({
   },
 });
 
-/** A cursor that points nowhere: the response has no place for an error of the whole request. */
+/** The response has no top-level error, so every topic gets one. */
 function invalidCursor({ topics }: DescribeTopicPartitionsRequest): Page {
   const errorCode = ErrorCode.INVALID_REQUEST;
   return {
@@ -319,7 +323,7 @@ function refusedTopic(name: string, errorCode: ErrorCode): PageTopic {
   return { errorCode, name, topicId: ZERO_UUID, partitions: [] };
 }
 
-// One partition as Metadata and DescribeTopicPartitions tell it (KRaftMetadataCache of Kafka).
+// ------------------------------------------- partition descriptions (Kafka's `KRaftMetadataCache`)
 
 type PartitionDescription = {
   readonly errorCode: ErrorCode;
@@ -332,7 +336,7 @@ type PartitionDescription = {
 };
 
 const NO_LEADER = -1;
-/** Clients of these versions hear of replicas that are away only through an error. */
+/** Up to this version, unavailable replicas can only be reported as an error. */
 const REPLICA_ERRORS_UP_TO_VERSION = 0;
 const METADATA = 3;
 const LISTENER_ERRORS_FROM_VERSION = 6;
@@ -343,7 +347,9 @@ class PartitionDescriber {
   readonly #isOldest: boolean;
   readonly #knowsListenerErrors: boolean;
 
-  /** `apiKey`: DescribeTopicPartitions is younger than all these differences. */
+  /**
+   * The version quirks only apply to Metadata. DescribeTopicPartitions is newer than all of them.
+   */
   constructor(context: RequestContext, apiKey = METADATA) {
     const isMetadata = apiKey === METADATA;
     this.#alive = new Set(aliveEndpoints(context).map(({ nodeId }) => nodeId));

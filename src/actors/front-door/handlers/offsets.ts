@@ -1,10 +1,4 @@
-// OffsetCommit: v2-10. How far a group has read; answered when it is durable.
-//
-// Version notes:
-// - v2-v4: a retention time of the request's own
-// - v6: leader epochs
-// - v7: static members (KIP-345)
-// - v10: topics by id
+// Handlers that commit, fetch and delete a group's offsets.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -46,6 +40,14 @@ import { needOfTopic, topicOf } from "../ask-partition.ts";
 import { isStaleRefusal } from "../ask-transaction.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ OffsetCommit
+//
+// Responds once the offsets are durable.
+// - v2-v4: per-request retention time
+// - v6: leader epochs
+// - v7: static members (KIP-345)
+// - v10: topic ids
 
 const IDS_FROM_VERSION = 10;
 
@@ -104,14 +106,14 @@ function refusedCommit(errorCode: ErrorCode, { name, topicId, partitions }: Comm
   return { name, topicId, partitions: refused };
 }
 
-// TxnOffsetCommit: v0-5. Offsets of a group that count when the producer's transaction commits.
+// ------------------------------------------------------------ TxnOffsetCommit
 //
-// Version notes:
-// - v2: leader epochs; before, a coordinator that still loads is told as one that is not available
-// - v3: on behalf of which member (KIP-447)
+// Commits offsets that take effect when the producer's transaction commits.
+// - v2: leader epochs; earlier versions report a loading coordinator as unavailable
+// - v3: member id and generation (KIP-447)
 // - v4: TRANSACTION_ABORTABLE (KIP-890)
-// - v5: makes the group part of the transaction, without AddOffsetsToTxn
-// - v6 (topics by id) is unstable in Kafka and not served
+// - v5: adds the group to the transaction, replacing AddOffsetsToTxn
+// - v6 (topic ids) is unstable in Kafka and not supported
 
 const LOADING_FROM_VERSION = 2;
 const ABORTABLE_FROM_VERSION = 4;
@@ -175,7 +177,7 @@ export const txnOffsetCommit = handler({
   },
 });
 
-/** As Kafka tells them (`TxnOffsetCommitResponse.Builder`). */
+/** Matches Kafka's order (`TxnOffsetCommitResponse.Builder`). */
 function unknownFirst<T extends { readonly isKnown: boolean }>(answers: readonly T[]): T[] {
   return answers.toSorted((a, b) => Number(a.isKnown) - Number(b.isKnown));
 }
@@ -202,7 +204,7 @@ function refusedTxnCommit(
   return { name, partitions: refused };
 }
 
-// Offsets to commit are asked of the group for those partitions that there are; the others are answered here.
+// ------------------------------------------------------------ shared by both commits
 
 type TopicToCommit = {
   readonly name: string;
@@ -217,11 +219,14 @@ type TopicToCommit = {
 type CommitResult = {
   readonly partitionIndex: number;
   readonly errorCode: ErrorCode;
-  /** The group was asked for it. */
+  /** Whether the partition exists and was passed to the group. */
   readonly isKnown: boolean;
 };
 
-/** `commit` is asked unless there is none of what the client names. An answer for each partition, in its order. */
+/**
+ * Calls `commit` with the partitions that exist, and fails the others. Skips the call if none of
+ * the requested partitions exist. Results are in request order.
+ */
 function* commitKnown<T extends TopicToCommit>(
   { image }: RequestContext,
   topics: readonly T[],
@@ -236,7 +241,7 @@ function* commitKnown<T extends TopicToCommit>(
       state === undefined && byId
         ? ErrorCode.UNKNOWN_TOPIC_ID
         : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    // As of now: the topic may have more partitions when the group has answered.
+    // Captured now, because the topic can gain partitions before the group replies.
     const existing = new Set(
       topic.partitions
         .map(({ partitionIndex }) => partitionIndex)
@@ -277,13 +282,12 @@ function* commitKnown<T extends TopicToCommit>(
   }));
 }
 
-// OffsetFetch: v1-10. How far groups have read.
+// ------------------------------------------------------------ OffsetFetch
 //
-// Version notes:
-// - v2: no topics named means all; an error of the group stands by itself, before in each partition
-// - v7: offsets of transactions that are not over may be waited for (KIP-447)
-// - v8: several groups (KIP-709)
-// - v10: topics by id
+// - v2: null topics means all; group errors move from the partitions to the top level
+// - v7: can require offsets without pending transactions (KIP-447)
+// - v8: multiple groups (KIP-709)
+// - v10: topic ids
 
 const GROUP_ERROR_FROM_VERSION = 2;
 const BATCHED_FROM_VERSION = 8;
@@ -299,7 +303,7 @@ type RequestedGroup<T = RequestedTopic> = {
   readonly memberEpoch: number;
   readonly topics: readonly T[] | null;
 };
-/** `knownAs`: what the group is asked for; undefined: nobody knows the id. */
+/** `knownAs` is the topic's name, or undefined if its id is unknown. */
 type KnownTopic = RequestedTopic & { readonly knownAs: string | undefined };
 
 export const offsetFetch = handler({
@@ -319,7 +323,7 @@ export const offsetFetch = handler({
         rules.shown({ in: "topics", needs: toDescribe }),
       ],
     }),
-    // The same for the only group of older versions.
+    // The same rules for the single group of older versions.
     whole({
       needs: ({ groupId }, { apiVersion }) =>
         apiVersion < BATCHED_FROM_VERSION ? onGroup("DESCRIBE", groupId) : noNeed,
@@ -335,7 +339,8 @@ export const offsetFetch = handler({
     const groups = named.map((group) => withNames(context, group));
     const timeoutMs = context.config.requestTimeoutMs;
     const asked = groups.map((group) => argsFor(context, group, request.requireStable));
-    // Who asks so goes on with a transaction from there: from an old offset it would write again what is committed.
+    // These clients resume a transaction from the offset. A stale offset would duplicate committed
+    // output.
     const isCurrent = !request.requireStable || (yield* stillCoordinates(context));
     const replies = isCurrent
       ? yield* askGroups(context, "fetchOffsets", asked, timeoutMs)
@@ -382,7 +387,7 @@ function onlyGroup({ groupId, topics }: OffsetFetchRequest): RequestedGroup {
   return { groupId, memberId: null, memberEpoch: -1, topics: named };
 }
 
-/** Topics come and go until there is an answer, which is to what was asked. */
+/** Resolves names once up front, because topics can change before the group replies. */
 function withNames(context: RequestContext, group: RequestedGroup): RequestedGroup<KnownTopic> {
   const nameOf = ({ name, topicId }: RequestedTopic): string | undefined =>
     usesIds(context) ? context.image.topicById(topicId)?.name : name;
@@ -390,7 +395,7 @@ function withNames(context: RequestContext, group: RequestedGroup): RequestedGro
   return { ...group, topics };
 }
 
-/** A topic id that nobody knows asks the group for nothing. */
+/** Unknown topic ids aren't passed to the group. */
 function argsFor(
   context: RequestContext,
   group: RequestedGroup<KnownTopic>,
@@ -430,7 +435,7 @@ function groupResponse(
   return { groupId, topics, errorCode };
 }
 
-/** By id, topics that are gone cannot be told. */
+/** Versions that use topic ids omit deleted topics. */
 function allOffsets(context: RequestContext, { topics }: FetchOffsetsReply) {
   return topics.flatMap(({ name, partitions }) => {
     const topicId = context.image.topicByName(name)?.topicId;
@@ -459,7 +464,9 @@ function failedPartition(partitionIndex: number, errorCode: ErrorCode) {
   });
 }
 
-// OffsetDelete: v0. Forgets offsets of a group, of topics that it does not read (KIP-496).
+// ------------------------------------------------------------ OffsetDelete
+//
+// Deletes a group's offsets for topics that it doesn't subscribe to (KIP-496).
 
 export const offsetDelete = handler({
   request: OffsetDeleteRequest,
@@ -480,7 +487,7 @@ export const offsetDelete = handler({
 
   *handle(context, { groupId, topics }) {
     if (groupId === "") return refusedDeletion(ErrorCode.INVALID_GROUP_ID);
-    // As of now: the image may move on while the group is asked.
+    // Captured now, because the image can change before the group replies.
     const known = topics.map(({ name, partitions }) => ({
       name,
       indexes: new Set(

@@ -1,10 +1,5 @@
-// ListOffsets: v1-11. The offset of a timestamp, or one of the special ones, per partition.
-//
-// Version notes:
-// - v2: isolation level
-// - v4: leader epochs
-// - v7-v9, v11: the special timestamps -3 to -6; the partition says which version may ask for which
-// - v10: a timeout
+// Handlers that send one query to each requested partition: ListOffsets, OffsetForLeaderEpoch,
+// DeleteRecords and DescribeProducers.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -33,6 +28,14 @@ import type { RequestContext } from "../request-context.ts";
 import { errorText } from "../responses.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ ListOffsets
+//
+// Returns each partition's offset for a timestamp.
+// - v2: isolation level
+// - v4: leader epochs
+// - v7-v9, v11: special timestamps -3 to -6; the partition checks which version allows which
+// - v10: timeout
+
 const LEADER_EPOCH_FROM_VERSION = 4;
 const TIMEOUT_FROM_VERSION = 10;
 
@@ -58,7 +61,7 @@ export const listOffsets = handler({
     const twice = namedTwice(request.topics);
 
     if (!isIsolationLevel(request.isolationLevel)) {
-      // Kafka fails over it as a whole.
+      // Kafka fails the whole request in this case.
       const topics = request.topics.map(({ name, partitions }) => ({
         name,
         partitions: partitions.map(({ partitionIndex }) =>
@@ -87,7 +90,7 @@ export const listOffsets = handler({
       }),
       failed: ({ partitionIndex }, errorCode) => failedOffset(partitionIndex, errorCode),
     });
-    // Of a partition named twice nobody could tell which answer is whose.
+    // Results for a duplicated partition would be ambiguous.
     for (const { name, partitions } of twice.size === 0 ? [] : topics) {
       for (const [place, { partitionIndex }] of partitions.entries()) {
         if (!twice.has(`${name}-${partitionIndex}`)) continue;
@@ -115,12 +118,11 @@ function namedTwice(topics: ListOffsetsRequest["topics"]): ReadonlySet<string> {
   return twice;
 }
 
-// OffsetForLeaderEpoch: v2-4. Where a leader epoch ended, for clients that look whether the log has
-// been cut behind them (KIP-320).
+// ------------------------------------------------------------ OffsetForLeaderEpoch
 //
-// Version notes:
+// Returns where a leader epoch ended, so clients can detect log truncation (KIP-320).
 // - v2: current leader epoch
-// - v3: who asks: -1 a consumer, -2 a tool
+// - v3: replica id, which is -1 for a consumer and -2 for a tool
 // - v4: flexible
 
 export const offsetForLeaderEpoch = handler({
@@ -164,9 +166,9 @@ function failedEpoch(partition: number, errorCode: ErrorCode) {
   return { errorCode, partition, leaderEpoch: -1, endOffset: -1 };
 }
 
-// DeleteRecords: v0-2. Everything below an offset is given up; -1 stands for the high watermark.
+// ------------------------------------------------------------ DeleteRecords
 //
-// Version notes:
+// Deletes all records before an offset. -1 means the high watermark.
 // - v2: flexible
 
 export const deleteRecords = handler({
@@ -208,7 +210,9 @@ function failedDeletion(partitionIndex: number, errorCode: ErrorCode) {
   return { partitionIndex, lowWatermark: -1, errorCode };
 }
 
-// DescribeProducers: v0. The idempotent producers whose state a partition holds (KIP-664).
+// ------------------------------------------------------------ DescribeProducers
+//
+// Lists a partition's idempotent producers (KIP-664).
 
 export const describeProducers = handler({
   request: DescribeProducersRequest,
@@ -271,7 +275,7 @@ function failedProducers(
   };
 }
 
-/** Of a topic that there is not, or cannot be, Kafka says so in words as well. */
+/** Like Kafka, adds an error message for an unknown topic or an invalid name. */
 function withErrorMessages({ image }: RequestContext, topic: ProducersTopic): ProducersTopic {
   const { name, partitions } = topic;
   if (image.topicByName(name) !== undefined) return topic;

@@ -1,18 +1,18 @@
-// Produce: v3-13; told to clients as v0-13, because librdkafka before 2.11.1 compresses only if the
-// range reaches down to 0.
+// The Produce handler. Supports v3-13 but advertises v0-13, because librdkafka before 2.11.1 only
+// compresses if the range includes v0.
 //
-// Each partition of the request carries exactly one batch of magic 2. The batch goes to its partition
-// as it came, and what the partition says goes back in the shape of the request; one partition's
-// error is never another's. acks=0 gets no bytes at all: an error ends the connection instead.
+// Each partition in the request must carry exactly one batch with magic 2, which is passed to the
+// partition unchanged. Partitions succeed or fail independently. With acks=0 there's no response,
+// so an error closes the connection.
 //
-// Version notes:
+// Versions:
 // - v5: log start offset in the response
-// - v7: zstd may be used
-// - v8: single records that were refused, and why (KIP-467)
+// - v7: zstd
+// - v8: per-record errors (KIP-467)
 // - v9: flexible
-// - v10: where the leader is, beside error 6 (KIP-951)
-// - v12: the first batch of a transaction makes the partition part of it (KIP-890)
-// - v13: topics by id
+// - v10: leader hints with NOT_LEADER_OR_FOLLOWER (KIP-951)
+// - v12: a transaction's first batch adds the partition to it (KIP-890)
+// - v13: topic ids
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -60,13 +60,13 @@ const ZSTD_FROM_VERSION = 7;
 const LEADER_HINTS_FROM_VERSION = 10;
 const ADDS_PARTITIONS_FROM_VERSION = 12;
 const ZSTD = 4;
-/** Offset and length of a batch. */
+/** Size of a batch's offset and length fields. */
 const LENGTH_UP_TO = 12;
-/** No record of the oldest format is shorter (`LegacyRecord.RECORD_OVERHEAD_V0`). */
+/** Minimum record size in the oldest format (`LegacyRecord.RECORD_OVERHEAD_V0`). */
 const OLDEST_RECORD_BYTES = 14;
-/** Kafka itself writes to its internal topics under this client id alone. */
+/** Kafka only allows writes to internal topics from this client id. */
 const ADMIN_CLIENT_ID = "__admin_client";
-/** A deadline shorter than a sync of the disk would only make clients send everything twice. */
+/** A timeout shorter than a disk sync would only make clients send everything twice. */
 const TIMEOUT_LEAST_MS = 1000;
 
 export const produce = handler({
@@ -76,7 +76,7 @@ export const produce = handler({
   advertised: [0, 13],
   access: ({ whole, each }) => [
     whole({
-      // Who does not say of which transaction its batches are may write to none.
+      // Transactional batches without a transactional id are checked against the empty id.
       needs: (request) =>
         isOfTransaction(request)
           ? onTransactionalId("WRITE", request.transactionalId ?? "")
@@ -105,7 +105,7 @@ export const produce = handler({
       context.services.out.workerCount > 1 &&
       split.questions.length === 1
     ) {
-      // The partition has the buffer for itself then, and sees to its next use.
+      // The partition takes ownership of the buffer, and is responsible for reusing it.
       context.services.out.giveAway(context.frame.bytes.buffer as ArrayBuffer);
     }
     const { traced } = context;
@@ -116,7 +116,7 @@ export const produce = handler({
     if (traced !== undefined) traced.facts = factsOf(split.asked, answers, context.nowMs - askedMs);
     for (const [at, { responses, place, index, topic, records, bytes }] of split.asked.entries()) {
       const answer = answers[at]!;
-      // Silence says nothing of the batch: it may be waiting for its turn to be written.
+      // Without a reply, the batch may still be queued for writing, so its buffer can't be reused.
       if (!answer.ok || answer.value.isBeingSent === true) context.frame.isHeld = true;
       responses[place] = partitionResponse(index, answer);
       const errorCode = answer.ok ? answer.value.errorCode : errorOfFault(answer);
@@ -127,7 +127,7 @@ export const produce = handler({
   },
 });
 
-/** As its batches say, whatever the request does. */
+/** Goes by the batches' flags, and ignores the request's transactional id. */
 function isOfTransaction({ topicData }: ProduceRequest): boolean {
   return topicData.some(({ partitionData }) =>
     partitionData.some(({ records }) => records !== null && isTransactional(records)),
@@ -135,8 +135,9 @@ function isOfTransaction({ topicData }: ProduceRequest): boolean {
 }
 
 /**
- * The transaction that some of the batches are of, or why the request fails as a whole; undefined: there is none
- * (`KafkaApis.handleProduceRequest` and `ReplicaManager.handleProduceAppend` of Kafka).
+ * Returns the transaction that the batches belong to, an error for the whole request, or undefined
+ * if there's no transaction (Kafka's `KafkaApis.handleProduceRequest` and
+ * `ReplicaManager.handleProduceAppend`).
  */
 function transactionOf(
   { transactionalId, topicData }: ProduceRequest,
@@ -147,7 +148,7 @@ function transactionOf(
     for (const { records } of partitionData) {
       if (records === null || !isTransactional(records)) continue;
       if (transactionalId === null) return noTransactionalId;
-      // Without a producer it is of no transaction, whatever it says.
+      // A batch without a producer id isn't part of a transaction, regardless of its flag.
       if (producerIdOf(records) === noProducerId) continue;
       first ??= records;
       const isOfSame =
@@ -166,18 +167,18 @@ const noTransactionalId: Refusal = {
 };
 const severalProducers: Refusal = {
   errorCode: ErrorCode.INVALID_PRODUCER_ID_MAPPING,
-  errorMessage: "The batches of a transaction are of more than one producer id",
+  errorMessage: "The transactional batches have more than one producer id",
 };
 
 type Split = {
-  /** In the shape of the request; partitions that were asked are filled in later. */
+  /** The response, with placeholders for the partitions that were asked. */
   readonly topics: TopicResponse[];
   readonly questions: Effect[];
   readonly asked: {
     responses: PartitionResponse[];
     place: number;
     index: number;
-    // To be counted. The batch itself may have moved to another worker by then.
+    // Saved for the counters, because the batch may be transferred to another worker.
     topic: string;
     records: number;
     bytes: number;
@@ -263,7 +264,7 @@ function refusalOfTopic(
   return undefined;
 }
 
-/** `ProduceRequest.validateRecords` of Kafka: what can be seen without knowing the topic. */
+/** Checks that don't depend on the topic (Kafka's `ProduceRequest.validateRecords`). */
 function refusalOfRecords(records: Uint8Array | null, apiVersion: number): Refusal | undefined {
   const begins = records === null ? "nothing" : beginning(records, 0);
   if (begins === "corrupt") return corrupt;
@@ -291,7 +292,7 @@ function refusalOfRecords(records: Uint8Array | null, apiVersion: number): Refus
   return undefined;
 }
 
-/** What Kafka takes the bytes from there on for (`ByteBufferLogInputStream`). */
+/** Classifies the bytes at `at` the way Kafka's `ByteBufferLogInputStream` does. */
 function beginning(records: Uint8Array, at: number): "batch" | "nothing" | "corrupt" {
   const left = records.length - at;
   if (left < LENGTH_UP_TO) return "nothing";
@@ -336,7 +337,7 @@ function refusedTopic(
   };
 }
 
-/** Stands where an answer is awaited. */
+/** Placeholder until the partition replies. */
 const pending = refused(-1, { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null });
 
 function partitionResponse(index: number, answer: Outcome<ProduceReply>): PartitionResponse {

@@ -1,9 +1,5 @@
-// DescribeQuorum: v0-2. Who keeps the metadata, who leads, and how far each of the others is. Answered by
-// the controller that leads, whichever node is asked.
-//
-// Version notes:
-// - v1: when a replica was last heard of and last had everything, as the leader saw it
-// - v2: directory ids, error messages, and where the voters listen
+// Handlers that describe the metadata quorum and change its voters. All are forwarded to the active
+// controller.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -31,6 +27,12 @@ import { askController, errorOfController } from "../ask-controller.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ DescribeQuorum
+//
+// Returns the leader and the progress of each voter and observer.
+// - v1: each replica's last fetch time and last caught-up time
+// - v2: directory ids, error messages, and the voters' listeners
+
 const TOPIC = "__cluster_metadata";
 const DESCRIBE_TIMEOUT_MS = 10_000;
 const DISKS_FROM_VERSION = 2;
@@ -49,7 +51,7 @@ export const describeQuorum = handler({
   *handle({ services, apiVersion }, { topics }) {
     const hasDisks = apiVersion >= DISKS_FROM_VERSION;
     const answer = yield* askController(services, "describeQuorum", {}, DESCRIBE_TIMEOUT_MS);
-    // All or nothing: only the metadata log alone is described (KafkaRaftClient).
+    // The request must name exactly the metadata partition (`KafkaRaftClient`).
     const quorum = answer.ok && asksForMetadataAlone(topics) ? answer.value : undefined;
     const errorCode = answer.ok ? ErrorCode.NONE : errorOfController(answer);
     return {
@@ -95,7 +97,7 @@ function partitionOf(quorum: QuorumDescription | undefined, hasDisks: boolean) {
   };
 }
 
-/** Beside an error the rest is as it is unset (`DescribeQuorumResponse.singletonErrorResponse`). */
+/** The other fields keep their defaults (`DescribeQuorumResponse.singletonErrorResponse`). */
 function refusal(errorCode: ErrorCode) {
   const errorMessage = describeError(errorCode).meaning;
   return {
@@ -115,10 +117,10 @@ function replicaOf(member: QuorumMember, hasDisks: boolean) {
   };
 }
 
-// AddRaftVoter: v0-1. A node of the cluster that does not vote comes to vote, once it has caught up.
+// ------------------------------------------------------------ AddRaftVoter
 //
-// Version notes:
-// - v1: the answer may be had before the change is committed; here it always waits for that
+// Promotes an observer to voter once it has caught up.
+// - v1: the client can ask for a response before the commit, but we always wait for it
 
 export const addRaftVoter = handler({
   request: AddRaftVoterRequest,
@@ -139,7 +141,9 @@ export const addRaftVoter = handler({
   },
 });
 
-// RemoveRaftVoter: v0. A voter votes no more; it goes on following.
+// ------------------------------------------------------------ RemoveRaftVoter
+//
+// Demotes a voter to observer.
 
 const REMOVE_TIMEOUT_MS = 30_000;
 
@@ -160,7 +164,7 @@ export const removeRaftVoter = handler({
   },
 });
 
-// One voter more or less, as the controller that leads says (`KafkaRaftClient.handleAddVoterRequest`).
+// -------------------------- shared by both voter changes (`KafkaRaftClient.handleAddVoterRequest`)
 
 type VoterChangeResponse = {
   readonly errorCode: ErrorCode;
@@ -211,7 +215,9 @@ function* changeVoters(
   return { errorCode, errorMessage };
 }
 
-/** A voter is a node with its disk (KIP-853), and one to be added is to be reached somewhere. */
+/**
+ * A voter is identified by node id and directory id (KIP-853). A new voter also needs a listener.
+ */
 function validateVoter({ kind, voter }: VoterChange): string | null {
   const { nodeId, directoryId, endpoints } = voter;
   if (nodeId < 0) return `Invalid voter id ${nodeId}.`;

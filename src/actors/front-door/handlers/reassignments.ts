@@ -1,7 +1,5 @@
-// AlterPartitionReassignments: v0-1. Partitions get other replicas, or what was begun is called off.
-//
-// Version notes:
-// - v1: whether the number of replicas may change (KIP-860)
+// Handlers that move replicas and leadership between brokers: AlterPartitionReassignments,
+// ListPartitionReassignments and ElectLeaders.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -27,6 +25,11 @@ import { errorText } from "../responses.ts";
 import type { FrontDoorServices } from "../services.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ AlterPartitionReassignments
+//
+// Starts or cancels reassignments.
+// - v1: can forbid changing the replication factor (KIP-860)
+
 export const alterPartitionReassignments = handler({
   request: AlterPartitionReassignmentsRequest,
   response: AlterPartitionReassignmentsResponse,
@@ -37,7 +40,7 @@ export const alterPartitionReassignments = handler({
       refused: (errorCode, { topics }) => ({
         errorCode,
         errorMessage: null,
-        // Kafka repeats it for each partition.
+        // Kafka repeats the error for each partition.
         responses: topics.map(({ name, partitions }) => ({
           name,
           partitions: partitions.map(({ partitionIndex }) => ({
@@ -84,8 +87,9 @@ export const alterPartitionReassignments = handler({
   },
 });
 
-// ListPartitionReassignments: v0. Partitions whose replicas are being changed; those that are not, or not there,
-// are left out.
+// ------------------------------------------------------------ ListPartitionReassignments
+//
+// Omits partitions that don't exist or aren't being reassigned.
 
 export const listPartitionReassignments = handler({
   request: ListPartitionReassignmentsRequest,
@@ -118,11 +122,10 @@ export const listPartitionReassignments = handler({
   },
 });
 
-// ElectLeaders: v0-2. Which replica leads: the preferred one, or any that is in sync.
+// ------------------------------------------------------------ ElectLeaders
 //
-// Version notes:
-// - v0: the preferred one only
-// - v1: the kind of election; an error of the whole request (KIP-460)
+// - v0: preferred elections only
+// - v1: election type, top-level error (KIP-460)
 // - v2: flexible
 
 type LeaderElection = ArgsOf<ControllerProtocol, "electLeaders">;
@@ -174,7 +177,7 @@ function respond(apiVersion: number, election: LeaderElection, elected: Election
       errorMessage: errorText(errorMessage),
     })),
   }));
-  // Before there was one error for all, each partition had it.
+  // v0 has no top-level error, so only the partitions carry it.
   return { replicaElectionResults, ...(apiVersion >= KINDS_FROM_VERSION && { errorCode }) };
 }
 
@@ -191,7 +194,7 @@ function* elect(
   const answer = yield* askController(services, "electLeaders", election, timeoutMs);
   if (!answer.ok) return { errorCode: errorOfController(answer) };
   const { results } = answer.value;
-  // Where nobody leads that is so of the whole request.
+  // NOT_CONTROLLER applies to the whole request.
   const isLed = results.every(({ partitions }) =>
     partitions.every(({ errorCode }) => errorCode !== ErrorCode.NOT_CONTROLLER),
   );

@@ -1,4 +1,5 @@
-// DescribeUserScramCredentials: v0. Who has credentials and of how many rounds, never their keys.
+// Handlers that describe and alter SCRAM credentials. Descriptions include mechanisms and iteration
+// counts, but never keys.
 
 import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -16,6 +17,8 @@ import { onCluster } from "../../../security/authorizer.ts";
 import { askControllerOrRefuse } from "../ask-controller.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ DescribeUserScramCredentials
+
 export const describeUserScramCredentials = handler({
   request: DescribeUserScramCredentialsRequest,
   response: DescribeUserScramCredentialsResponse,
@@ -25,7 +28,7 @@ export const describeUserScramCredentials = handler({
       needs: () => onCluster("DESCRIBE"),
       refused: (errorCode, { users }) => {
         const why = { errorCode, errorMessage: null };
-        // Kafka repeats it for each user, without the name.
+        // Kafka repeats the error for each user, without the name.
         const results = (users ?? []).map(() => ({ user: "", ...why, credentialInfos: [] }));
         return { ...why, results };
       },
@@ -33,7 +36,7 @@ export const describeUserScramCredentials = handler({
   ],
 
   *handle({ image: { scram } }, { users }) {
-    // None are asked for: all are.
+    // An empty list means all users.
     const asked = (users ?? []).map(({ name }) => name);
     const names = asked.length === 0 ? scram.names() : [...new Set(asked)];
     const results = names.map((name) => {
@@ -64,8 +67,10 @@ function withoutCredentials(user: string, errorCode: ErrorCode, errorMessage: st
   return { user, errorCode, errorMessage, credentialInfos: [] };
 }
 
-// AlterUserScramCredentials: v0. What the client has made of a password goes no further than this: the metadata has
-// keys that nobody can log in with.
+// ------------------------------------------------------------ AlterUserScramCredentials
+//
+// The salted password never leaves this handler. The metadata only stores keys derived from it,
+// which aren't enough to log in.
 
 const TIMEOUT_MS = 30_000;
 const SHA_512 = 2;
@@ -89,7 +94,8 @@ export const alterUserScramCredentials = handler({
       deletions: deletions.map(({ name, mechanism }) => ({ name, mechanism })),
       upsertions: upsertions.map(({ name, mechanism, iterations, salt, saltedPassword }) => {
         const given = { name, mechanism, iterations, salt: base64Of(salt) };
-        // Anybody could log in with keys that are made of nothing: the controller refuses to have none.
+        // Keys derived from an empty password would let any client log in. Send none, which the
+        // controller rejects.
         if (saltedPassword.length === 0) return { ...given, storedKey: "", serverKey: "" };
         const hash = mechanism === SHA_512 ? "sha512" : "sha256";
         const { storedKey, serverKey } = credentialOf(hash, saltedPassword, salt, iterations);

@@ -1,11 +1,5 @@
-// CreateTopics: v2-7. The controller creates them; the answer comes when every worker of this node knows
-// the new topics, so a client may produce to them at once.
-//
-// Version notes:
-// - v4: -1 partitions or replicas mean the broker's default
-// - v5: the configs in force, partitions and replicas in the response (KIP-525)
-// - v6: a quota may refuse it (KIP-599)
-// - v7: topic ids
+// Handlers that create, grow and delete topics. The controller makes the change, and the response
+// is sent once every worker on this node has applied it.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -34,6 +28,13 @@ import type { RequestContext } from "../request-context.ts";
 import { askedBy } from "../request-context.ts";
 import { errorText } from "../responses.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ CreateTopics
+//
+// - v4: -1 partitions or replicas selects the broker's default
+// - v5: the response includes configs, partition count and replication factor (KIP-525)
+// - v6: can be rejected by a quota (KIP-599)
+// - v7: topic ids
 
 type RequestedTopic = CreateTopicsRequest["topics"][number];
 type NewTopicResult = ReplyOf<ControllerProtocol, "createTopics">["results"][number];
@@ -134,11 +135,10 @@ function refusal(name: string, errorCode: number, errorMessage: string | null): 
   };
 }
 
-// CreatePartitions: v0-3. A topic gets more partitions; it can never get fewer.
+// ------------------------------------------------------------ CreatePartitions
 //
-// Version notes:
 // - v2: flexible
-// - v3: a quota may refuse it (KIP-599)
+// - v3: can be rejected by a quota (KIP-599)
 
 const PARTITIONS_STRICT_FROM_VERSION = 3;
 
@@ -174,12 +174,12 @@ export const createPartitions = handler({
   },
 });
 
-// DeleteTopics: v1-6. From the answer on, produce and fetch know the topic no more; its files go later.
+// ------------------------------------------------------------ DeleteTopics
 //
-// Version notes:
+// Produce and Fetch stop seeing the topic before the response is sent. Its files are deleted later.
 // - v3: TOPIC_DELETION_DISABLED
-// - v5: messages beside errors; a quota may refuse it (KIP-599)
-// - v6: topics by name or id, one of the two
+// - v5: error messages; can be rejected by a quota (KIP-599)
+// - v6: each topic is given by either name or id
 
 type TopicToDelete = { readonly name: string | null; readonly topicId: string };
 
@@ -235,12 +235,14 @@ function errorFor({ apiVersion }: RequestContext, errorCode: ErrorCode): ErrorCo
   return isNew && apiVersion < DISABLED_FROM_VERSION ? ErrorCode.INVALID_REQUEST : errorCode;
 }
 
-// Requests that change topics, for clients that may have a quota for that. The controller counts, and says for how long
-// the client has to pause.
+// ------------------------------------------------------------ mutation quotas
 
 type Change = "createTopics" | "createPartitions" | "deleteTopics";
 
-/** From `strictFrom` on clients of the API know that they may be refused. */
+/**
+ * Forwards a change to the controller, which charges the client's quota and returns the throttle
+ * time. From version `strictFrom` on, a request over the quota is rejected.
+ */
 function* changeTopics<K extends Change>(
   context: RequestContext,
   kind: K,

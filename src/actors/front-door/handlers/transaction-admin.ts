@@ -1,8 +1,4 @@
-// ListTransactions: v0-2. The transactional ids that this node coordinates (KIP-664).
-//
-// Version notes:
-// - v1: only those that run for longer (KIP-994)
-// - v2: ids by a pattern (KIP-1152)
+// Handlers that list and describe the transactions coordinated by this node (KIP-664).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -24,6 +20,11 @@ import { askCoordinator, coordinatorsHere } from "../ask-transaction.ts";
 import type { RequestContext } from "../request-context.ts";
 import { errorOfCoordinator } from "../ask-group.ts";
 import { handler } from "./handler.ts";
+
+// ------------------------------------------------------------ ListTransactions
+//
+// - v1: duration filter (KIP-994)
+// - v2: transactional id pattern (KIP-1152)
 
 const TIMEOUT_MS = 25_000;
 
@@ -59,7 +60,8 @@ export const listTransactions = handler({
     const replies = outcomes.map((outcome) =>
       outcome.ok ? outcome.value : { errorCode: errorOfCoordinator(outcome), transactions: [] },
     );
-    // One that is gone again has its transactions on another node.
+    // Other errors are ignored: a coordinator that has moved lists its transactions on its new
+    // node.
     const isLoading = replies.some(
       ({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
     );
@@ -79,7 +81,7 @@ function isStatus(name: string): boolean {
   return (statuses as readonly string[]).includes(name);
 }
 
-// DescribeTransactions: v0. What the coordinators of this node know of transactional ids (KIP-664).
+// ------------------------------------------------------------ DescribeTransactions
 
 type TransactionDescription = DescribeTransactionsResponse["transactionStates"][number];
 

@@ -1,12 +1,5 @@
-// InitProducerId: v0-5. A producer without a transactional id gets a fresh producer id at epoch 0 from any
-// broker; one with such an id gets from its coordinator what nobody before it can go on with.
-//
-// Version notes:
-// - v2: flexible
-// - v3: the id and epoch that the producer has (KIP-360)
-// - v4: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
-// - v5: TRANSACTION_ABORTABLE (KIP-890)
-// - v6 (two-phase commit) is unstable in Kafka and not served
+// Handlers for a transaction's life cycle, from InitProducerId to EndTxn and its markers.
+// TxnOffsetCommit is in offsets.ts.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -58,6 +51,16 @@ import { offsetsTopic } from "../auto-creation.ts";
 import type { RequestContext } from "../request-context.ts";
 import { handler } from "./handler.ts";
 
+// ------------------------------------------------------------ InitProducerId
+//
+// Without a transactional id, any broker returns a new producer id at epoch 0. With one, the
+// coordinator returns an id and epoch that fence earlier producers.
+// - v2: flexible
+// - v3: the producer's current id and epoch (KIP-360)
+// - v4: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH
+// - v5: TRANSACTION_ABORTABLE (KIP-890)
+// - v6 (two-phase commit) is unstable in Kafka and not supported
+
 const INIT_FENCED_FROM_VERSION = 4;
 
 export const initProducerId = handler({
@@ -80,7 +83,7 @@ export const initProducerId = handler({
     const { transactionalId, transactionTimeoutMs, producerId, producerEpoch } = request;
     if (transactionalId === null) {
       const fresh = yield* takeProducerId(context);
-      // Kafka's answer while its next block of ids is on the way: ask again.
+      // Kafka returns this retriable error while it waits for the next block of ids.
       if (fresh === undefined) return noProducer(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
       return { errorCode: ErrorCode.NONE, producerId: fresh, producerEpoch: 0 };
     }
@@ -103,17 +106,17 @@ function validateInit(
   return isPossible ? undefined : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
 }
 
-// AddPartitionsToTxn: v0-5. Partitions that a transaction is going to write: all of them, or none.
+// ------------------------------------------------------------ AddPartitionsToTxn
 //
-// Version notes:
-// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// Adds either all of the partitions or none.
+// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH
 // - v3: flexible
-// - v4: for brokers: several transactions at once, and partitions that are only to be verified (KIP-890)
+// - v4: for brokers only, with multiple transactions and verify-only mode (KIP-890)
 // - v5: TRANSACTION_ABORTABLE
 
 const FENCED_FROM_VERSION = 2;
 const BATCHED_FROM_VERSION = 4;
-/** KIP-890: what brokers add on behalf of producers is of the second protocol. */
+/** Brokers only add partitions for producers under transaction version 2 (KIP-890). */
 const BROKERS_TRANSACTION_VERSION = 2;
 
 type Transaction = AddPartitionsToTxnRequest["transactions"][number];
@@ -221,7 +224,7 @@ function validatePartition(
   { image, apiVersion, refusalOfTopic }: RequestContext,
   { topicName, index }: { readonly topicName: string; readonly index: number },
 ): ErrorCode | undefined {
-  // Offsets have an API of their own.
+  // Clients must use AddOffsetsToTxn for the offsets topic.
   const isForbidden = apiVersion < BATCHED_FROM_VERSION && isInternalTopic(topicName);
   if (isForbidden) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   const isThere = image.topicByName(topicName)?.partitions[index] !== undefined;
@@ -229,7 +232,7 @@ function validatePartition(
   return refusal ?? (isThere ? undefined : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
-/** `codes`: of all partitions, in the order of the request. */
+/** `codes` has one entry per partition, in request order. */
 function topicResultsOf(topics: Transaction["topics"], codes: readonly ErrorCode[]): TopicResult[] {
   let at = 0;
   return topics.map(({ name, partitions }) => ({
@@ -241,11 +244,10 @@ function topicResultsOf(topics: Transaction["topics"], codes: readonly ErrorCode
   }));
 }
 
-// AddOffsetsToTxn: v0-4. A transaction is going to commit offsets of a group: the group's partition of
-// `__consumer_offsets` becomes part of it.
+// ------------------------------------------------------------ AddOffsetsToTxn
 //
-// Version notes:
-// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// Adds the group's `__consumer_offsets` partition to the transaction.
+// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH
 // - v3: flexible
 // - v4: TRANSACTION_ABORTABLE (KIP-890)
 
@@ -263,7 +265,7 @@ export const addOffsetsToTxn = handler({
 
   *handle(context, { transactionalId, producerId, producerEpoch, groupId }) {
     if (transactionalId === "") return { errorCode: ErrorCode.INVALID_REQUEST };
-    // The client looks for the group's coordinator next, and the marker needs somewhere to go.
+    // Create the topic if needed: the transaction marker will be written to it.
     const topic = yield* offsetsTopic(context);
     if (topic === undefined) return { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE };
     const index = partitionOfId(groupId, topic.partitions.length);
@@ -281,14 +283,13 @@ export const addOffsetsToTxn = handler({
   },
 });
 
-// EndTxn: v0-5. Commits or aborts a transaction. The answer comes when that is decided for good; its partitions
-// hear of it after that.
+// ------------------------------------------------------------ EndTxn
 //
-// Version notes:
-// - v2: PRODUCER_FENCED; before, it is INVALID_PRODUCER_EPOCH
+// Commits or aborts. Responds once the decision is durable, and the markers are written afterward.
+// - v2: PRODUCER_FENCED replaces INVALID_PRODUCER_EPOCH
 // - v3: flexible
 // - v4: TRANSACTION_ABORTABLE
-// - v5: the producer goes on with another epoch, or another id, which it is told (KIP-890)
+// - v5: returns the producer's new epoch or id (KIP-890)
 
 const BUMPS_EPOCH_FROM_VERSION = 5;
 
@@ -318,11 +319,11 @@ export const endTxn = handler({
   },
 });
 
-// WriteTxnMarkers: v1-2. Ends transactions in partitions that this node leads. Coordinators here have a way of their
-// own (actors/transaction-link); this is for administrators, who abort what hangs (`kafka-transactions abort`).
+// ------------------------------------------------------------ WriteTxnMarkers
 //
-// Version notes:
-// - v2: under which level of `transaction.version` the transaction ran (KIP-1228)
+// Lets administrators abort hanging transactions (`kafka-transactions abort`). Our coordinators
+// write their markers through actors/transaction-link instead.
+// - v2: the transaction's `transaction.version` (KIP-1228)
 
 type Marker = WriteTxnMarkersRequest["markers"][number];
 type MarkerResponse = Draft<typeof WriteTxnMarkersResponse>["markers"][number];
@@ -342,7 +343,7 @@ export const writeTxnMarkers = handler({
   ],
 
   *handle(context, request) {
-    // Of one for no partition there is nothing to be said.
+    // Markers without partitions are omitted from the response.
     const markers = request.markers.filter(({ topics }) =>
       topics.some(({ partitionIndexes }) => partitionIndexes.length > 0),
     );
@@ -377,7 +378,7 @@ function markerOf({ producerId, producerEpoch, ...marker }: Marker) {
 
 type MarkerTarget = PartitionOfTransaction & { readonly refusal: ErrorCode };
 
-/** In the order in which the marker names them. */
+/** In the marker's order. */
 function targetsOf(context: RequestContext, { topics }: Marker): MarkerTarget[] {
   return topics.flatMap(({ name: topicName, partitionIndexes }) =>
     partitionIndexes.map((index) => ({
@@ -392,7 +393,9 @@ function partitionAt({ topicName, index }: MarkerTarget): PartitionOfTransaction
   return { topicName, index };
 }
 
-/** Kafka knows of no partition that it has no replica of (`ReplicaManager.onlinePartition`). */
+/**
+ * Kafka treats a partition without a local replica as unknown (`ReplicaManager.onlinePartition`).
+ */
 function markerError(context: RequestContext, topicName: string, index: number): ErrorCode {
   const topic = context.image.topicByName(topicName);
   if (typeof findReplica(context, topic, index) === "number") {
@@ -404,7 +407,7 @@ function markerError(context: RequestContext, topicName: string, index: number):
 
 function markerResponse(
   { producerId, topics }: Marker,
-  /** Asked for each partition in its order. */
+  /** Called once per partition, in order. */
   nextCode: () => ErrorCode,
 ): MarkerResponse {
   return {

@@ -1,4 +1,4 @@
-// Who comes in by which listener, and as whom.
+// Per-listener authentication: maps TLS certificates to principals, and starts SASL logins.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { bytesOf } from "../../../../protocol/src/sasl/exchange.ts";
@@ -46,27 +46,29 @@ export class Authenticator {
     }
   }
 
-  /** `beginsMs`: when the client is heard first. Undefined: nobody has to log in there. */
+  /**
+   * `startMs` is when we start reading from the client. Returns undefined if the listener doesn't
+   * use SASL.
+   */
   loginAt(listener: string, startMs: number): Login | undefined {
     return this.#byListener.get(listener)?.newLogin?.(startMs);
   }
 
-  /** Undefined: nobody is known by the name in the client's certificate. */
+  /** Returns undefined if no mapping rule matches the name in the client's certificate. */
   principalOf(listener: string, certifiedName: string | null): Principal | undefined {
     const auth = this.#byListener.get(listener);
-    // Who logs in is who they log in as.
+    // On a SASL listener, the login determines the principal.
     if (certifiedName === null || auth?.newLogin !== undefined) return ANONYMOUS;
     const name = auth?.rules.userOf(certifiedName);
     return name === undefined ? undefined : { type: "User", name };
   }
 }
 
-// The mechanisms that a client can choose, each beside what it is held against: users of the settings or of the
-// metadata.
+// ------------------------------------------------------------ SASL mechanisms
 
 type CredentialSources = {
   readonly clusterId: string;
-  /** As it stands when a login begins. */
+  /** Read when a login starts. */
   readonly image: MetadataImage;
   readonly tokens: DelegationTokenCache;
   readonly environment: { bytes(length: number): Uint8Array; wallMs(): number };
@@ -74,7 +76,7 @@ type CredentialSources = {
 
 const KEY_BYTES = 32;
 
-/** `keys`: those that sign tokens now. */
+/** `keys` returns the current OAuth signing keys. */
 function exchangesOf(
   { users, tokens }: LoginSettings,
   sources: CredentialSources,
@@ -91,7 +93,7 @@ function exchangesOf(
       case "SCRAM-SHA-512":
         return new ScramExchange("sha512", scramUsers(sources, mechanism), fresh);
       case "OAUTHBEARER":
-        assert(tokens !== null, "a listener with tokens has settings for them");
+        assert(tokens !== null, "an OAUTHBEARER listener has token settings");
         return new OauthBearerExchange(keys, tokens, () => sources.environment.wallMs());
     }
   };
@@ -103,8 +105,8 @@ function scramUsers(
 ): ScramUsers {
   const { scram } = image;
   const code = ScramCode[mechanism];
-  // Who is unknown is given a salt as if they were not. It must not change from one try to the next, and nobody
-  // outside may know what it is made of: the key of a user who is there does for that.
+  // Unknown users get a fake salt so they look like real ones. It must be stable across attempts
+  // and unpredictable to clients, so we derive it from an existing user's key.
   const some = scram.first(code);
   return {
     tokenOf: (tokenId) => tokens.loginBy(tokenId, mechanism),

@@ -1,12 +1,9 @@
-// A connection's way to its user (`SaslServerAuthenticator`):
+// The SASL login of one connection (Kafka's `SaslServerAuthenticator`). Each phase accepts:
 //
-//   begins   ApiVersions, as often as the client likes, and SaslHandshake, which chooses a mechanism
-//   tokens   SaslAuthenticate, until the mechanism has accepted or refused; after SaslHandshake v0 bare tokens
-//   in       everything else; SaslHandshake again once the session has an end (KIP-368)
-//   refused  nothing
-//
-// It says what may come next and what came of it. Who waits, answers and closes is the router's and the handlers'
-// business.
+//   handshake      any number of ApiVersions, then a SaslHandshake that selects the mechanism
+//   tokens         SaslAuthenticate until the login succeeds or fails; raw tokens after handshake v0
+//   authenticated  all requests; SaslHandshake only if the session can expire (KIP-368)
+//   refused        nothing
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Refused, SaslExchange, SaslStep } from "../../../../protocol/src/sasl/exchange.ts";
@@ -18,9 +15,11 @@ import { ANONYMOUS } from "../../../security/principal.ts";
 import type { EncodedResponse, KafkaChannel, PendingRequest } from "../connection/kafka-channel.ts";
 import type { FrontDoorServices } from "../services.ts";
 
-/** From the first byte to the last answer. */
+/** Limit for the whole login, from the first byte to the last response. */
 const LOGIN_TIMEOUT_MS = 10_000;
-/** Least time between two later logins on a connection. The first may follow the login at its start at once. */
+/**
+ * Minimum time between reauthentications. The first one can immediately follow the initial login.
+ */
 const REAUTHENTICATION_INTERVAL_MS = 1_000;
 
 const SASL_HANDSHAKE = 17;
@@ -38,15 +37,15 @@ export class Login {
   readonly #clock: LoginClock;
   #phase: Phase = "handshake";
   #startedMs: number;
-  /** When the client last began to log in again. */
+  /** Start of the last reauthentication. */
   #restartedMs = -Infinity;
   #exchange: SaslExchange | undefined;
   #isBare = false;
-  /** Of the first login: a later one on the same connection has to be by the same, and as the same user. */
+  /** Reauthentication must use the same mechanism and user as the first login. */
   #mechanism: Mechanism | undefined;
   #user: string | undefined;
   #isByToken = false;
-  /** Undefined: the session has no end. */
+  /** Undefined if the session never expires. */
   #endsMs: number | undefined;
   #lifetimeMs = 0;
 
@@ -67,7 +66,7 @@ export class Login {
     return { type: "User", name: this.#user, ...(this.#isByToken && { isByToken: true }) };
   }
 
-  /** While it is under way one request is served at a time. */
+  /** During a login, the connection serves one request at a time. */
   get isInProgress(): boolean {
     return this.#phase !== "authenticated";
   }
@@ -76,36 +75,36 @@ export class Login {
     return this.isInProgress && this.#clock.monotonicMs() - this.#startedMs > LOGIN_TIMEOUT_MS;
   }
 
-  /** The next frame is a token, without the header of a request. */
+  /** Whether the next frame is a raw token without a request header. */
   get awaitsBareToken(): boolean {
     return this.#phase === "tokens" && this.#isBare;
   }
 
-  /** For how long the client may go on before it logs in anew; 0: for ever. */
+  /** Time until the client must reauthenticate, or 0 for never. */
   get lifetimeMs(): number {
     return this.#lifetimeMs;
   }
 
-  /** Why a request is not served, and ends the connection; undefined: it is. */
+  /** Returns the reason to close the connection if this API isn't allowed in the current phase. */
   refusalOf(apiKey: number): string | undefined {
     const isHandshake = apiKey === SASL_HANDSHAKE;
     switch (this.#phase) {
       case "handshake":
         if (isHandshake || apiKey === API_VERSIONS) return undefined;
-        return "a request before the login: the client's security.protocol has to begin with SASL_";
+        return "a request before the login: the client's security.protocol must start with SASL_";
       case "tokens":
         return apiKey === SASL_AUTHENTICATE ? undefined : "a request in the middle of a login";
       case "refused":
-        return "a request after a login that has failed";
+        return "a request after a failed login";
       case "authenticated": {
         const isOver = this.#endsMs !== undefined && this.#clock.monotonicMs() > this.#endsMs;
         if (!isOver || isHandshake) return undefined;
-        return `${this.#user}: the session is over, and the client goes on without logging in again`;
+        return `${this.#user}: the session expired and the client didn't reauthenticate`;
       }
     }
   }
 
-  /** SaslHandshake: the code that it is answered with. */
+  /** Handles SaslHandshake and returns its error code. */
   choose(name: string, version: number): ErrorCode {
     const isAgain = this.#phase === "authenticated";
     if (isAgain && !this.#mayReauthenticate()) return ErrorCode.ILLEGAL_SASL_STATE;
@@ -127,7 +126,7 @@ export class Login {
     return hasEnd && this.#clock.monotonicMs() - this.#restartedMs >= REAUTHENTICATION_INTERVAL_MS;
   }
 
-  /** A delegation token that the message wants to log in with, and how. */
+  /** The delegation token that the message logs in with, if any. */
   byToken(message: Uint8Array): readonly [tokenId: string, ScramMechanism] | undefined {
     const tokenId = this.#exchange?.tokenIn?.(message);
     return tokenId === undefined ? undefined : [tokenId, this.#mechanism as ScramMechanism];
@@ -137,7 +136,7 @@ export class Login {
     return this.#exchange?.lacksKeyFor?.(message) === true;
   }
 
-  /** SaslAuthenticate, or a bare token. */
+  /** Handles SaslAuthenticate or a raw token. */
   take(token: Uint8Array): SaslStep {
     const exchange = this.#exchange!;
     const step = exchange.take(token);
@@ -145,7 +144,7 @@ export class Login {
     this.#exchange = undefined;
     if (step.is === "refused") return this.#refuse(step);
     if (this.#user !== undefined && this.#user !== step.user) {
-      const why = `${this.#user} has become ${step.user}`;
+      const why = `${this.#user} tried to reauthenticate as ${step.user}`;
       const tells = "Cannot change principals during re-authentication";
       return this.#refuse({ is: "refused", tells, why });
     }
@@ -161,7 +160,7 @@ export class Login {
     return step;
   }
 
-  /** A session lasts no longer than what the client has shown, whatever the settings say of others. */
+  /** A session never outlives its credential, even if the settings allow longer sessions. */
   #startSession(endsAtMs = Infinity): void {
     const { reauthenticationMs } = this.settings;
     const mostMs = reauthenticationMs > 0 ? reauthenticationMs : Infinity;
@@ -172,8 +171,7 @@ export class Login {
   }
 }
 
-// One message of a login, whichever way it came.
-
+/** Processes one login message, from SaslAuthenticate or as a raw token. */
 export function* takeToken(
   connection: KafkaChannel,
   login: Login,
@@ -187,12 +185,15 @@ export function* takeToken(
   if (step.is === "accepted") connection.loggedIn(login.principal);
   if (step.is !== "refused") return step;
   connection.loginFailed(step.why);
-  // Whoever guesses is to wait for each answer.
+  // Slows down password guessing.
   yield* sleep(login.settings.failureDelayMs);
   return step;
 }
 
-/** After SaslHandshake v0: an answer is a length and a token, and a failure the end of the connection. */
+/**
+ * After SaslHandshake v0, responses are length-prefixed tokens, and a failure closes the
+ * connection.
+ */
 export function* serveBareToken(
   connection: KafkaChannel,
   login: Login,

@@ -1,5 +1,5 @@
-// Delegation tokens as clients show them: found by their codes, and with the keys that a SCRAM login is held against. Keys
-// take thousands of rounds, which a job thread goes through once for each token.
+// Caches the HMACs and SCRAM credentials of delegation tokens. Deriving a credential takes
+// thousands of hash iterations, so it runs on a job thread, once per token and mechanism.
 
 import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import type { ScramMechanism } from "../../../config/login-config.ts";
@@ -20,7 +20,7 @@ import {
 } from "../../../../protocol/src/sasl/scram-keys.ts";
 import type { TokenLogin } from "../../../security/sasl/scram-server.ts";
 
-/** What is worked out is kept for so many tokens. */
+/** Maximum entries per cache. A full cache is cleared. */
 const KEPT_MAX = 100_000;
 const SALT_BYTES = 16;
 
@@ -35,9 +35,9 @@ export class DelegationTokenCache {
   readonly #source: TokenSource;
   readonly #secretKey: string | null;
   readonly #codes = new Map<string, Uint8Array<ArrayBuffer>>();
-  /** By what is made of their codes: how long a look-up takes tells nothing of a code. */
+  /** Keyed by a hash of the HMAC, so lookup timing doesn't leak the HMAC. */
   readonly #ids = new Map<string, string>();
-  /** By mechanism and token. */
+  /** Keyed by mechanism and token id. */
   readonly #credentials = new Map<string, ScramCredential>();
 
   constructor(source: TokenSource, secretKey: string | null) {
@@ -45,7 +45,7 @@ export class DelegationTokenCache {
     this.#secretKey = secretKey;
   }
 
-  /** This node has a secret to make codes with. */
+  /** Whether delegation tokens are enabled, which requires a secret key. */
   get isOpen(): boolean {
     return this.#secretKey !== null;
   }
@@ -77,7 +77,7 @@ export class DelegationTokenCache {
     return isExpired ? undefined : token;
   }
 
-  /** Before a login by that token, if there is one. */
+  /** Derives the token's SCRAM credential, if the token is valid. Call before `loginBy`. */
   *makeKeys(tokenId: string, mechanism: ScramMechanism): Routine<void> {
     const key = `${mechanism} ${tokenId}`;
     if (this.#credentials.has(key) || this.#valid(tokenId) === undefined) return;
@@ -92,7 +92,7 @@ export class DelegationTokenCache {
     this.#credentials.set(key, credentialOf(hash, salted.value, salt, ITERATIONS_MIN));
   }
 
-  /** Undefined: nobody can log in with it. */
+  /** Returns undefined if the token is unknown or expired, or has no credential yet. */
   loginBy(tokenId: string, mechanism: ScramMechanism): TokenLogin | undefined {
     const token = this.#valid(tokenId);
     const credential = this.#credentials.get(`${mechanism} ${tokenId}`);

@@ -1,5 +1,6 @@
-// The keys that sign tokens, by listener, as the node's main thread reads them where they are published. A client whose token
-// is signed by another key waits while they are read anew: its issuer may have changed them, or nobody has had them yet.
+// OAuth signing keys by listener. The main thread loads them from the JWKS endpoint. If a token is
+// signed by an unknown key, the login waits for a refresh: the issuer may have rotated its keys, or
+// they may not be loaded yet.
 
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { Routine } from "../../../runtime/routine.ts";
@@ -8,7 +9,7 @@ import type { TokenKey } from "../../../security/jwt.ts";
 import { readTokenKeys } from "../../../security/jwt.ts";
 
 const noKeys: readonly TokenKey[] = [];
-/** A login has ten seconds. */
+/** Half of the login timeout. */
 const WAIT_MS = 5_000;
 
 type KeyRequest = { readonly listener: string };
@@ -16,9 +17,9 @@ type KeyRequest = { readonly listener: string };
 export class TokenKeys {
   readonly #answer: (replyTo: ReplyTo<KeyRequest>, wanted: KeyRequest) => void;
   readonly #keys = new Map<string, readonly TokenKey[]>();
-  /** Fired when there are new ones, or is nothing new. */
+  /** Fired when a refresh completes, whether or not the keys changed. */
   readonly #awaited = new Map<string, SharedSignal>();
-  /** Listeners that the main thread has not heard of yet. */
+  /** Listeners whose refresh hasn't been requested from the main thread yet. */
   readonly #wanted = new Set<string>();
   #mainThread: ReplyTo<KeyRequest> | undefined;
 
@@ -30,7 +31,10 @@ export class TokenKeys {
     return this.#keys.get(listener) ?? noKeys;
   }
 
-  /** What is wrong with them; then the old ones stay. `jwks` is null when there is nothing new. */
+  /**
+   * Installs new keys. If they're invalid, keeps the old ones and returns the reason. `jwks` is
+   * null if nothing changed.
+   */
   take(listener: string, jwks: string | null): string | null {
     const keys = jwks === null ? this.of(listener) : readTokenKeys(jwks);
     if (typeof keys !== "string") this.#keys.set(listener, keys);
@@ -40,7 +44,7 @@ export class TokenKeys {
     return typeof keys === "string" ? keys : null;
   }
 
-  /** Resumed when they have been read anew, or that takes too long. */
+  /** Requests a refresh and waits for it, for at most `WAIT_MS`. */
   *refresh(listener: string): Routine<void> {
     let awaited = this.#awaited.get(listener);
     if (awaited === undefined) {
@@ -53,7 +57,7 @@ export class TokenKeys {
     if (this.#awaited.get(listener) === awaited) this.#awaited.delete(listener);
   }
 
-  /** The main thread asks where keys are missing, and is answered when they are. */
+  /** The main thread's long poll. Answered when a listener needs a refresh. */
   onWanted(replyTo: ReplyTo<KeyRequest>): void {
     this.#mainThread = replyTo;
     this.#requestKeys();

@@ -1,9 +1,9 @@
-// The allowances of all who have used something lately, and what the workers of a node tell each other of them. A
-// worker counts what its own clients use at once, and what clients of the others use within a moment; what was used too
-// much by then is owed by all. So the sum keeps to the limit, and no request waits for another worker.
+// Tracks recent quota use by client, and shares it between a node's workers. Each worker charges
+// its own clients immediately and reports to the others shortly after. Any overshoot becomes shared
+// debt, so the node stays within the limit without requests waiting for other workers.
 //
-// Names come from clients, so there is a bound. Whoever has saved up a whole burst need not be remembered; if there are
-// too many all the same, those who owe least are forgotten.
+// Names come from clients, so the table is bounded. Allowances with a full burst of credit can be
+// dropped without loss. If too many remain, those with the least debt are dropped too.
 //
 // Hot.
 
@@ -15,10 +15,10 @@ import { Allowance } from "../../../security/allowance.ts";
 
 export const ALLOWANCES_MAX = 50_000;
 const FIRST_PRUNE_SIZE = 1_000;
-/** What the others need not hear of yet, in the time that the limit takes to make it good. */
+/** Use below this isn't reported to other workers yet. Measured as time to pay it off. */
 const UNREPORTED_MAX_MS = 20;
 const REPORT_INTERVAL_MS = 50;
-/** In one message. */
+/** Limit per message. */
 const REPORT_NAMES_MAX = 5_000;
 
 export class Allowances {
@@ -27,7 +27,7 @@ export class Allowances {
   readonly #doorCount: number;
   readonly #monotonicMs: () => number;
   readonly #byName = new Map<string, Allowance>();
-  /** How many there may be before it is looked who need not be remembered. */
+  /** Table size that triggers the next pruning. */
   #pruneAt = FIRST_PRUNE_SIZE;
   #unreported: Allowance[] = [];
   #isReporting = false;
@@ -53,7 +53,7 @@ export class Allowances {
     return known;
   }
 
-  /** For how long whoever used that is to pause; less than 0 units are given back. */
+  /** Charges `units` and returns the throttle time. Negative units are a refund. */
   use(allowance: Allowance, units: number, nowMs: number): number {
     const costMs = units * allowance.msPerUnit;
     allowance.use(costMs, nowMs, this.#burstMs);
@@ -62,7 +62,10 @@ export class Allowances {
     return Math.max(this.#untilReported(allowance, nowMs), allowance.paidUntilMs - nowMs);
   }
 
-  /** The same, unless it is too much for now: then nothing is used. What is more than any share is let through by a whole one. */
+  /**
+   * Like `use`, but charges nothing if there isn't enough credit. A request larger than this
+   * worker's share passes once the full share is available.
+   */
   tryUse(allowance: Allowance, units: number, nowMs: number): number {
     const neededMs = Math.min(units * allowance.msPerUnit, this.shareMs);
     const missingMs = neededMs - allowance.creditMs(nowMs, this.#burstMs);
@@ -77,14 +80,17 @@ export class Allowances {
     allowance.capDebt(nowMs + this.#burstMs);
   }
 
-  /** What each worker may let through at once, of what has been saved up. */
+  /** This worker's share of a burst. */
   get shareMs(): number {
     return this.#burstMs / this.#doorCount;
   }
 
-  // ------------------------------------------------------------ the other workers
+  // ------------------------------------------------------------ reporting to other workers
 
-  /** Others may be using the same savings right now: whoever has used this worker's share waits until all know. */
+  /**
+   * Other workers may be spending the same credit. A client that has used this worker's share waits
+   * for the next report.
+   */
   #untilReported({ unreportedMs, paidUntilMs }: Allowance, nowMs: number): number {
     if (unreportedMs <= UNREPORTED_MAX_MS) return 0;
     return unreportedMs * (this.#doorCount - 1) > nowMs - paidUntilMs ? REPORT_INTERVAL_MS : 0;
@@ -115,17 +121,17 @@ export class Allowances {
     this.#isReporting = false;
   }
 
-  /** By clients of another worker. */
+  /** Applies another worker's report. */
   usedElsewhere(names: readonly string[], usedMs: readonly number[]): void {
     const nowMs = this.#monotonicMs();
     for (const [at, name] of names.entries()) {
-      // Its limit is known when a client of this worker comes by.
+      // The real rate is set when a client on this worker first uses the allowance.
       const allowance = this.#byName.get(name) ?? this.#add(new Allowance(name, 1));
       allowance.use(usedMs[at]!, nowMs, this.#burstMs);
     }
   }
 
-  // ------------------------------------------------------------ the bound
+  // ------------------------------------------------------------ eviction
 
   #add(allowance: Allowance): Allowance {
     if (this.#byName.size >= this.#pruneAt) this.#forget();

@@ -1,8 +1,8 @@
-// Holds clients to their quotas (KIP-13, 124, 612): says for how long one has to pause after a request. Where nobody has
-// a quota a request is asked one question.
+// Enforces client quotas (KIP-13, KIP-124, KIP-612) by computing throttle times. If no quotas are
+// set, requests only check a flag.
 //
-// A produce request is served and its bytes are owed. Records that a client may not have yet are not sent at all. The
-// time of a request is that which the front door spends on it, not what it waits for.
+// A produce request is served first and charged afterward. A fetch over its quota returns no
+// records. Request time is the time that the front door works on a request, excluding waits.
 //
 // Hot.
 
@@ -19,21 +19,24 @@ import type { FrontDoorOutbox } from "../services.ts";
 import { Allowances } from "./allowances.ts";
 
 const PRODUCE = 0;
-/** Of the field `throttle_time_ms`. */
+/** Largest value of `throttle_time_ms`. */
 const THROTTLE_MAX_MS = 2 ** 31 - 1;
 
 export class Quotas {
-  /** Whether any client has a quota for what it sends, reads, or asks. */
+  /** Whether any client has a produce, fetch or request time quota. */
   isInForce = false;
-  /** Whether any has one for time. */
+  /** Whether any client has a request time quota. */
   timesRequests = false;
   readonly allowances: Allowances;
   readonly #monotonicMs: () => number;
   #limits = new QuotaBook();
-  /** Of `#limits`, and one that is never the same for two states of any. */
+  /**
+   * `#seen` is the last generation of `#limits`. `#generation` also changes when `#limits` is
+   * replaced.
+   */
   #seen = -1;
   #generation = 0;
-  /** By the bits of addresses; of all others that of "". */
+  /** Keyed by address bits. The default rate has the key "". */
   #addressRates = new Map<string, number>();
   #nodeRate = Infinity;
   #windowMs = 0;
@@ -49,7 +52,7 @@ export class Quotas {
     this.#nodeRate = maxConnectionCreationRate === NO_RATE ? Infinity : maxConnectionCreationRate;
   }
 
-  /** After each change of the image. */
+  /** Call after every image change. */
   follow({ quotas: limits }: MetadataImage): void {
     if (limits === this.#limits && limits.generation === this.#seen) return;
     this.#limits = limits;
@@ -77,9 +80,9 @@ export class Quotas {
     return account;
   }
 
-  /** A request has been served. */
+  /** Charges a request that has been served. */
   charge(context: RequestContext, apiKey: number, frameBytes: number, isAnswered: boolean): void {
-    // Until a client has logged in nobody knows whose it is.
+    // The principal isn't known until the login completes.
     if (context.connection.login?.isInProgress === true) return;
     const { produce, work } = this.#accountOf(context);
     const nowMs = this.#monotonicMs();
@@ -88,12 +91,12 @@ export class Quotas {
     }
     if (work === undefined || context.workMs === 0) return;
     const owedMs = this.allowances.use(work, context.workMs, nowMs);
-    // Pauses are short, and so what is owed must not grow for ever.
+    // Throttle time is capped at one window, so the debt needs a cap too.
     this.allowances.capDebt(work, nowMs);
     if (isAnswered) throttle(context, Math.min(owedMs, this.#windowMs));
   }
 
-  /** Whether the client may have so many bytes of records now; else it gets none, and has to wait. */
+  /** Whether the client may receive `bytes` of records now. If not, throttles it. */
   mayFetch(context: RequestContext, bytes: number): boolean {
     if (!this.isInForce || bytes === 0) return true;
     const { fetch } = this.#accountOf(context);
@@ -103,7 +106,7 @@ export class Quotas {
     return missingMs === 0;
   }
 
-  /** More than that it could never have at once. Whole bytes, as files have them. */
+  /** The most that the quota allows in one fetch, rounded down to whole bytes. */
   fetchBytesMax(context: RequestContext): number {
     if (!this.isInForce) return Infinity;
     const { fetch } = this.#accountOf(context);
@@ -111,7 +114,7 @@ export class Quotas {
     return Math.max(1, Math.floor(this.allowances.shareMs / fetch.msPerUnit));
   }
 
-  /** Runs the routine and adds up the time of its steps. */
+  /** Runs the routine and adds its running time to `context.workMs`. */
   *timed<T>(context: RequestContext, routine: Routine<T>): Routine<T> {
     let sinceMs = this.#monotonicMs();
     let step = routine.next();
@@ -126,20 +129,23 @@ export class Quotas {
 
   // ------------------------------------------------------------ connections
 
-  /** For how long a new connection is to wait for its first request: as if it had been accepted later. */
+  /** How long to delay a new connection's first request, as if it had been accepted later. */
   connectionDelayMs(): number {
     if (this.#nodeRate === Infinity) return 0;
     const allowance = this.allowances.of("connections", this.#nodeRate);
     return Math.ceil(this.allowances.use(allowance, 1, this.#monotonicMs()));
   }
 
-  /** One has ended before it was heard: those that come now need not wait for it. */
+  /** Refunds a connection that closed during its delay, so later ones don't wait for it. */
   connectionGone(): void {
     if (this.#nodeRate === Infinity) return;
     this.allowances.use(this.allowances.of("connections", this.#nodeRate), -1, this.#monotonicMs());
   }
 
-  /** For how long a connection is held, and then closed: the address makes too many. 0: it is welcome. */
+  /**
+   * If the address exceeds its connection rate, returns how long to hold the connection before
+   * closing it. Otherwise returns 0.
+   */
   refusalDelayMs(address: string): number {
     if (this.#addressRates.size === 0) return 0;
     const bits = bitsOfAddress(address);
@@ -159,27 +165,27 @@ export function payerOf({ image, principal, clientId }: RequestContext, isStrict
   return { user: principal.name, clientId: clientId ?? "", isStrict };
 }
 
-/** Of several pauses the longest counts. */
+/** If several quotas throttle a request, the longest time wins. */
 export function throttle(context: RequestContext, forMs: number): void {
   const wholeMs = Math.min(THROTTLE_MAX_MS, Math.ceil(forMs));
   if (wholeMs > context.throttleTimeMs) context.throttleTimeMs = wholeMs;
 }
 
-// What the client of one connection has to keep to. It is looked up again when the client has another name than with its
-// last request, or quotas have changed.
-//
-// Hot.
+// ------------------------------------------------------------ per connection
 
-/** Clients may call themselves by 32 KiB: such share an allowance where the quota is a default. */
+/**
+ * Client ids can be 32 KiB long. Under a default quota, longer names than this share one allowance.
+ */
 const NAME_LENGTH_MAX = 300;
 
 export type Payer = { readonly principal: Principal; readonly clientId: string | null };
 
+/** Caches one connection's allowances until its principal, its client id or the quotas change. */
 export class Account {
-  /** Undefined: there is no limit. */
+  /** Undefined if there's no limit. */
   produce: Allowance | undefined;
   fetch: Allowance | undefined;
-  /** In milliseconds. */
+  /** Request time in milliseconds. */
   work: Allowance | undefined;
   #principal: Principal | undefined;
   #clientId: string | null | undefined;
@@ -211,7 +217,7 @@ export class Account {
     this.#generation = generation;
     this.produce = find("producer_byte_rate");
     this.fetch = find("consumer_byte_rate");
-    // 100 % are one worker: a second of work each second.
+    // 100% is one worker's full time, so 1% is 10 ms per second.
     this.work = find("request_percentage", 10);
   }
 }
