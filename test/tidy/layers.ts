@@ -69,8 +69,7 @@ const replicatorHalf = (half: string): Layer =>
   layer(`src/actors/replication/${half}`, [
     ...actorBasics,
     "src/actors/partition/messages.ts",
-    "src/actors/replication/batch-run.ts",
-    "src/actors/replication/conversation.ts",
+    "src/actors/replication/wire.ts",
     "src/actors/replication/events.ts",
     "src/actors/replication/messages.ts",
   ]);

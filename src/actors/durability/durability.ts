@@ -1,15 +1,15 @@
-// The durability actor: group commit. Whoever must know its bytes safe asks it to sync a path; a sync
-// in flight serves those who asked before it started, later ones wait for the next. It only thinks
-// about *when* to sync and whom that serves; `startSync` is the one place that says *how*, so that a
-// journal shared by all files of a worker can take its place.
+// The durability actor: group commit. Actors ask it to sync a path. A sync covers every request
+// made before it started, and later requests wait for the next one. Only `startSync` knows how a
+// file is synced, so that a journal shared by all files of a worker could replace it.
 //
-// A path is in one of these states, and in none (forgotten) as soon as nobody waits for it:
+// A path is tracked while it's in one of these states:
 //
-//   queued   waits for a free slot; whoever asks now is served by the coming sync
-//   syncing  whoever asks now waits for the next one: bytes may have come too late for this one
-//   failed   for good, until `forget`: after one failed sync the kernel may have marked the lost
-//            pages clean, and a second call would report success for bytes that are gone
-// Each log directory has a queue of its own: a disk that stands still holds up nobody but its own files.
+//   queued   waiting for a free slot; a new request joins the coming sync
+//   syncing  a new request waits for the next sync, because this one may miss its bytes
+//   failed   permanently, until `forget`: after a failed sync the kernel may have marked the lost
+//            pages clean, and a second sync would report success
+//
+// Each data directory has its own queue, so a hung disk only delays its own files.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import { innermostFirst, rootOf } from "../../base/roots.ts";
@@ -28,9 +28,9 @@ import type { DurabilityProtocol } from "./messages.ts";
 import { durabilityKind } from "./messages.ts";
 
 /**
- * Syncs of one log directory in flight at once: as many as wait, within these bounds. With many files they overtake
- * each other's waits on a device with a queue. With few files more of them would only leave less to be gathered
- * for the next sync. Each holds a thread of the system's pool, which other file work needs too.
+ * Concurrent syncs per data directory: as many as there are waiting files, within these bounds.
+ * With many files, concurrency keeps the device's queue busy. With few, it would only make each
+ * sync cover less. Each sync also occupies a thread of the pool that other file operations need.
  */
 export const SYNCS_IN_FLIGHT = { atLeast: 4, atMost: 16 };
 
@@ -44,17 +44,17 @@ export type DurabilitySettings = {
   readonly logDirectories: readonly string[];
 };
 
-/** What waits for one log directory, and how many of its files are being synced. */
+/** The files of one data directory that wait for a sync, and the number of syncs in flight. */
 type SyncQueue = { readonly files: FileState[]; inFlight: number };
 
-/** One file that somebody waits for, or that has failed. */
+/** A file that has waiting requests, or whose sync has failed. */
 type FileState = {
   readonly path: string;
   readonly queue: SyncQueue;
   readonly id: number;
-  /** Served by the sync that is in flight. */
+  /** Requests that the sync in flight covers. */
   served: SyncReply[];
-  /** To be served by the next one. */
+  /** Requests that wait for the next sync. */
   waiting: SyncReply[];
   syncing: boolean;
   startedMs: number;
@@ -69,7 +69,7 @@ type Self = DurabilityProtocol & DurabilityEvents;
 export class Durability implements Handlers<Self> {
   private readonly out: Outbox<Self>;
   private readonly byPath = new Map<string, FileState>();
-  /** Apart from `byPath`: a forgotten file whose sync is still in flight has left that map. */
+  /** Separate from `byPath`, because a file can be forgotten while its sync is in flight. */
   private readonly syncing = new Map<number, FileState>();
   private readonly roots: readonly string[];
   private readonly queues = new Map<string, SyncQueue>();
@@ -88,7 +88,7 @@ export class Durability implements Handlers<Self> {
   }
 
   onSync({ path }: { path: string }, replyTo: SyncReply): void {
-    const file = this.byPath.get(path) ?? this.remember(path);
+    const file = this.byPath.get(path) ?? this.track(path);
     if (file.fault !== undefined) return this.out.reply(replyTo, file.fault);
     file.waiting.push(replyTo);
     if (file.syncing || file.waiting.length > 1) return;
@@ -102,11 +102,11 @@ export class Durability implements Handlers<Self> {
     file.queue.inFlight -= 1;
     file.syncing = false;
     observe(this.syncs, 0, 1000 * (this.environment.monotonicMs() - file.startedMs));
-    this.answer(file.served, outcome);
+    this.replyAll(file.served, outcome);
     file.served = [];
     if (!outcome.ok) this.fail(file, outcome);
     else if (file.waiting.length > 0) file.queue.files.push(file);
-    else this.dismiss(file);
+    else this.untrack(file);
     this.startSyncs(file.queue);
   }
 
@@ -118,11 +118,11 @@ export class Durability implements Handlers<Self> {
 
   onForget({ path }: { path: string }, replyTo: ReplyTo<Record<string, never>>): void {
     const file = this.byPath.get(path);
-    if (file !== undefined) this.dismiss(file);
+    if (file !== undefined) this.untrack(file);
     this.out.reply(replyTo, {});
   }
 
-  private remember(path: string): FileState {
+  private track(path: string): FileState {
     const file: FileState = {
       path,
       queue: this.queueOf(path),
@@ -164,7 +164,7 @@ export class Durability implements Handlers<Self> {
   }
 
   private fail(file: FileState, fault: Fault): void {
-    // A file forgotten meanwhile is gone on purpose, and so is the fault.
+    // A forgotten file was deleted on purpose, so its error doesn't matter.
     const known = this.byPath.get(file.path) === file;
     this.out.log(known ? "error" : "debug", "cannot sync a file to disk", {
       path: file.path,
@@ -172,17 +172,17 @@ export class Durability implements Handlers<Self> {
       detail: fault.detail,
     });
     file.fault = fault;
-    this.answer(file.waiting, fault);
+    this.replyAll(file.waiting, fault);
     file.waiting = [];
   }
 
-  private answer(waiters: readonly SyncReply[], outcome: Outcome<null>): void {
+  private replyAll(waiters: readonly SyncReply[], outcome: Outcome<null>): void {
     const reply = outcome.ok ? success(null) : outcome;
     for (const waiter of waiters) this.out.reply(waiter, reply);
   }
 
-  /** Unless the path has been forgotten and taken anew since. */
-  private dismiss(file: FileState): void {
+  /** Leaves the entry alone if the path was forgotten and has since been reused. */
+  private untrack(file: FileState): void {
     if (this.byPath.get(file.path) === file) this.byPath.delete(file.path);
   }
 }

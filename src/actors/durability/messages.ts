@@ -1,5 +1,5 @@
-// What the durability actor hears: the public face of actors/durability. One per worker: every actor
-// of the worker that must know its bytes safe asks it, and one sync serves all who wait (group commit).
+// Messages of the durability actor. Each worker has one. It syncs files for the worker's other
+// actors, and one sync serves all requests that wait for it (group commit).
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ActorRef, Call } from "../../runtime/actor.ts";
@@ -13,12 +13,15 @@ export function durabilityRef(workerIndex: number): ActorRef<DurabilityProtocol>
 
 export type DurabilityProtocol = {
   /**
-   * Answered when everything written to `path` before the question was asked is on disk. A fault is
-   * final for the file: it is never synced again until the node has started anew.
+   * Replies once everything written to `path` before this call is on disk. An error is permanent:
+   * the file isn't synced again until the node restarts.
    */
   sync: Call<{ path: string }, Outcome<null>>;
-  /** For metrics: how long syncs took in microseconds (base/histogram.ts), and how many files wait for one. */
+  /**
+   * Metrics: a histogram of sync times in microseconds (base/histogram.ts), and the number of files
+   * that wait for a sync.
+   */
   read: Call<Record<string, never>, { readonly syncs: Uint8Array; readonly waiting: number }>;
-  /** The file is gone or closed for good: forget its state. */
+  /** Drops the state of a file that was deleted or permanently closed. */
   forget: Call<{ path: string }, Record<string, never>>;
 };

@@ -1,4 +1,4 @@
-// What a replicator hears beside its public messages: of the lane, and from itself.
+// Messages that a replicator receives from the bulk lane and from itself.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { BulkCasts, Cast, Outbox } from "../../runtime/actor.ts";
@@ -8,21 +8,21 @@ import type { ReplicatorProtocol } from "./messages.ts";
 type Nothing = Record<string, never>;
 
 export type ReplicatorEvents = BulkCasts & {
-  /** Whatever else this run of turns brings goes out in the same messages. */
-  sayDue: Cast<Nothing>;
+  /** Sends everything that was queued for other nodes since the last `sendDue`. */
+  sendDue: Cast<Nothing>;
 
-  // The leader's half.
+  // The leader half.
   read: Cast<{ outcome: Outcome<ReplicaFetchReply>; context: { readonly id: number } }>;
   marksDue: Cast<Nothing>;
 
-  // The follower's half.
+  // The follower half.
   replicated: Cast<{
     outcome: Outcome<FollowerReply>;
     context: {
       readonly id: number;
       readonly sub: number;
       readonly bytes: number;
-      /** That it came in (follower/received-messages.ts). */
+      /** Id of the `records` message that carried the batches (see `ReceivedMessages`). */
       readonly message: number;
     };
   }>;
@@ -35,22 +35,22 @@ export type Self = ReplicatorProtocol & ReplicatorEvents;
 export type ReplicatorOutbox = Outbox<Self>;
 export type ArgsOf<K extends keyof Self> = Self[K]["args"];
 
-/** One message goes out for all that a run of turns has brought. */
-export class SayTurn {
+/** Defers sending to a later turn, so that the work of many turns shares a few messages. */
+export class SendScheduler {
   readonly #out: Pick<ReplicatorOutbox, "tell" | "self">;
-  #isAsked = false;
+  #isScheduled = false;
 
   constructor(out: Pick<ReplicatorOutbox, "tell" | "self">) {
     this.#out = out;
   }
 
-  ask(): void {
-    if (this.#isAsked) return;
-    this.#isAsked = true;
-    this.#out.tell(this.#out.self, "sayDue", {});
+  schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#out.tell(this.#out.self, "sendDue", {});
   }
 
-  begin(): void {
-    this.#isAsked = false;
+  reset(): void {
+    this.#isScheduled = false;
   }
 }

@@ -1,6 +1,6 @@
-// What a replicator hears: the public face of actors/replication. One on each worker that has partitions.
-// For those that follow it fetches from the nodes that lead them, to replicators of other nodes it sends what
-// partitions of this node have, and changes of in-sync sets go to the controller through it.
+// Messages of the replicator actor. Each worker with partitions has one. It receives records for
+// the worker's followers, sends records to followers on other nodes, and forwards proposals for
+// in-sync sets to the controller.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplicationSettings } from "../../config/broker-config.ts";
@@ -17,26 +17,26 @@ export type ReplicatorSettings = {
   readonly nodeId: number;
   readonly clusterId: string;
   readonly config: ReplicationSettings;
-  /** The largest batch that a node takes from a producer. */
+  /** The largest batch that a node accepts from a producer. */
   readonly batchBytesMax: number;
 };
 
-/** Where a log ends, as KIP-595 compares logs. */
+/** The end of a log, in the form that KIP-595 uses to detect divergence. */
 export type LogPosition = {
   readonly endOffset: number;
-  /** Of the last batch before it; -1: the log is empty. */
+  /** Leader epoch of the last batch, or -1 if the log is empty. */
   readonly lastEpoch: number;
 };
 
 export type FollowArgs = LogPosition & {
   readonly topicId: string;
   readonly index: number;
-  /** -1: nobody leads. */
+  /** -1 if the partition has no leader. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
 };
 
-/** A broker as the committed metadata has it, and where its replicators are to be found. */
+/** A broker in the committed metadata, with the address of its replicators. */
 export type KnownBroker = {
   readonly nodeId: number;
   readonly host: string;
@@ -63,18 +63,19 @@ export type IsrOutcome = {
 };
 
 export type ReplicatorProtocol = {
-  /** All brokers there are, this one among them; said on every change. */
+  /** All registered brokers, including this one. Sent on every change. */
   brokersKnown: Cast<{ brokers: readonly KnownBroker[] }>;
 
   /**
-   * Said by a partition of this worker that is open and follows, and again whenever its leader, its epoch or
-   * its log has changed by other hands than ours. Everything before `endOffset` counts already (commit.ts).
+   * Starts replicating for a follower on this worker. The partition sends it again whenever its
+   * leader or epoch changes, or it drops out of the in-sync set. Everything before `endOffset` is
+   * already stored.
    */
   follow: Cast<FollowArgs>;
-  /** It leads from now on, or is closed. */
+  /** Stops replicating, for example because the partition now leads, has failed or is closed. */
   unfollow: Cast<{ topicId: string; index: number }>;
 
-  /** By a partition that is watched. With an error code the watch has ended. */
+  /** Sent by a watched partition. An error code means that the watch has ended. */
   logGrown: Cast<{
     /** The partition's key. */
     partition: string;
@@ -85,9 +86,15 @@ export type ReplicatorProtocol = {
     errorCode: ErrorCode;
   }>;
 
-  /** Another in-sync set, if the partition is still as it was; gathered to one request to the controller. */
+  /**
+   * Proposes a new in-sync set. The controller only applies it if the partition's epochs still
+   * match.
+   */
   proposeIsr: Call<IsrProposal, IsrOutcome>;
 
-  /** From the replicator of another worker of this node, which has begun anew: its partitions are not watched. */
+  /**
+   * Sent by the replicator of another worker when it starts. Watches on that worker's partitions
+   * are lost.
+   */
   workerStarted: Cast<{ workerIndex: number }>;
 };

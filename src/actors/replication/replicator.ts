@@ -1,13 +1,14 @@
-// The replicator actor of a worker. It has two halves, which know nothing of each other and share the streams to
-// other nodes: leader/ serves their followers, follower/ follows for the partitions of this worker.
+// The replicator actor of a worker. Its two halves share the streams to other nodes and don't
+// import each other: leader/ serves followers on those nodes, and follower/ receives records for
+// this worker's partitions. wire.ts defines their messages.
 
 import type { ActorKind, Environment, Handlers, ReplyTo } from "../../runtime/actor.ts";
 import type { ReplicationSettings } from "../../config/broker-config.ts";
-import { Alterations } from "./alterations.ts";
-import type { Limits } from "./conversation.ts";
-import { CHANNEL, isOfFollower, readMessage } from "./conversation.ts";
+import { IsrProposer } from "./isr-proposer.ts";
+import type { Limits } from "./wire.ts";
+import { CHANNEL, isFromFollower, readMessage } from "./wire.ts";
 import type { ArgsOf, ReplicatorOutbox, Self } from "./events.ts";
-import { SayTurn } from "./events.ts";
+import { SendScheduler } from "./events.ts";
 import { FollowerHalf } from "./follower/follower-half.ts";
 import { LeaderHalf } from "./leader/leader-half.ts";
 import type { IsrOutcome, ReplicatorSettings } from "./messages.ts";
@@ -16,24 +17,24 @@ import { replicatorKind, replicatorRef } from "./messages.ts";
 class Replicator implements Handlers<Self> {
   readonly #out: ReplicatorOutbox;
   readonly #settings: ReplicatorSettings;
-  readonly #say: SayTurn;
+  readonly #scheduler: SendScheduler;
   readonly #leader: LeaderHalf;
   readonly #follower: FollowerHalf;
-  readonly #alterations: Alterations;
+  readonly #isrProposer: IsrProposer;
 
   constructor(settings: ReplicatorSettings, out: ReplicatorOutbox, environment: Environment) {
     const { nodeId, config, batchBytesMax } = settings;
     this.#out = out;
     this.#settings = settings;
-    this.#say = new SayTurn(out);
-    this.#leader = new LeaderHalf(out, this.#say);
-    this.#follower = new FollowerHalf(out, environment, this.#say, {
+    this.#scheduler = new SendScheduler(out);
+    this.#leader = new LeaderHalf(out, this.#scheduler);
+    this.#follower = new FollowerHalf(out, environment, this.#scheduler, {
       nodeId,
       limits: limitsOf(config),
       backoffMs: config.fetchBackoffMs,
       batchBytesMax,
     });
-    this.#alterations = new Alterations(out, nodeId);
+    this.#isrProposer = new IsrProposer(out, nodeId);
     out.peer({ do: "hear", lane: "bulk", channel: CHANNEL });
     for (let index = 0; index < out.workerCount; index++) {
       if (index === out.workerIndex) continue;
@@ -48,7 +49,7 @@ class Replicator implements Handlers<Self> {
     const runs = brokers.map(({ nodeId: id, incarnationId }) => ({ nodeId: id, incarnationId }));
     this.#out.peer({ do: "joinBulk", hello: { clusterId, nodeId, directoryId: null }, runs });
     const byId = new Map(brokers.map((broker) => [broker.nodeId, broker]));
-    this.#alterations.brokerEpoch = byId.get(nodeId)?.brokerEpoch ?? -1;
+    this.#isrProposer.brokerEpoch = byId.get(nodeId)?.brokerEpoch ?? -1;
     this.#follower.brokersKnown(byId);
     this.#leader.brokersKnown(byId);
   }
@@ -66,7 +67,7 @@ class Replicator implements Handlers<Self> {
   }
 
   onProposeIsr(proposal: ArgsOf<"proposeIsr">, replyTo: ReplyTo<IsrOutcome>): void {
-    this.#alterations.propose(proposal, replyTo);
+    this.#isrProposer.propose(proposal, replyTo);
   }
 
   onWorkerStarted({ workerIndex }: ArgsOf<"workerStarted">): void {
@@ -86,28 +87,28 @@ class Replicator implements Handlers<Self> {
   }
 
   onBulkFull({ nodeId, workerIndex }: ArgsOf<"bulkFull">): void {
-    this.#leader.full(nodeId, workerIndex, true);
+    this.#leader.setFull(nodeId, workerIndex, true);
   }
 
   onBulkDrained({ nodeId, workerIndex }: ArgsOf<"bulkDrained">): void {
-    this.#leader.full(nodeId, workerIndex, false);
+    this.#leader.setFull(nodeId, workerIndex, false);
   }
 
-  onBulkMessage({ nodeId, workerIndex, message: said }: ArgsOf<"bulkMessage">): void {
-    const message = readMessage(said);
+  onBulkMessage({ nodeId, workerIndex, message: raw }: ArgsOf<"bulkMessage">): void {
+    const message = readMessage(raw);
     if (message === undefined) {
-      this.#leader.invalid(nodeId, workerIndex);
-      this.#follower.invalid(nodeId, workerIndex);
-    } else if (isOfFollower(message)) this.#leader.heard(nodeId, workerIndex, message);
-    else this.#follower.heard(nodeId, message);
+      this.#leader.receiveMalformed(nodeId, workerIndex);
+      this.#follower.receiveMalformed(nodeId, workerIndex);
+    } else if (isFromFollower(message)) this.#leader.receive(nodeId, workerIndex, message);
+    else this.#follower.receive(nodeId, message);
   }
 
-  // ------------------------------------------------------------ its own events
+  // ------------------------------------------------------------ timers and replies
 
-  onSayDue(): void {
-    this.#say.begin();
-    this.#leader.say();
-    this.#follower.say();
+  onSendDue(): void {
+    this.#scheduler.reset();
+    this.#leader.sendPending();
+    this.#follower.sendPending();
   }
 
   onRead(args: ArgsOf<"read">): void {
@@ -135,7 +136,10 @@ class Replicator implements Handlers<Self> {
   }
 }
 
-/** Half of what a node may send ahead is on its way while the other half is being written. */
+/**
+ * A partition gets at most half of the window, so one part can be in transit while another is being
+ * written.
+ */
 function limitsOf({ fetchMaxBytes, fetchResponseMaxBytes }: ReplicationSettings): Limits {
   return [fetchMaxBytes, fetchResponseMaxBytes, fetchResponseMaxBytes];
 }
@@ -144,6 +148,6 @@ export const replicatorActor: ActorKind<Self, ReplicatorSettings> = {
   kind: replicatorKind,
   create: (settings, out, environment) => new Replicator(settings, out, environment),
   placeOn: (key) => Number(key),
-  // What comes from other nodes has a bound for each stream (leader/follower-link.ts).
+  // Flow control bounds the records from other nodes (see `FollowerLink`).
   mailbox: { messagesMax: 1_000_000, bytesMax: Number.MAX_SAFE_INTEGER },
 };

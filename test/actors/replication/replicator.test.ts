@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readMessage } from "../../../src/actors/replication/conversation.ts";
+import { readMessage } from "../../../src/actors/replication/wire.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import { TOPIC } from "./replica-node.ts";
@@ -160,7 +160,7 @@ test("whoever claims more than it was sent is not counted, and follows anew", ()
   say(leader, ["have", session, [[1, 1_000_000, 0, 0]]]);
   say(leader, ["have", session, [[1, 1_000_000, 0, 0]]]);
   assert.equal(leader.logged.length, 1);
-  assert.match(leader.logged[0]!, /it says that it has what it was not sent/);
+  assert.match(leader.logged[0]!, /it acknowledged records that were never sent/);
   world.produce(0, 1, 100);
   world.settle();
   isSame(scene);
@@ -175,7 +175,7 @@ test("records that do not fit are not appended, and asked for anew", () => {
   say(follower, ["records", [[1, 0, 1, 0, 0, bytes, 0]]]);
   assert.equal(follower.partition(0).refused, 0);
   assert.equal(follower.logged.length, 1);
-  assert.match(follower.logged[0]!, /its records go from 0 to 1, and 1 was next/);
+  assert.match(follower.logged[0]!, /received offsets 0 to 1, but expected 1 next/);
   world.produce(0, 1, 100);
   world.settle();
   isSame(scene);

@@ -1,172 +1,174 @@
-// The follower's half: for every partition of this worker that follows it asks the node that leads it for what
-// comes behind the end of its log, hands that to the partition, and says up to where it counts there.
+// The follower half of a replicator. For each follower on this worker, it subscribes to the leader from the log end
+// on, passes the records to the partition, and acknowledges them once they're stored.
 //
-// Wherever anything is in doubt, because a stream broke, a call failed or something does not fit, the
-// subscription ends and the partition is followed anew from where its log ends. Nothing is asked for again
-// within one.
+// Nothing is retransmitted within a subscription. If a stream breaks, a call fails or records don't line up, the
+// subscription ends, and a new one starts from the log end.
 
 import { joined } from "../../../../protocol/src/base/bytes.ts";
+import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
-import type { ArgsOf as ArgsOfProtocol, Environment } from "../../../runtime/actor.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { ActorRef, Environment } from "../../../runtime/actor.ts";
 import type { FollowerReply, PartitionProtocol } from "../../partition/messages.ts";
 import { partitionRef } from "../../partition/messages.ts";
-import type { LeaderMessage, Limits, MarksItem, RecordsItem } from "../conversation.ts";
-import { CHANNEL } from "../conversation.ts";
-import type { ArgsOf, ReplicatorOutbox, SayTurn } from "../events.ts";
+import type { ArgsOf, ReplicatorOutbox, SendScheduler } from "../events.ts";
 import type { FollowArgs, KnownBroker } from "../messages.ts";
-import { Followed, NO_SUB } from "./followed.ts";
-import { NO_MESSAGE, ReceivedMessages } from "./received-messages.ts";
-import { Retries } from "./retries.ts";
-import type { Source } from "./source.ts";
-import { Sources } from "./sources.ts";
+import type { LeaderMessage, Limits, MarksItem, RecordsItem } from "../wire.ts";
+import { CHANNEL } from "../wire.ts";
+import type { Source } from "./sources.ts";
+import { NO_MESSAGE, NO_SUB, ReceivedMessages, Sources } from "./sources.ts";
 
-type ArgsOfPartition<K extends keyof PartitionProtocol> = ArgsOfProtocol<PartitionProtocol, K>;
-
-export type FollowerSettings = {
+type FollowerSettings = {
   readonly nodeId: number;
   readonly limits: Limits;
+  /** Longest pause between retries: `replica.fetch.backoff.ms`. */
   readonly backoffMs: number;
-  /** The largest that any node takes from a producer. */
+  /** The largest batch that any node accepts from a producer. */
   readonly batchBytesMax: number;
 };
 
-/** Elections and starts are over sooner. */
-const FAILURES_BEFORE_TOLD = 8;
+/** The first retry comes quickly, because the leader may have only just been elected. */
+const FIRST_BACKOFF_MS = 20;
+/** Normal elections and restarts finish within fewer retries. */
+const FAILURES_BEFORE_WARNING = 8;
+const noBatches = new Uint8Array(0);
+
+/** A partition that follows one leader in one epoch. */
+class Followed {
+  readonly id: number;
+  readonly ref: ActorRef<PartitionProtocol>;
+  readonly topicId: string;
+  readonly index: number;
+  readonly leaderEpoch: number;
+  readonly source: Source<Followed>;
+
+  /** The position that the partition last reported as stored. */
+  endOffset: number;
+  lastEpoch: number;
+  logStartOffset = 0;
+
+  /** Id of the current subscription. */
+  sub = NO_SUB;
+  /** The offset at which the next records must start. */
+  nextOffset = 0;
+  bytesAcknowledged = 0;
+  /** Parts received so far of a batch that is larger than a message. */
+  pieces: Uint8Array[] = [];
+  /** Calls to the partition that are in flight. Its log end is unknown until they return. */
+  pendingCalls = 0;
+
+  /** Consecutive failures since the last successful append. */
+  failures = 0;
+  isBackingOff = false;
+  isRemoved = false;
+
+  constructor(id: number, source: Source<Followed>, args: FollowArgs) {
+    this.id = id;
+    this.source = source;
+    this.ref = partitionRef(args.topicId, args.index);
+    this.topicId = args.topicId;
+    this.index = args.index;
+    this.leaderEpoch = args.leaderEpoch;
+    this.endOffset = args.endOffset;
+    this.lastEpoch = args.lastEpoch;
+  }
+
+  updatePosition({ endOffset, lastEpoch, logStartOffset }: FollowerReply): void {
+    // The partition has stopped following in this epoch, and will send `follow` or `unfollow` itself.
+    if (endOffset < 0) return;
+    this.endOffset = endOffset;
+    this.lastEpoch = lastEpoch;
+    this.logStartOffset = logStartOffset;
+  }
+}
 
 export class FollowerHalf {
   readonly #out: ReplicatorOutbox;
-  readonly #say: SayTurn;
+  readonly #environment: Environment;
+  readonly #scheduler: SendScheduler;
   readonly #settings: FollowerSettings;
-  readonly #sources: Sources;
-  readonly #retries: Retries;
+  readonly #sources: Sources<Followed>;
   readonly #received: ReceivedMessages;
-  /** By the partition's key. */
-  readonly #followed = new Map<string, Followed>();
+  readonly #byKey = new Map<string, Followed>();
   readonly #byId = new Map<number, Followed>();
   readonly #bySub = new Map<number, Followed>();
-  #ids = 0;
-  #subs = NO_SUB;
+  /** Partitions that are backing off, by the time of their retry. */
+  readonly #retries = new MinHeap<Followed>();
+  #retryTimerAtMs = Infinity;
+  #lastId = 0;
+  #lastSub = NO_SUB;
 
   constructor(
     out: ReplicatorOutbox,
     environment: Environment,
-    say: SayTurn,
+    scheduler: SendScheduler,
     settings: FollowerSettings,
   ) {
     this.#out = out;
-    this.#say = say;
+    this.#environment = environment;
+    this.#scheduler = scheduler;
     this.#settings = settings;
     this.#sources = new Sources(out, settings.nodeId);
     this.#received = new ReceivedMessages(out);
-    this.#retries = new Retries(out, environment, settings.backoffMs);
   }
 
-  // ------------------------------------------------------------ what partitions say
+  // ------------------------------------------------------------ requests from partitions
 
   follow(args: FollowArgs): void {
     const { key } = partitionRef(args.topicId, args.index);
-    const before = this.#followed.get(key);
-    if (args.leaderId < 0) return this.#forget(before);
-    const source = this.#sources.need(args.leaderId);
-    const followed = new Followed(++this.#ids, source, args);
-    source.followed.add(followed);
-    this.#forget(before);
-    this.#followed.set(key, followed);
+    const before = this.#byKey.get(key);
+    if (args.leaderId < 0) return this.#remove(before);
+    const source = this.#sources.getOrDial(args.leaderId);
+    const followed = new Followed(++this.#lastId, source, args);
+    source.add(followed);
+    this.#remove(before);
+    this.#byKey.set(key, followed);
     this.#byId.set(followed.id, followed);
-    this.#begin(followed);
+    this.#subscribe(followed);
   }
 
   unfollow(topicId: string, index: number): void {
-    this.#forget(this.#followed.get(partitionRef(topicId, index).key));
+    this.#remove(this.#byKey.get(partitionRef(topicId, index).key));
   }
 
-  #forget(followed: Followed | undefined): void {
+  #remove(followed: Followed | undefined): void {
     if (followed === undefined) return;
-    this.#end(followed);
-    followed.isOver = true;
-    this.#followed.delete(followed.ref.key);
+    this.#unsubscribe(followed);
+    followed.isRemoved = true;
+    this.#byKey.delete(followed.ref.key);
     this.#byId.delete(followed.id);
-    const { source } = followed;
-    source.followed.delete(followed);
-    this.#sources.left(source);
+    this.#sources.release(followed.source, followed);
   }
 
   // ------------------------------------------------------------ streams
 
   brokersKnown(brokers: ReadonlyMap<number, KnownBroker>): void {
     if (!this.#sources.brokersKnown(brokers)) return;
-    for (const source of this.#sources.all()) this.#beginAll(source);
+    for (const source of this.#sources.all()) this.#resubscribeAll(source);
   }
 
   opened(nodeId: number, workerIndex: number): void {
-    this.#beginAll(this.#sources.opened(nodeId, workerIndex));
+    this.#resubscribeAll(this.#sources.opened(nodeId, workerIndex));
   }
 
   closed(nodeId: number, workerIndex: number): void {
-    this.#beginAll(this.#sources.closed(nodeId, workerIndex));
+    this.#resubscribeAll(this.#sources.closed(nodeId, workerIndex));
   }
 
   sourcesDue(): void {
-    this.#sources.forgetUnused();
+    this.#sources.closeUnused();
   }
 
-  /** Whatever was under way on the stream before is lost, or comes too late. */
-  #beginAll(source: Source | undefined): void {
+  /** A new session invalidates everything that was in flight in the old one. */
+  #resubscribeAll(source: Source<Followed> | undefined): void {
     if (source === undefined) return;
-    for (const followed of source.followed) {
-      this.#drop(followed);
-      this.#begin(followed);
+    for (const followed of source.partitions) {
+      this.#dropSubscription(followed);
+      this.#subscribe(followed);
     }
   }
 
-  // ------------------------------------------------------------ subscriptions
-
-  /** If nothing stands against it. */
-  #begin(followed: Followed): void {
-    const { source, sub, unanswered, isPausing, isOver } = followed;
-    if (source.session === undefined || sub !== NO_SUB) return;
-    if (unanswered > 0 || isPausing || isOver) return;
-    followed.sub = ++this.#subs;
-    followed.nextOffset = followed.endOffset;
-    followed.bytesTaken = 0;
-    this.#bySub.set(followed.sub, followed);
-    source.follow(followed);
-    this.#say.ask();
-  }
-
-  /** The leader does not know of it any more. */
-  #drop(followed: Followed): void {
-    this.#bySub.delete(followed.sub);
-    followed.sub = NO_SUB;
-    followed.pieces = [];
-  }
-
-  #end(followed: Followed): void {
-    if (followed.sub === NO_SUB) return;
-    followed.source.leave(followed.sub);
-    this.#say.ask();
-    this.#drop(followed);
-  }
-
-  /** Tries again in a while. */
-  #pause(followed: Followed, why: string): void {
-    const pauseMs = this.#retries.pause(followed);
-    if (followed.failures !== FAILURES_BEFORE_TOLD) return;
-    this.#out.log("warn", "partition cannot follow its leader; it goes on trying", {
-      partition: followed.ref.key,
-      leaderId: followed.source.nodeId,
-      why,
-      pauseMs,
-    });
-  }
-
-  retriesDue(): void {
-    for (const followed of this.#retries.take()) this.#begin(followed);
-  }
-
-  /** What this run of turns has brought, in as few messages as it fits in. */
-  say(): void {
+  sendPending(): void {
     for (const source of this.#sources.all()) {
       const { nodeId, workerIndex } = source;
       for (const message of source.takeMessages(this.#settings.limits)) {
@@ -176,27 +178,78 @@ export class FollowerHalf {
     }
   }
 
-  // ------------------------------------------------------------ what leaders say
+  // ------------------------------------------------------------ subscriptions and retries
 
-  /** What it said makes no sense, so nobody can say what is missing. */
-  invalid(nodeId: number, workerIndex: number): void {
-    const source = this.#sources.of(nodeId);
-    if (source?.workerIndex !== workerIndex) return;
-    for (const followed of source.followed) {
-      if (followed.sub !== NO_SUB) this.#refuse(followed, "a message that cannot be read");
+  /** Does nothing if the partition is already subscribed or can't subscribe yet. */
+  #subscribe(followed: Followed): void {
+    const { source, sub, pendingCalls, isBackingOff, isRemoved } = followed;
+    if (!source.hasSession || sub !== NO_SUB) return;
+    if (pendingCalls > 0 || isBackingOff || isRemoved) return;
+    followed.sub = ++this.#lastSub;
+    followed.nextOffset = followed.endOffset;
+    followed.bytesAcknowledged = 0;
+    this.#bySub.set(followed.sub, followed);
+    source.queueFollow(followed);
+    this.#scheduler.schedule();
+  }
+
+  #unsubscribe(followed: Followed): void {
+    if (followed.sub === NO_SUB) return;
+    followed.source.queueLeave(followed.sub);
+    this.#scheduler.schedule();
+    this.#dropSubscription(followed);
+  }
+
+  /** Forgets a subscription without notifying the leader. */
+  #dropSubscription(followed: Followed): void {
+    this.#bySub.delete(followed.sub);
+    followed.sub = NO_SUB;
+    followed.pieces = [];
+  }
+
+  #retryLater(followed: Followed, why: string): void {
+    const pauseMs = Math.min(this.#settings.backoffMs, FIRST_BACKOFF_MS * 2 ** followed.failures);
+    followed.failures = Math.min(followed.failures + 1, 30);
+    followed.isBackingOff = true;
+    const dueMs = this.#environment.monotonicMs() + pauseMs;
+    this.#retries.push(dueMs, followed);
+    if (dueMs < this.#retryTimerAtMs) this.#startRetryTimer(dueMs);
+    if (followed.failures !== FAILURES_BEFORE_WARNING) return;
+    const fields = { partition: followed.ref.key, leaderId: followed.source.nodeId, why, pauseMs };
+    this.#out.log("warn", "partition cannot follow its leader; retrying", fields);
+  }
+
+  #startRetryTimer(dueMs: number): void {
+    this.#retryTimerAtMs = dueMs;
+    const delayMs = Math.max(0, dueMs - this.#environment.monotonicMs());
+    this.#out.startTimer("retries", delayMs, "retriesDue", {});
+  }
+
+  retriesDue(): void {
+    const due: Followed[] = [];
+    const nowMs = this.#environment.monotonicMs();
+    while ((this.#retries.peekKey() ?? Infinity) <= nowMs) due.push(this.#retries.pop()!);
+    this.#retryTimerAtMs = Infinity;
+    const nextMs = this.#retries.peekKey();
+    if (nextMs !== undefined) this.#startRetryTimer(nextMs);
+    for (const followed of due) {
+      followed.isBackingOff = false;
+      this.#subscribe(followed);
     }
   }
 
-  heard(nodeId: number, message: LeaderMessage): void {
-    const source = this.#sources.of(nodeId);
+  // ------------------------------------------------------------ messages from leaders
+
+  receive(nodeId: number, message: LeaderMessage): void {
+    const source = this.#sources.get(nodeId);
     switch (message[0]) {
       case "records": {
         const received = this.#received.take(source, message[1]);
-        for (const item of message[1]) this.#records(item, source, received);
-        return this.#received.letGo(received);
+        for (const item of message[1]) this.#receiveRecords(item, source, received);
+        return this.#received.release(received);
       }
       case "marks":
-        for (const item of message[1]) this.#marks(item);
+        for (const item of message[1]) this.#receiveMarks(item);
         return;
       case "diverges": {
         const [, sub, epoch, endOffset] = message;
@@ -207,25 +260,34 @@ export class FollowerHalf {
       case "ended": {
         const followed = this.#bySub.get(message[1]);
         if (followed === undefined) return;
-        this.#drop(followed);
-        this.#pause(followed, describeError(message[2]).name);
+        this.#dropSubscription(followed);
+        this.#retryLater(followed, describeError(message[2]).name);
       }
     }
   }
 
-  #records(item: RecordsItem, source: Source | undefined, message: number): void {
+  /** Restarts every subscription on the stream, because the message could have been meant for any of them. */
+  receiveMalformed(nodeId: number, workerIndex: number): void {
+    const source = this.#sources.get(nodeId);
+    if (source?.workerIndex !== workerIndex) return;
+    for (const followed of source.partitions) {
+      if (followed.sub !== NO_SUB) this.#reject(followed, "the message is malformed");
+    }
+  }
+
+  #receiveRecords(item: RecordsItem, source: Source<Followed> | undefined, message: number): void {
     const [sub, from, to, highWatermark, logStartOffset, received, bytesToCome] = item;
     const followed = this.#bySub.get(sub);
     if (followed === undefined) {
-      // Its leader may not know yet that it has ended, or have heard late that it ever was.
-      source?.leave(sub);
-      return this.#say.ask();
+      // Repeat the `leave`: the leader may have received the `follow` after it.
+      source?.queueLeave(sub);
+      return this.#scheduler.schedule();
     }
-    const problem = this.#problemOf(followed, item);
-    if (problem !== undefined) return this.#refuse(followed, problem);
+    const problem = this.#checkRecords(followed, item);
+    if (problem !== undefined) return this.#reject(followed, problem);
     let batches = received;
     if (bytesToCome > 0 || followed.pieces.length > 0) {
-      // They outlive their messages.
+      // Copy the piece, because it outlives the message's buffer.
       followed.pieces.push(received.slice());
       if (bytesToCome > 0) return;
       batches = joined(followed.pieces);
@@ -235,117 +297,112 @@ export class FollowerHalf {
     this.#replicate(followed, { from, batches, highWatermark, logStartOffset }, message);
   }
 
-  #problemOf(followed: Followed, item: RecordsItem): string | undefined {
+  /** Returns the problem with an item, if it has one. */
+  #checkRecords(followed: Followed, item: RecordsItem): string | undefined {
     const [, from, to, , , received, bytesToCome] = item;
     const { limits, batchBytesMax } = this.#settings;
     const [, , bytesInFlight] = limits;
     if (from !== followed.nextOffset || to < from) {
-      return `its records go from ${from} to ${to}, and ${followed.nextOffset} was next`;
+      return `received offsets ${from} to ${to}, but expected ${followed.nextOffset} next`;
     }
     const pieces = followed.pieces.reduce((sum, { length }) => sum + length, received.length);
     if (bytesToCome > 0 && pieces + bytesToCome > batchBytesMax) {
-      return `a batch of ${pieces + bytesToCome} bytes`;
+      return `a batch of ${pieces + bytesToCome} bytes is too large`;
     }
-    // One batch may be larger than all that it may send.
-    const bytesMax = bytesInFlight + batchBytesMax;
-    return followed.source.bytesPending > bytesMax
-      ? `it sends more than the ${bytesInFlight} bytes that it may`
+    // A single batch may exceed the window.
+    return followed.source.bytesPending > bytesInFlight + batchBytesMax
+      ? `the leader exceeded the limit of ${bytesInFlight} bytes in flight`
       : undefined;
   }
 
-  /** One line for a stream: a leader that is wrong once is wrong often. */
-  #refuse(followed: Followed, problem: string): void {
+  #reject(followed: Followed, problem: string): void {
     const { source, ref } = followed;
-    if (!source.hasComplained) {
+    if (source.shouldLogError()) {
       const fields = { leaderId: source.nodeId, partition: ref.key, problem };
-      this.#out.log("error", "records from a partition's leader do not fit; asking anew", fields);
+      this.#out.log("error", "invalid records from a partition's leader; resubscribing", fields);
     }
-    source.hasComplained = true;
-    this.#end(followed);
-    this.#pause(followed, problem);
+    this.#unsubscribe(followed);
+    this.#retryLater(followed, problem);
   }
 
-  #marks([sub, highWatermark, logStartOffset]: MarksItem): void {
+  #receiveMarks([sub, highWatermark, logStartOffset]: MarksItem): void {
     const followed = this.#bySub.get(sub);
     if (followed === undefined) return;
     const { ref, leaderEpoch, nextOffset: from } = followed;
     if (logStartOffset <= followed.logStartOffset) {
       return this.#out.tell(ref, "leaderAt", { leaderEpoch, highWatermark, logStartOffset });
     }
-    // Whoever deletes records waits until every replica has.
-    const marks = { from, batches: nothing, highWatermark, logStartOffset };
+    // A new log start needs an acknowledgement, because DeleteRecords waits for every in-sync replica.
+    const marks = { from, batches: noBatches, highWatermark, logStartOffset };
     this.#replicate(followed, marks, NO_MESSAGE);
   }
 
-  // ------------------------------------------------------------ what becomes of it
+  // ------------------------------------------------------------ calls to partitions
 
   #replicate(
     followed: Followed,
-    what: Omit<ArgsOfPartition<"replicate">, "leaderEpoch">,
+    args: Omit<PartitionProtocol["replicate"]["args"], "leaderEpoch">,
     message: number,
   ): void {
     const { id, sub, ref, leaderEpoch } = followed;
-    const bytes = what.batches.length;
-    followed.unanswered += 1;
+    followed.pendingCalls += 1;
     this.#received.hold(message);
-    // No deadline: a disk may take as long as it takes.
-    const options = {
-      timeoutMs: Infinity,
-      context: { id, sub, bytes, message },
-      into: "replicated",
-    } as const;
-    this.#out.ask(ref, "replicate", { leaderEpoch, ...what }, options);
+    const context = { id, sub, bytes: args.batches.length, message };
+    // No timeout: the log end is unknown until the partition replies, however slow its disk is.
+    const options = { timeoutMs: Infinity, context, into: "replicated" } as const;
+    this.#out.ask(ref, "replicate", { leaderEpoch, ...args }, options);
   }
 
   onReplicated({ outcome, context }: ArgsOf<"replicated">): void {
     const { id, sub, bytes, message } = context;
-    this.#received.letGo(message, outcome.ok);
+    this.#received.release(message, outcome.ok);
     const followed = this.#byId.get(id);
     if (followed === undefined) return;
-    followed.unanswered -= 1;
-    if (outcome.ok) followed.standsAt(outcome.value);
-    // Of an earlier subscription: the next one waits until all of it is over.
-    if (sub !== followed.sub) return this.#begin(followed);
-    const why = whyRefused(outcome);
-    if (why !== undefined) {
-      this.#end(followed);
-      return this.#pause(followed, why);
+    followed.pendingCalls -= 1;
+    if (outcome.ok) followed.updatePosition(outcome.value);
+    // The call belongs to an earlier subscription. The next one starts after the last such call.
+    if (sub !== followed.sub) return this.#subscribe(followed);
+    const error = errorOf(outcome);
+    if (error !== undefined) {
+      this.#unsubscribe(followed);
+      return this.#retryLater(followed, error);
     }
     followed.failures = 0;
-    followed.bytesTaken += bytes;
-    followed.source.have(followed);
-    this.#say.ask();
+    followed.bytesAcknowledged += bytes;
+    followed.source.queueHave(followed);
+    this.#scheduler.schedule();
   }
 
-  /** By epoch, as the leader says (KIP-101, KIP-279); it may take several steps until the logs agree. */
-  #truncate(sub: number, where: Omit<ArgsOfPartition<"truncate">, "leaderEpoch" | "at">): void {
+  /** The logs may need several rounds of subscribing and truncating until they match (KIP-101, KIP-279). */
+  #truncate(
+    sub: number,
+    target: Omit<PartitionProtocol["truncate"]["args"], "leaderEpoch" | "at">,
+  ): void {
     const followed = this.#bySub.get(sub);
     if (followed === undefined) return;
-    this.#drop(followed);
-    followed.unanswered += 1;
+    this.#dropSubscription(followed);
+    followed.pendingCalls += 1;
     const { id, ref, leaderEpoch, endOffset, lastEpoch } = followed;
     const options = { timeoutMs: Infinity, context: { id }, into: "truncated" } as const;
     const at = { endOffset, lastEpoch };
-    this.#out.ask(ref, "truncate", { leaderEpoch, at, ...where }, options);
+    this.#out.ask(ref, "truncate", { leaderEpoch, at, ...target }, options);
   }
 
   onTruncated({ outcome, context: { id } }: ArgsOf<"truncated">): void {
     const followed = this.#byId.get(id);
     if (followed === undefined) return;
-    followed.unanswered -= 1;
+    followed.pendingCalls -= 1;
     const { endOffset, lastEpoch } = followed;
-    if (outcome.ok) followed.standsAt(outcome.value);
+    if (outcome.ok) followed.updatePosition(outcome.value);
     const hasMoved = followed.endOffset !== endOffset || followed.lastEpoch !== lastEpoch;
-    const why =
-      whyRefused(outcome) ?? (hasMoved ? undefined : "the logs part, and nothing was cut");
-    if (why !== undefined) this.#pause(followed, why);
-    this.#begin(followed);
+    const error =
+      errorOf(outcome) ?? (hasMoved ? undefined : "the logs diverge, but nothing was truncated");
+    if (error !== undefined) this.#retryLater(followed, error);
+    this.#subscribe(followed);
   }
 }
 
-const nothing = new Uint8Array(0);
-
-function whyRefused(outcome: Outcome<FollowerReply>): string | undefined {
+function errorOf(outcome: Outcome<FollowerReply>): string | undefined {
   if (!outcome.ok) return `${outcome.fault}: ${outcome.detail}`;
   const { errorCode } = outcome.value;
   return errorCode === ErrorCode.NONE ? undefined : describeError(errorCode).name;

@@ -1,63 +1,187 @@
-// The nodes that partitions of this worker follow: dialled as long as there are any, each spoken with on one
-// stream. Which of several there are doesn't matter; it is kept to until it breaks.
+// The nodes that this worker's followers replicate from, called sources. Each is dialed while a partition follows
+// it. If several streams to a source exist, any one of them is used until it breaks.
 
+import { Slots } from "../../../base/slots.ts";
+import { recycle } from "../../../runtime/routine.ts";
 import type { ReplicatorOutbox } from "../events.ts";
 import type { KnownBroker } from "../messages.ts";
-import { Source } from "./source.ts";
+import type { FollowerMessage, Limits, RecordsItem, Session } from "../wire.ts";
+import { inMessages } from "../wire.ts";
 
 /**
- * How long a stream is kept that nothing is followed on: the other node may be followed by it in turn, and would
- * lose it in the middle of an election.
+ * How long an unused stream stays open. After an election, the other node may use it to follow this one, and
+ * closing it at once would interrupt that.
  */
-const KEPT_MS = 10_000;
+const IDLE_MS = 10_000;
 
-export class Sources {
+/** The subscription id of a partition that isn't subscribed. */
+export const NO_SUB = 0;
+
+/** The fields of a followed partition that go into messages. */
+type Progress = {
+  readonly sub: number;
+  readonly topicId: string;
+  readonly index: number;
+  readonly leaderEpoch: number;
+  readonly endOffset: number;
+  readonly lastEpoch: number;
+  readonly logStartOffset: number;
+  readonly bytesAcknowledged: number;
+};
+
+/** One source: its current stream, and the messages that wait to be sent on it. */
+export class Source<P extends Progress = Progress> {
+  readonly nodeId: number;
+  readonly #partitions = new Set<P>();
+  #workerIndex: number | undefined;
+  #session: Session | undefined;
+  #hasLoggedError = false;
+  #bytesPending = 0;
+  readonly #follows = new Set<P>();
+  readonly #haves = new Set<P>();
+  #leaves: number[] = [];
+
+  constructor(nodeId: number) {
+    this.nodeId = nodeId;
+  }
+
+  get partitions(): ReadonlySet<P> {
+    return this.#partitions;
+  }
+
+  /** The source's worker at the other end of the stream. Undefined without a session. */
+  get workerIndex(): number | undefined {
+    return this.#workerIndex;
+  }
+
+  get hasSession(): boolean {
+    return this.#session !== undefined;
+  }
+
+  /** Bytes received that the partitions haven't stored yet. */
+  get bytesPending(): number {
+    return this.#bytesPending;
+  }
+
+  addPendingBytes(bytes: number): void {
+    this.#bytesPending += bytes;
+  }
+
+  add(partition: P): void {
+    this.#partitions.add(partition);
+  }
+
+  delete(partition: P): void {
+    this.#partitions.delete(partition);
+  }
+
+  /** Drops everything that was queued for the previous session. */
+  setSession(workerIndex: number | undefined, session: Session | undefined): void {
+    this.#workerIndex = workerIndex;
+    this.#session = session;
+    this.#hasLoggedError = false;
+    this.#leaves = [];
+    this.#follows.clear();
+    this.#haves.clear();
+  }
+
+  /** Returns true only the first time in a session, because a broken leader usually repeats its mistake. */
+  shouldLogError(): boolean {
+    const isFirst = !this.#hasLoggedError;
+    this.#hasLoggedError = true;
+    return isFirst;
+  }
+
+  queueFollow(partition: P): void {
+    this.#follows.add(partition);
+  }
+
+  queueHave(partition: P): void {
+    this.#haves.add(partition);
+  }
+
+  queueLeave(sub: number): void {
+    this.#leaves.push(sub);
+  }
+
+  /** Empties the queues. Skips partitions whose subscription has ended in the meantime. */
+  *takeMessages(limits: Limits): Generator<FollowerMessage> {
+    const session = this.#session;
+    const leaves = this.#leaves;
+    this.#leaves = [];
+    const haves = takeSubscribed(this.#haves);
+    const follows = takeSubscribed(this.#follows);
+    if (session === undefined) return;
+    for (const chunk of inMessages(leaves)) yield ["leave", session, chunk];
+    for (const chunk of inMessages(haves)) yield ["have", session, chunk.map(haveItem)];
+    for (const chunk of inMessages(follows))
+      yield ["follow", session, limits, chunk.map(followItem)];
+  }
+}
+
+function takeSubscribed(queue: Set<Progress>): readonly Progress[] {
+  const subscribed: Progress[] = [];
+  for (const partition of queue) if (partition.sub !== NO_SUB) subscribed.push(partition);
+  if (queue.size > 0) queue.clear();
+  return subscribed;
+}
+
+function haveItem({ sub, endOffset, logStartOffset, bytesAcknowledged }: Progress) {
+  return [sub, endOffset, logStartOffset, bytesAcknowledged] as const;
+}
+
+function followItem(partition: Progress) {
+  const { sub, topicId, index, leaderEpoch, endOffset, lastEpoch, logStartOffset } = partition;
+  return [sub, topicId, index, leaderEpoch, endOffset, lastEpoch, logStartOffset] as const;
+}
+
+export class Sources<P extends Progress> {
   readonly #out: Pick<ReplicatorOutbox, "peer" | "startTimer">;
   readonly #nodeId: number;
-  readonly #sources = new Map<number, Source>();
-  /** Workers of other nodes that there is a stream to, in the order in which they were opened. */
+  readonly #sources = new Map<number, Source<P>>();
+  /** Per node, the workers that have an open stream, oldest first. */
   readonly #streams = new Map<number, Set<number>>();
   #brokers: ReadonlyMap<number, KnownBroker> = new Map();
-  #sessions = 0;
+  #lastSession = 0;
 
   constructor(out: Pick<ReplicatorOutbox, "peer" | "startTimer">, nodeId: number) {
     this.#out = out;
     this.#nodeId = nodeId;
   }
 
-  all(): Iterable<Source> {
+  all(): Iterable<Source<P>> {
     return this.#sources.values();
   }
 
-  of(nodeId: number): Source | undefined {
+  get(nodeId: number): Source<P> | undefined {
     return this.#sources.get(nodeId);
   }
 
-  /** It is dialled if it wasn't. */
-  need(nodeId: number): Source {
-    const known = this.#sources.get(nodeId);
-    if (known !== undefined) return known;
-    const source = new Source(nodeId);
+  getOrDial(nodeId: number): Source<P> {
+    const existing = this.#sources.get(nodeId);
+    if (existing !== undefined) return existing;
+    const source = new Source<P>(nodeId);
     this.#sources.set(nodeId, source);
     this.#dial(nodeId);
-    this.#choose(source);
+    this.#startSession(source);
     return source;
   }
 
-  /** Nothing follows it any more; when leaders have changed places, something soon may again. */
-  left(source: Source): void {
-    if (source.followed.size === 0) this.#out.startTimer("sources", KEPT_MS, "sourcesDue", {});
+  /** Removes a partition from its source, and schedules closing the source if that was its last one. */
+  release(source: Source<P>, partition: P): void {
+    source.delete(partition);
+    if (source.partitions.size === 0) this.#out.startTimer("sources", IDLE_MS, "sourcesDue", {});
   }
 
-  forgetUnused(): void {
-    for (const { nodeId, followed } of [...this.#sources.values()]) {
-      if (followed.size > 0) continue;
+  closeUnused(): void {
+    for (const { nodeId, partitions } of [...this.#sources.values()]) {
+      if (partitions.size > 0) continue;
       this.#sources.delete(nodeId);
       this.#out.peer({ do: "forget", lane: "bulk", nodeId });
     }
   }
 
-  /** True when this node has registered anew: who it follows has to know it by its new epoch. */
+  /** Returns true if this node has a new broker epoch, which starts a new session with every source. */
   brokersKnown(brokers: ReadonlyMap<number, KnownBroker>): boolean {
     const before = this.#brokers;
     this.#brokers = brokers;
@@ -66,33 +190,33 @@ export class Sources {
       const now = brokers.get(nodeId);
       if (now?.host !== host || now.port !== port) this.#dial(nodeId);
     }
-    const own = this.#brokers.get(this.#nodeId)?.brokerEpoch;
-    if (before.get(this.#nodeId)?.brokerEpoch === own) return false;
-    for (const source of this.#sources.values()) this.#choose(source);
+    const ownEpoch = brokers.get(this.#nodeId)?.brokerEpoch;
+    if (before.get(this.#nodeId)?.brokerEpoch === ownEpoch) return false;
+    for (const source of this.#sources.values()) this.#startSession(source);
     return true;
   }
 
-  /** The source that is spoken with on it from now on, if one is. */
-  opened(nodeId: number, workerIndex: number): Source | undefined {
+  /** Returns the source if the stream starts a new session with it. */
+  opened(nodeId: number, workerIndex: number): Source<P> | undefined {
     const streams = this.#streams.get(nodeId) ?? new Set();
     this.#streams.set(nodeId, streams);
     streams.add(workerIndex);
     const source = this.#sources.get(nodeId);
-    // One to the same worker replaces the one that there was, with unknown loss.
-    const isNews = source?.workerIndex === undefined || source.workerIndex === workerIndex;
-    if (source === undefined || !isNews) return undefined;
-    this.#choose(source);
+    // A new stream to the same worker replaces the old one, whose last messages may be lost.
+    const isAffected = source?.workerIndex === undefined || source.workerIndex === workerIndex;
+    if (source === undefined || !isAffected) return undefined;
+    this.#startSession(source);
     return source;
   }
 
-  /** The source that was spoken with on it. */
-  closed(nodeId: number, workerIndex: number): Source | undefined {
+  /** Returns the source if its session was on this stream. */
+  closed(nodeId: number, workerIndex: number): Source<P> | undefined {
     const streams = this.#streams.get(nodeId);
     streams?.delete(workerIndex);
     if (streams?.size === 0) this.#streams.delete(nodeId);
     const source = this.#sources.get(nodeId);
     if (source?.workerIndex !== workerIndex) return undefined;
-    this.#choose(source);
+    this.#startSession(source);
     return source;
   }
 
@@ -103,11 +227,63 @@ export class Sources {
     this.#out.peer({ do: "dial", lane: "bulk", nodeId, address: { host, port } });
   }
 
-  /** A new session, on any stream that there is. */
-  #choose(source: Source): void {
-    const own = this.#brokers.get(this.#nodeId)?.brokerEpoch;
+  /** Uses the oldest open stream. Without a stream or a registration, the source has no session. */
+  #startSession(source: Source<P>): void {
+    const ownEpoch = this.#brokers.get(this.#nodeId)?.brokerEpoch;
     const [workerIndex] = this.#streams.get(source.nodeId) ?? [];
-    if (own === undefined || workerIndex === undefined) return source.begin(undefined, undefined);
-    source.begin(workerIndex, [own, ++this.#sessions]);
+    if (ownEpoch === undefined || workerIndex === undefined)
+      source.setSession(undefined, undefined);
+    else source.setSession(workerIndex, [ownEpoch, ++this.#lastSession]);
+  }
+}
+
+type ReceivedMessage = {
+  readonly source: Source | undefined;
+  readonly records: Uint8Array;
+  readonly bytes: number;
+  holders: number;
+  /** A write may still be reading the buffer, so it's left to the garbage collector. */
+  isLost: boolean;
+};
+
+/** The message id of a call without records. */
+export const NO_MESSAGE = -1;
+
+/**
+ * Reference counts for `records` messages. All records of a message share one buffer, which is recycled once the
+ * last partition has replied. Until then, its bytes are pending for the source.
+ */
+export class ReceivedMessages {
+  readonly #out: Pick<ReplicatorOutbox, "run">;
+  readonly #messages = new Slots<ReceivedMessage>();
+
+  constructor(out: Pick<ReplicatorOutbox, "run">) {
+    this.#out = out;
+  }
+
+  /** Returns the message's id. The caller holds one reference. */
+  take(source: Source | undefined, items: readonly RecordsItem[]): number {
+    const [first] = items;
+    if (first === undefined) return NO_MESSAGE;
+    const bytes = items.reduce((sum, item) => sum + item[5].length, 0);
+    source?.addPendingBytes(bytes);
+    return this.#messages.put({ source, records: first[5], bytes, holders: 1, isLost: false });
+  }
+
+  hold(message: number): void {
+    const received = this.#messages.at(message);
+    if (received !== undefined) received.holders += 1;
+  }
+
+  /** `isDone` is false if the holder never replied, and so may still use the buffer. */
+  release(message: number, isDone = true): void {
+    const received = this.#messages.at(message);
+    if (received === undefined) return;
+    received.holders -= 1;
+    received.isLost ||= !isDone;
+    if (received.holders > 0) return;
+    this.#messages.takeOut(message);
+    received.source?.addPendingBytes(-received.bytes);
+    if (!received.isLost) this.#out.run(recycle(received.records));
   }
 }
