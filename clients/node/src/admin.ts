@@ -1,5 +1,5 @@
-// The administrative side of a client: topics, configs, offsets. Each call is one request to the
-// broker that can answer it; the answer comes back as the broker gave it.
+// Callback-based admin calls for topics, configs and offsets. Each call sends one request and
+// returns the broker's response as is.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure } from "../../../protocol/src/base/outcome.ts";
@@ -39,7 +39,7 @@ import type { ApiPair } from "./connection.ts";
 type Done<T> = (outcome: Outcome<T>) => void;
 
 const ADMIN_TIMEOUT_MS = 30_000;
-/** Operations of IncrementalAlterConfigs (KIP-339). */
+/** IncrementalAlterConfigs operations (KIP-339). */
 const SET = 0;
 const DELETE = 1;
 
@@ -91,7 +91,7 @@ export class Admin {
     this.cluster.callAny(api, { topics, timeoutMs: ADMIN_TIMEOUT_MS, validateOnly: false }, done);
   }
 
-  /** Resource types as on the wire: 2 topic, 4 broker. */
+  /** `resourceType` is the wire code: 2 for a topic, 4 for a broker. */
   describeConfigs(
     resourceType: number,
     resourceName: string,
@@ -102,7 +102,7 @@ export class Admin {
     this.cluster.callAny(api, { resources }, done);
   }
 
-  /** `null` brings the default back. */
+  /** A `null` value restores the default. */
   setConfigs(
     resourceType: number,
     resourceName: string,
@@ -145,12 +145,12 @@ export class Admin {
         return done(
           failure("corrupt", "the broker's answer lacks the partition that was asked about"),
         );
-      // Beyond 2^53 it is the nearest number.
+      // Timestamps above 2^53 are rounded.
       done({ ok: true, value: { ...answer, timestamp: Number(answer.timestamp) } });
     });
   }
 
-  /** Everything before `offset` goes; -1 for all that is visible. */
+  /** Deletes the records before `offset`. -1 means the high watermark. */
   deleteRecords(
     topic: string,
     index: number,
@@ -171,7 +171,7 @@ export class Admin {
     });
   }
 
-  /** Asks the partition's leader, and first who that is where it is not known. */
+  /** Sends a request to the partition's leader, looking the leader up first if necessary. */
   private askLeader<Q extends Shape, R extends Shape>(
     topic: string,
     index: number,

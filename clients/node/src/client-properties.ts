@@ -1,9 +1,10 @@
-// Kafka's client properties, as `--command-config` files have them, into the options of `new Kafka()`.
+// Converts Kafka client properties, as found in `--command-config` files, to options for `new
+// Kafka()`.
 //
 //   kafkaOptionsFrom(readFileSync("client.properties"), { brokers: "localhost:9092" })
 //
-// Properties that belong to a producer or a consumer, and those that mean nothing to this client, are passed over;
-// what would leave a connection less guarded than the file says is refused.
+// Producer, consumer and unknown properties are ignored. A property is rejected if ignoring it
+// would make the connection less secure than the file specifies.
 
 import { decodeText } from "../../../protocol/src/base/decode-text.ts";
 import { parseJaas } from "../../../protocol/src/properties/jaas.ts";
@@ -15,8 +16,8 @@ import { tokenSourceOf } from "./oauth-properties.ts";
 type Properties = Readonly<Record<string, string>>;
 
 /**
- * `given` has the last word: it is what a command line says. `tokensFrom`: who fetches tokens for OAUTHBEARER. Throws a
- * `TypeError` that names the property.
+ * Options in `given`, such as command-line flags, override the file. `tokensFrom` fetches
+ * OAUTHBEARER tokens. Throws a `TypeError` that names the invalid property.
  */
 export function kafkaOptionsFrom(
   file: string | Uint8Array | Properties,
@@ -96,7 +97,7 @@ function storeOf(properties: Properties, store: "keystore" | "truststore"): PemO
   return password === undefined ? { file } : { file, password };
 }
 
-// ---------------------------------------------------------------- logins
+// ---------------------------------------------------------------- SASL
 
 function saslOf(properties: Properties, tokensFrom: TokenSupply): SaslOptions {
   const mechanism = (properties["sasl.mechanism"] ?? "GSSAPI").trim().toUpperCase();

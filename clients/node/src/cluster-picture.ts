@@ -1,6 +1,6 @@
-// What a client has been told of its cluster: brokers, topics, and who leads which partition. Brokers hear of a change one
-// after the other, so an answer may be older than what is known: leaders have epochs, and a later one is never forgotten
-// for an earlier one (KIP-320).
+// The client's metadata cache: brokers, topics and partition leaders. Brokers learn of changes at
+// different times, so a response can be older than the cache. A leader is never replaced by one
+// with a lower epoch (KIP-320).
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -8,11 +8,11 @@ import type { MetadataResponse } from "../../../protocol/src/kafka/messages/03-m
 import type { SocketAddress } from "../../../protocol/src/ports.ts";
 
 export type PartitionInfo = {
-  /** -1: nobody leads it. */
+  /** -1 if there's no leader. */
   readonly leaderId: number;
-  /** -1: brokers as old as that do not tell. */
+  /** -1 if the broker is too old to report it. */
   readonly leaderEpoch: number;
-  /** Where its replicas are; those of brokers without one are missing. */
+  /** Racks of the partition's replicas. Brokers without a rack are omitted. */
   readonly racks: ReadonlySet<string>;
 };
 
@@ -22,7 +22,7 @@ export type TopicInfo = {
   readonly partitions: ReadonlyMap<number, PartitionInfo>;
 };
 
-/** What a broker adds to a refusal: who leads instead, and where brokers are (KIP-951). */
+/** The current leader and its address, as attached to an error response (KIP-951). */
 export type LeaderHint = {
   readonly leader: { readonly leaderId: number; readonly leaderEpoch: number };
   readonly endpoints: readonly (SocketAddress & { readonly nodeId: number })[];
@@ -33,7 +33,7 @@ type Topic = Omit<TopicInfo, "partitions"> & { readonly partitions: Map<number, 
 
 export class ClusterPicture {
   readonly brokers = new Map<number, SocketAddress>();
-  /** Why there is nothing to know of a topic. */
+  /** The last metadata error code of each topic that couldn't be looked up. */
   readonly refusals = new Map<string, number>();
   #topics = new Map<string, Topic>();
 
@@ -41,7 +41,10 @@ export class ClusterPicture {
     return this.#topics;
   }
 
-  /** `isWhole`: topics that it does not name are gone. `hasEpochs`: those of its leaders can be relied on. */
+  /**
+   * Applies a metadata response. With `isWhole`, unlisted topics are dropped. `hasEpochs` means its
+   * leader epochs are reliable.
+   */
   learn(
     metadata: MetadataResponse,
     { isWhole, hasEpochs }: { readonly isWhole: boolean; readonly hasEpochs: boolean },
@@ -76,7 +79,7 @@ export class ClusterPicture {
         continue;
       }
       this.refusals.delete(name);
-      // Epochs of a topic that was made anew begin anew; without ids nobody could tell.
+      // Epochs restart when a topic is recreated, and only topic ids can reveal that.
       const isSame = topicId !== ZERO_UUID && former.get(name)?.topicId === topicId;
       const known = isSame ? former.get(name)?.partitions : undefined;
       const infos = partitions.map((told) => {
@@ -86,7 +89,7 @@ export class ClusterPicture {
     }
   }
 
-  /** Old news change nothing, nor does a leader that cannot be reached. */
+  /** Applies a leader hint, unless it's stale or the leader's address is unknown. */
   heed(topic: string, index: number, { leader, endpoints }: LeaderHint): void {
     const { leaderId, leaderEpoch } = leader;
     const partitions = this.#topics.get(topic)?.partitions;

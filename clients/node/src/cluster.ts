@@ -1,5 +1,5 @@
-// What a client knows of its cluster: brokers and their connections, topics and their leaders. Finds
-// the broker for a partition and asks again where the picture was out of date.
+// The client's view of a cluster: metadata and broker connections. Routes requests to brokers, and
+// refreshes the metadata on demand.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure } from "../../../protocol/src/base/outcome.ts";
@@ -21,41 +21,41 @@ export type ClientOptions = {
   readonly bootstrap: readonly SocketAddress[];
   readonly clientId?: string;
   readonly requestTimeoutMs?: number;
-  /** First pause before something is tried again, in milliseconds. Default: 50. */
+  /** Delay before the first retry in milliseconds. Default: 50. */
   readonly retryBackoffMs?: number;
-  /** Each later pause is this many times as long. Default: 2. */
+  /** Factor by which the delay grows with each retry. Default: 2. */
   readonly retryMultiplier?: number;
-  /** Longest pause in milliseconds. Default: 1,000. */
+  /** Maximum delay between retries in milliseconds. Default: 1,000. */
   readonly retryBackoffMsMax?: number;
   readonly allowAutoTopicCreation?: boolean;
   readonly tls?: TlsDialOptions | undefined;
   readonly login?: ClientLogin | undefined;
-  /** Hears of each request that was answered, or not in time. */
+  /** Called for each request that completes or times out. */
   readonly reported?: (request: RequestReport) => void;
-  /** Hears what an administrator should know, in a sentence. */
+  /** Receives warnings for the operator. */
   readonly warn?: (sentence: string) => void;
 };
 
 const RESPONSE_BYTES_MAX = 128 * 1024 * 1024;
-/** Brokers answer a fetch without records after half a second. */
+/** A broker is suspected of hanging after this time. An empty fetch returns within 500 ms. */
 const SILENT_MS = 1_000;
-/** Brokers before Kafka 2.4 may tell an old epoch with a new leader while replicas are moved. */
+/** Brokers before Kafka 2.4 may report a new leader with a stale epoch during a reassignment. */
 const EPOCHS_FROM_VERSION = 9;
 const UNKNOWN_TOPIC: number = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 
-/** Calls of one slot share a connection per broker. */
+/** Calls in the same slot share one connection per broker. */
 export type ConnectionSlot = number;
 const COMMON_SLOT: ConnectionSlot = 0;
 
 export type CallOptions = {
   readonly timeoutMs?: number;
-  /** False: there will be no answer (Produce with acks 0). */
+  /** False if the request gets no response (Produce with acks 0). */
   readonly answered?: boolean;
   readonly slot?: ConnectionSlot;
 };
 
 type Refreshed = (outcome: Outcome<null>) => void;
-/** A question for topics that is under way, and who has come since. */
+/** A metadata request in flight, and the refreshes queued behind it. */
 type Asking = {
   readonly sinceMs: number;
   readonly next: { readonly names: Set<string>; readonly done: Refreshed[] };
@@ -70,9 +70,12 @@ export class Cluster {
     ClientOptions;
   private readonly picture = new ClusterPicture();
   private readonly connections = new Map<string, ClientConnection>();
-  /** When a broker was last found to answer nothing. */
+  /** Time of the last timeout, by broker address. */
   private readonly silent = new Map<string, number>();
-  /** It denied a topic that is wanted: it may be cut off from the others, and answers all the same. */
+  /**
+   * Address of a broker to avoid, because its metadata looked stale. It may be cut off from the
+   * cluster and still respond.
+   */
   private doubted: string | undefined;
   private features: { readonly epoch: number; readonly levels: ReadonlyMap<string, number> } = {
     epoch: -Infinity,
@@ -82,7 +85,7 @@ export class Cluster {
   private nextKnown = 0;
   private nextSlot = COMMON_SLOT + 1;
   private over = false;
-  /** Why a connection ended last. */
+  /** Reason that the last connection closed. */
   lastFault: Fault | undefined;
 
   constructor(ports: ClientPorts, options: ClientOptions) {
@@ -98,7 +101,7 @@ export class Cluster {
     };
   }
 
-  /** Nothing is asked any more, and nothing need be tried again. */
+  /** True after `close`. Callers should stop retrying. */
   get isClosed(): boolean {
     return this.over;
   }
@@ -111,47 +114,47 @@ export class Cluster {
     return this.picture.topics.get(topic)?.partitions.get(index);
   }
 
-  /** Whether it can be asked, as far as we know. */
+  /** True if the broker's address is known. */
   hasBroker(nodeId: number): boolean {
     return this.picture.brokers.has(nodeId);
   }
 
-  /** Whether anybody takes records for the partition, as far as we know. */
+  /** True if the cached metadata has a leader for the partition. */
   hasLeader(topic: string, index: number): boolean {
     return (this.partition(topic, index)?.leaderId ?? -1) >= 0;
   }
 
-  /** Whether somebody leads the partition who came after the leader of `epoch`: it need not be looked for. */
+  /** True if a leader newer than `epoch` is already known, so no refresh is needed. */
   hasLaterLeader(topic: string, index: number, epoch: number): boolean {
     return this.hasLeader(topic, index) && this.partition(topic, index)!.leaderEpoch > epoch;
   }
 
-  /** A broker that does not lead the partition has told who does. */
+  /** Applies a leader hint from a broker that no longer leads the partition. */
   heed(topic: string, index: number, hint: LeaderHint): void {
     this.picture.heed(topic, index, hint);
   }
 
-  /** With which error the brokers last answered when they were asked for the topic; undefined: with none. */
+  /** Returns the error code from the topic's last metadata lookup, or undefined if it succeeded. */
   refusalOf(name: string): number | undefined {
     return this.picture.refusals.get(name);
   }
 
-  /** All topics that have been heard of. */
+  /** Returns the names of all cached topics. */
   topicNames(): string[] {
     return [...this.picture.topics.keys()];
   }
 
-  /** On which level of a feature the cluster has settled, as far as it has been told; 0: on none. */
+  /** Returns the last known finalized level of a feature, or 0. */
   featureLevel(name: string): number {
     return this.features.levels.get(name) ?? 0;
   }
 
-  /** Somebody has told us of a broker. */
+  /** Records a broker address learned outside of a metadata refresh. */
   introduce(nodeId: number, address: SocketAddress): void {
     this.picture.brokers.set(nodeId, address);
   }
 
-  /** Asks any broker, but `notAt` only if there is no other; tells which. */
+  /** Sends a request to any broker, avoiding `notAt` if possible. Returns the chosen address. */
   callAny<Q extends Shape, R extends Shape>(
     api: ApiPair<Q, R>,
     body: Body<Q>,
@@ -167,7 +170,7 @@ export class Cluster {
     return address;
   }
 
-  /** Asks one broker; `stopped` when it is not known (any more). */
+  /** Sends a request to a specific broker. Fails with `stopped` if the broker is unknown. */
   callBroker<Q extends Shape, R extends Shape>(
     nodeId: number,
     api: ApiPair<Q, R>,
@@ -185,14 +188,14 @@ export class Cluster {
   }
 
   /**
-   * Answers come in the order of the questions, so a fetch that waits for data would hold up everything
-   * behind it: whoever fetches does so in a slot of its own.
+   * Allocates a separate set of connections. Responses arrive in request order, so a long-polling
+   * fetch needs its own slot or it would block later requests.
    */
   openSlot(): ConnectionSlot {
     return this.nextSlot++;
   }
 
-  /** Nobody waits for answers in it any more. */
+  /** Closes the slot's connections, failing their pending requests. */
   closeSlot(slot: ConnectionSlot): void {
     for (const [key, connection] of [...this.connections]) {
       if (key.endsWith(` ${slot}`)) connection.close();
@@ -200,8 +203,8 @@ export class Cluster {
   }
 
   /**
-   * The picture of these topics, asked for anew; `null`: of all topics that there are. Whoever asks while an answer is
-   * awaited shares the next question with all others who do: a leader that fails has many partitions.
+   * Refreshes the metadata of these topics, or of all topics for `null`. Calls made while a refresh
+   * is in flight share the next request, because a failed leader triggers one call per partition.
    */
   refresh(names: readonly string[] | null, done: (outcome: Outcome<null>) => void): void {
     if (names === null) return this.askTopics(null, done);
@@ -223,7 +226,7 @@ export class Cluster {
   private refreshTogether(names: readonly string[], waiting: readonly Refreshed[]): void {
     const { asking } = this;
     const silentMs = asking === undefined ? 0 : this.ports.clock.monotonicMs() - asking.sinceMs;
-    // A broker that is silent for so long may be paused: nobody else waits for it.
+    // Don't queue behind a slow request: its broker may be paused.
     if (asking === undefined || silentMs > SILENT_MS) return this.ask(names, waiting);
     for (const name of names) asking.next.names.add(name);
     asking.next.done.push(...waiting);
@@ -243,7 +246,8 @@ export class Cluster {
     let asked: SocketAddress | undefined = undefined;
     asked = this.callAny(api, body, (outcome) => {
       if (!outcome.ok) {
-        // A broker that can't follow the metadata closes the connection, and other requests may open one there again.
+        // A broker with stale metadata closes the connection. Avoid it, even if other requests
+        // reconnect to it.
         if (asked !== undefined) this.doubted = keyOf(asked);
         return done(outcome);
       }
@@ -259,7 +263,7 @@ export class Cluster {
     });
   }
 
-  /** Waits as long as it should before try number `attempt` (from 1 on). */
+  /** Calls `run` after the backoff delay for `attempt`, which starts at 1. */
   backOff(attempt: number, run: () => void): void {
     const { retryBackoffMs, retryMultiplier, retryBackoffMsMax } = this.options;
     const delayMs = retryBackoffMs * retryMultiplier ** (attempt - 1);
@@ -272,9 +276,10 @@ export class Cluster {
   }
 
   /**
-   * The broker that answers soonest of those that there is a connection to, the first one if several do: another may not
-   * know yet what this one has been asked to change. One that was silent is left alone until it answers somebody, for a
-   * paused broker keeps its connections open. Else the next of those that we have heard of or were given.
+   * Picks the connected broker with the shortest outstanding wait. Ties go to the first connection,
+   * because another broker may not have seen our latest change yet. A broker that timed out is
+   * skipped until it responds again, since a paused broker keeps its connections open. Without a
+   * usable connection, rotates through the known and bootstrap brokers.
    */
   private anyAddress(notAt?: string): SocketAddress {
     let best: ClientConnection | undefined;
@@ -289,7 +294,7 @@ export class Cluster {
     const known = [...this.picture.brokers.values(), ...this.options.bootstrap];
     const isOut = (address: SocketAddress): boolean =>
       this.silent.has(keyOf(address)) || keyOf(address) === notAt;
-    // One that was silent may have waited for others itself.
+    // Give timed-out brokers another chance: they may have been waiting for other nodes.
     if (known.every(isOut)) this.silent.clear();
     const hasOther = !known.every(isOut);
     for (;;) {
@@ -323,7 +328,7 @@ export class Cluster {
     };
     const closed = (fault: Fault): void => {
       this.lastFault = fault;
-      // Better a broker in doubt than one that cannot be reached.
+      // A broker with suspect metadata is better than an unreachable one.
       if (fault.fault !== "stopped" && keyOf(address) !== this.doubted) this.doubted = undefined;
       if (fault.fault === "timeout")
         this.silent.set(keyOf(address), this.ports.clock.monotonicMs());

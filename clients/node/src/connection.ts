@@ -1,8 +1,8 @@
-// One connection to one broker: frames out, answers matched to their requests, versions settled
-// first. Callbacks and no promises, so that the simulator alone decides what happens when.
+// A connection to one broker. Negotiates API versions, sends requests and matches responses to
+// them. Uses callbacks instead of promises so that the simulator controls all scheduling.
 //
-// What came of a request is one of three things, and a caller must be able to tell: it was answered;
-// it never left (`stopped`, `ECONNREFUSED`); or nobody knows (`timeout`, `ECONNRESET`).
+// Callers must be able to distinguish three outcomes of a request: it got a response, it was never
+// sent (`stopped`, `ECONNREFUSED`), or its outcome is unknown (`timeout`, `ECONNRESET`).
 
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -38,43 +38,50 @@ import { decodeVersions, rangesOf } from "./served-versions.ts";
 export type ClientPorts = {
   readonly sockets: Dialer;
   readonly clock: Clock;
-  /** For those who make ids of their own: members of the consumer protocol (KIP-1082). */
+  /** Needed to generate member ids for the consumer protocol (KIP-1082). */
   readonly random?: Random;
-  /** Nobody holds on to what was written to these sockets once it has been answered; the simulator's brokers do. */
+  /**
+   * True if written buffers can be reused once the response arrives. The simulator's brokers keep
+   * references to them.
+   */
   readonly forgetsWritten?: boolean;
 };
 
 export type ConnectionOptions = {
   readonly clientId: string;
   readonly requestTimeoutMs: number;
-  /** Requests under way at once; the next ones wait their turn. */
+  /** Maximum number of requests in flight. Further requests are queued. */
   readonly inFlightMax?: number;
   readonly responseBytesMax: number;
-  /** Hears of each request that was answered, or not in time. */
+  /** Called for each request that completes or times out. */
   readonly reported?: (request: RequestReport) => void;
-  /** Hears what the broker says of itself and of its cluster. */
+  /** Called with the broker's ApiVersions response. */
   readonly introduced?: (answer: Infer<typeof ApiVersionsResponse>) => void;
-  /** Left out: bytes go as they are. */
+  /** Default: plaintext. */
   readonly tls?: TlsDialOptions | undefined;
-  /** Left out: nobody logs in. */
+  /** Default: no authentication. */
   readonly login?: ClientLogin | undefined;
 };
 
-/** What came of one request, for those who watch. */
+/** Payload of the `REQUEST` and `REQUEST_TIMEOUT` events. */
 export type RequestReport = {
+  /** Numeric Kafka API key. */
   readonly apiKey: number;
+  /** API name, such as `Produce`. */
   readonly apiName: string;
+  /** API version of the request. */
   readonly apiVersion: number;
-  /** `host:port` */
+  /** Broker address as `host:port`. */
   readonly broker: string;
+  /** Correlation id, unique within the connection. */
   readonly correlationId: number;
-  /** Milliseconds. */
+  /** Time from sending to the response or timeout, in milliseconds. */
   readonly duration: number;
-  /** Bytes of the answer; 0: there is none. */
+  /** Response size in bytes, or 0 after a timeout. */
   readonly size: number;
 };
 
-/** A request and its response, as declared in protocol/messages. */
+/** A request and its response, as declared in protocol/src/kafka/messages. */
 export type ApiPair<Q extends Shape, R extends Shape> = {
   readonly request: Message<Q>;
   readonly response: Message<R>;
@@ -88,15 +95,19 @@ type Waiting = {
   readonly decode: (reader: Reader) => unknown;
   readonly done: (outcome: Outcome<unknown>) => void;
   readonly sentMs: number;
-  /** Of all pauses, what had been when its time began. */
+  /** Total throttle time on this connection when the request's timer started. */
   pausedMs: number;
   timer: TimerHandle | undefined;
 };
 
-/** The oldest answer to ApiVersions is understood by everyone; the newest asked first. */
+/**
+ * Version of ApiVersions to try first. An older broker rejects it, and the client then steps down.
+ */
 const API_VERSIONS_FIRST = 4;
 const IN_FLIGHT_MAX = 20;
-/** What the system has not taken of requests without an answer; whoever sends more waits. */
+/**
+ * Limit on buffered bytes for requests that get no response. Above it, senders wait for a drain.
+ */
 const UNSENT_BYTES_MAX = 1024 * 1024;
 
 export class ClientConnection {
@@ -108,14 +119,14 @@ export class ClientConnection {
   private socket: Connection | undefined;
   private ranges: ReadonlyMap<number, Range> | undefined;
   private readonly waiting: Waiting[] = [];
-  /** Requests that wait for the versions to be settled, or for others to be answered. */
+  /** Requests waiting for version negotiation, authentication or a free in-flight slot. */
   private readonly queued: (() => void)[] = [];
-  /** Who waits until a request has left that nobody answers. */
+  /** Callbacks of no-response requests that are waiting for the socket to drain. */
   private readonly leaving: Waiting["done"][] = [];
   private readonly pause: Pause;
   private readonly connecting: TimerHandle;
   private readonly beganMs: number;
-  /** When the broker last answered anything; -Infinity: not yet. */
+  /** Time of the last response, or -Infinity before the first. */
   answeredMs = -Infinity;
   private nextCorrelationId = 1;
   private readonly login: LoggingIn | undefined;
@@ -158,7 +169,7 @@ export class ClientConnection {
     ports.sockets.connect(address, events, undefined, options.tls);
   }
 
-  /** Sends a request in the newest version that both sides know. */
+  /** Sends a request using the newest version that both sides support. */
   request<Q extends Shape, R extends Shape>(
     { request, response }: ApiPair<Q, R>,
     body: Draft<Message<Q>> | ((version: number) => Draft<Message<Q>>),
@@ -180,7 +191,7 @@ export class ClientConnection {
     });
   }
 
-  /** The version that `request` will be sent in; `undefined` before it is settled. */
+  /** Returns the version to use, or undefined if it's unsupported or not negotiated yet. */
   versionOf(request: Message<Shape> | { apiKey: number; versions: readonly [number, number] }) {
     const range = this.ranges?.get(request.apiKey);
     if (range === undefined) return undefined;
@@ -188,7 +199,7 @@ export class ClientConnection {
     return version >= Math.max(range.min, request.versions[0]) ? version : undefined;
   }
 
-  /** For how long the broker has owed an answer; 0 when it owes none. */
+  /** Time that the oldest pending request has been waiting, or 0 if there are none. */
   get owesAnswerMs(): number {
     const [next] = this.waiting;
     const sinceMs = next?.sentMs ?? (this.ranges === undefined ? this.beganMs : null);
@@ -254,7 +265,7 @@ export class ClientConnection {
     this.finish(failure("refused", `the login has failed: ${why}`));
   }
 
-  /** A question of the login's, which comes before all others. */
+  /** Sends a SASL request, bypassing the queue. */
   private say<Q extends Shape, R extends Shape>(
     { request, response }: ApiPair<Q, R>,
     body: Draft<Message<Q>>,
@@ -287,7 +298,7 @@ export class ClientConnection {
       writeRequestHeader(writer, { apiKey, apiVersion: version, correlationId, clientId });
       request.at(version).encode(writer, body);
     } catch (error) {
-      // The application's values don't fit this broker's messages: only this request fails.
+      // The application's values don't fit this broker's message version. Fail only this request.
       if (!(error instanceof DraftError)) throw error;
       return done(failure("refused", this.whyUnwritable(error)));
     }
@@ -312,7 +323,7 @@ export class ClientConnection {
     this.waiting.push(waiting);
     this.limit(waiting, how.timeoutMs, () => {
       this.report(waiting, 0);
-      // Answers come in order: after one that is missing the connection is of no use.
+      // Responses arrive in order, so the connection is unusable once one is missing.
       this.finish(failure("timeout", `no answer to ${request.name} within ${how.timeoutMs} ms`));
     });
   }

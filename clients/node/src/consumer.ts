@@ -1,5 +1,5 @@
-// Reads assigned partitions as one stream of records, in order per partition. Fetches run ahead of the
-// reader up to a bound; a partition whose answer was taken waits while the bound is passed.
+// Reads assigned partitions as one stream of records, in order within each partition. Prefetches up
+// to a byte limit, and pauses partitions while the buffer is full.
 
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ClientError } from "./client-error.ts";
@@ -14,12 +14,12 @@ export type Assignment = {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** The first one that is not read any more. */
+  /** Offset at which to stop reading (exclusive). */
   readonly until?: number;
 };
 export type ConsumedRecord = FetchedRecord & { readonly topic: string; readonly partition: number };
 
-/** One answer, decoded. `bytes`: what it took on the wire. */
+/** The decoded records of one fetch. `bytes` is their size on the wire. */
 type Read = { readonly records: readonly ConsumedRecord[]; readonly bytes: number };
 
 const BUFFERED_BYTES_MAX = 32 * 1024 * 1024;
@@ -28,9 +28,9 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   private readonly fetcher: Fetcher;
   private readonly read: Read[] = [];
   private readonly paused: Assignment[] = [];
-  /** What is still read, and up to where. */
+  /** End offset of each partition that is still being read. */
   private readonly open = new Map<string, number>();
-  /** Of the last record that was read of each partition. */
+  /** Leader epoch of the last record read from each partition. */
   private readonly lastEpochs = new Map<string, number>();
   private bufferedBytes = 0;
   private failure: ClientError | undefined;
@@ -39,7 +39,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
 
   private readonly closed: () => void;
 
-  /** `closed` hears when it is. */
+  /** Calls `closed` when the consumer closes. */
   constructor(
     cluster: Cluster,
     assignments: readonly Assignment[],
@@ -59,8 +59,8 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
   }
 
   /**
-   * The records of one answer; `undefined` once it is closed, or all has been read that was to be. Rejects for what
-   * no retry mends.
+   * Returns the records of the next fetch, or undefined once the consumer is closed or has read
+   * everything. Rejects on a non-retriable error.
    */
   async next(): Promise<readonly ConsumedRecord[] | undefined> {
     for (;;) {
@@ -92,7 +92,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.wake?.();
   }
 
-  /** Where to go on; `undefined`: not before the reader has caught up. */
+  /** Returns the next offset to fetch, or undefined to stop fetching the partition for now. */
   private take(fetched: Fetched): number | undefined {
     const { topic, index: partition, fetchOffset, errorCode, records } = fetched;
     if (errorCode !== ErrorCode.NONE) return this.takeError(fetched);
@@ -117,7 +117,10 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     return undefined;
   }
 
-  /** A new leader lacks records that were read. Whoever follows a log is given those that came instead. */
+  /**
+   * Handles log truncation. A reader without an end offset continues at the truncation point;
+   * others fail.
+   */
   private cut(topic: string, partition: number, end: LogEnd | undefined): void {
     const key = `${topic}-${partition}`;
     if (end !== undefined && this.open.get(key) === Infinity) {
@@ -129,7 +132,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.fail(new ClientError("refused", "LOG_TRUNCATION", about));
   }
 
-  /** The fetcher asks again after what is retriable. */
+  /** The fetcher retries retriable errors. */
   private takeError({ topic, index, errorCode, fetchOffset }: Fetched): number | undefined {
     const { name, retriable } = describeError(errorCode);
     if (retriable) return fetchOffset;

@@ -1,16 +1,17 @@
-// What one broker remembers of a reader's fetches, so that only what has changed is named again (KIP-227).
+// An incremental fetch session with one broker. Requests list only the partitions that changed
+// (KIP-227).
 
 import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { Draft } from "../../../protocol/src/kafka/schema.ts";
 
-/** Where a partition is to be read. */
+/** A partition and its fetch position. */
 export type Place = {
   readonly key: string;
   readonly topic: string;
   readonly topicId: string;
   readonly index: number;
   readonly offset: number;
-  /** Of the leader that we know; -1: the broker need not check. */
+  /** Current leader epoch, or -1 to skip the broker's check. */
   readonly leaderEpoch: number;
 };
 
@@ -24,16 +25,16 @@ const EPOCH_MAX = 0x7fff_ffff;
 export class FetchSession {
   #id = 0;
   #epoch = 0;
-  /** What the broker has of each partition. */
+  /** The position that the broker has cached for each partition. */
   readonly #asked = new Map<string, Place>();
   readonly #names = new Map<string, string>();
 
-  /** The broker has promised to remember it. */
+  /** True once the broker has created the session. */
   get isOpen(): boolean {
     return this.#epoch > 0;
   }
 
-  /** The broker has answered, and counts the requests. */
+  /** Advances the session epoch after a response. */
   goOn(id: number): void {
     this.#id = id;
     this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1;
@@ -47,7 +48,7 @@ export class FetchSession {
     return this.#names.get(topicId);
   }
 
-  /** The part of a request that says what is read: these places and no others. */
+  /** Builds the request fields that make the session cover exactly these partitions. */
   ask(places: readonly Place[], partitionMaxBytes: number) {
     const topics = new Map<string, AskedTopic>();
     const forgotten: Place[] = [];

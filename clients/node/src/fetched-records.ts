@@ -1,6 +1,6 @@
-// From what a fetch answered to records: whole batches only, each with a right checksum, without the
-// control batches and without what lies before the offset that was asked for. Who reads what is committed is
-// told by the broker which transactions were aborted, and leaves their records out here (KIP-98).
+// Decodes the records in a fetch response. Reads only complete batches with a valid checksum, and
+// skips control batches and records before the fetch offset. For `read_committed`, it also skips
+// the transactions that the broker lists as aborted (KIP-98).
 
 import type { RecordView } from "../../../protocol/src/kafka/record-batch.ts";
 import {
@@ -16,25 +16,25 @@ import {
   recordsOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
 
-/** With the epoch of the leader that has written it (KIP-320). */
+/** A record with the epoch of the leader that wrote it (KIP-320). */
 export type FetchedRecord = RecordView & { readonly leaderEpoch: number };
 
 export type FetchedRecords = {
   readonly records: readonly FetchedRecord[];
-  /** Of the last whole batch; -1: there is none. */
+  /** Leader epoch of the last complete batch, or -1 if there isn't one. */
   readonly leaderEpoch: number;
-  /** Where to go on: behind the last whole batch, however few of its offsets have a record. */
+  /** Next offset to fetch: the end of the last complete batch, even if it has gaps. */
   readonly nextOffset: number;
-  /** Something is wrong with the batch at `nextOffset`. */
+  /** True if the batch at `nextOffset` is corrupt. */
   readonly damaged: boolean;
 };
 
-/** Of the producer, from this offset up to its next marker. */
+/** Covers the producer's records from `firstOffset` to its next marker. */
 export type AbortedTransaction = { readonly producerId: number; readonly firstOffset: number };
 
 /**
- * `batches` may end in a part of one: a limit cut it off, and the next fetch brings it whole. `isChecked`: by
- * `checkFetched`, whose sums need not be made again.
+ * `batches` may end with a partial batch, which the next fetch returns in full. Set `isChecked` if
+ * `checkFetched` has already verified the checksums.
  */
 export function readFetched(
   batches: Uint8Array,
@@ -63,7 +63,7 @@ export function readFetched(
   }
 }
 
-/** The same without a look at the records. */
+/** Like `readFetched`, but only validates the batches without decoding records. */
 export function checkFetched(
   batches: Uint8Array,
   fetchOffset: number,
@@ -82,7 +82,7 @@ export function checkFetched(
   }
 }
 
-/** All of the batch's records or none of them. */
+/** Appends all of the batch's records, or none if it's corrupt. */
 function readBatch(
   batches: Uint8Array,
   at: number,
@@ -102,7 +102,7 @@ function readBatch(
   }
 }
 
-/** Where the batches begin whose records are to be read, in bytes that `checkFetched` has found whole. */
+/** Returns the positions of the batches to deliver. The bytes must have passed `checkFetched`. */
 export function readableBatches(
   batches: Uint8Array,
   aborted: readonly AbortedTransaction[],
@@ -117,7 +117,7 @@ export function readableBatches(
   }
 }
 
-/** Asked of each batch in the order of the log, over as many reads as there are. */
+/** Tracks aborted transactions across reads. Call `covers` for every batch, in log order. */
 export class AbortedTransactions {
   readonly #next: AbortedTransaction[];
   readonly #open = new Set<number>();
@@ -133,7 +133,7 @@ export class AbortedTransactions {
     }
     if (this.#open.size === 0 || !isTransactional(batches, at)) return false;
     const producerId = producerIdOf(batches, at);
-    // What comes after the marker is another transaction.
+    // A marker ends the aborted transaction. The producer's later batches belong to a new one.
     return isControl(batches, at) ? this.#open.delete(producerId) : this.#open.has(producerId);
   }
 }

@@ -1,4 +1,4 @@
-// What a fetcher is told, and what it tells.
+// Options and callback types of the fetcher.
 
 import type { AbortedTransaction } from "./fetched-records.ts";
 import type { LogEnd } from "./log-comparison.ts";
@@ -8,35 +8,41 @@ export type FetcherOptions = {
   readonly maxWaitMs?: number;
   readonly maxBytes?: number;
   readonly partitionMaxBytes?: number;
-  /** Transactions are read when they are committed, and never when they are aborted. */
+  /** Returns only committed transactions. */
   readonly readCommitted?: boolean;
-  /** Without a session every request names every partition. */
+  /** Uses incremental fetch sessions. Without them, every request lists every partition. */
   readonly sessions?: boolean;
-  /** Where the reader is: leaders may send it to a replica there (KIP-392). */
+  /** The consumer's rack. Leaders may redirect it to a replica there (KIP-392). */
   readonly rackId?: string;
 };
 
-/** What one partition answered: whole batches as they lie in the log. */
+/** The fetch result for one partition, with its batches still encoded. */
 export type Fetched = {
   readonly topic: string;
   readonly index: number;
   readonly fetchOffset: number;
   readonly errorCode: number;
   readonly highWatermark: number;
-  /** Up to where this reader may read: before the first open transaction, where only what is committed is read. */
+  /**
+   * End of the readable log: the last stable offset for `read_committed`, otherwise the high
+   * watermark.
+   */
   readonly endOffset: number;
   readonly logStartOffset: number;
   readonly records: Uint8Array;
-  /** Of the leader whose log this is. */
+  /** Epoch of the leader whose log these records came from. */
   readonly agreedEpoch: number;
-  /** Whose records are not to be read, where only what is committed is. */
+  /** Transactions to skip for `read_committed`. */
   readonly aborted: readonly AbortedTransaction[];
 };
 
-/** What the owner knows of what it has read, so that a log that was cut meanwhile shows (KIP-320). */
+/** Lets the fetcher detect and report log truncation (KIP-320). */
 export type ReadPast = {
-  /** In which epoch the record before the next one was written; -1: not known. */
+  /** Returns the leader epoch of the last record read, or -1 if unknown. */
   lastEpochOf(topic: string, index: number): number;
-  /** The leader's log has been cut, and leaves what was read at `end`. It is read again when it is assigned. */
+  /**
+   * Called when the leader's log diverges from the records read, at `end`. Fetching stops until the
+   * partition is assigned again.
+   */
   cut(topic: string, index: number, end: LogEnd | undefined): void;
 };

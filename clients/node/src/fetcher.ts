@@ -1,5 +1,5 @@
-// The consuming side of a client without groups: partitions assigned by hand, read in order from given
-// offsets by long-polling fetches in one session per broker (KIP-227).
+// Fetches assigned partitions in order from given offsets, using long polling and one fetch session
+// per broker (KIP-227). Knows nothing about groups.
 
 import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -20,28 +20,28 @@ export type { Fetched, FetcherOptions, ReadPast } from "./fetcher-options.ts";
 
 type Position = Pick<Place, "key" | "topic" | "index"> & {
   offset: number;
-  /** This and the next are what is known of the topic by now. */
+  /** Topic id and leader epoch from the latest metadata. */
   topicId: string;
   leaderEpoch: number;
-  /** Who was asked for it last; answers of others come too late. */
+  /** Broker that the last fetch went to. Responses from other brokers are stale. */
   askedAt: number | undefined;
-  /** Up to this leader, logs are known to have what was read. */
+  /** Latest leader epoch whose log is known to contain the records read. */
   agreedEpoch: number;
-  /** Where the leader has sent us for it. */
+  /** Replica that the leader redirected us to. */
   nearby: NearbyReplica | undefined;
-  /** Something is wrong with it: it waits until its topic has been looked up. */
+  /** True while the partition is waiting for a metadata refresh or a truncation check. */
   rests: boolean;
-  /** The broker has failed at it, of which somebody was warned. */
+  /** True after warning about a server error, to avoid repeating the warning. */
   hasFailed: boolean;
 };
 type Answer = Infer<typeof FetchResponse>;
 type PartitionAnswer = Answer["responses"][number]["partitions"][number];
 
 const fetchApi = { request: FetchRequest, response: FetchResponse };
-/** Whatever comes of it comes too late. */
+/** An `askedAt` value that makes every response stale. */
 const NOBODY = -1;
 const EMPTY = new Uint8Array(0);
-/** The broker has too many sessions, or was restarted. */
+/** The broker evicted the session or restarted. */
 const sessionLost: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
   ErrorCode.INVALID_FETCH_SESSION_EPOCH,
@@ -52,7 +52,7 @@ export class Fetcher {
   private readonly options: Required<FetcherOptions>;
   private readonly positions = new Map<string, Position>();
   private readonly sessions = new Map<number, FetchSession>();
-  /** Who has a fetch under way, and who a question about what was read. */
+  /** Brokers with a fetch in flight (`busy`) or a truncation check in flight (`comparing`). */
   private readonly busy = new Set<number>();
   private readonly comparing = new Set<number>();
   private readonly fetched: (fetched: Fetched) => number | undefined;
@@ -63,8 +63,9 @@ export class Fetcher {
   private over = false;
 
   /**
-   * `fetched` hears of each partition that answered with data or an error, and answers with the
-   * offset to go on from; `undefined` stops reading that partition. `past`: left out, nobody notices that a log was cut.
+   * Calls `fetched` for each partition that returns data or an error. It returns the next offset to
+   * fetch, or undefined to stop reading the partition. Without `past`, log truncation goes
+   * undetected.
    */
   constructor(
     cluster: Cluster,
@@ -91,7 +92,9 @@ export class Fetcher {
     this.nearby = new NearbyReplicas(cluster, this.options.rackId);
   }
 
-  /** `agreedEpoch`: as it was told when the partition was last read up to there. */
+  /**
+   * `agreedEpoch` is the value that `Fetched` reported when the partition was read up to `offset`.
+   */
   assign(topic: string, index: number, offset: number, agreedEpoch = -1): void {
     const key = `${topic}-${index}`;
     const place = { key, topic, topicId: ZERO_UUID, index, offset, leaderEpoch: -1, agreedEpoch };
@@ -100,7 +103,7 @@ export class Fetcher {
     this.poll();
   }
 
-  /** An answer that is under way will not be heard of. */
+  /** Discards any response that is still in flight for the partition. */
   unassign(topic: string, index: number): void {
     this.positions.delete(`${topic}-${index}`);
   }
@@ -110,7 +113,7 @@ export class Fetcher {
     this.cluster.closeSlot(this.slot);
   }
 
-  /** Starts a fetch at every broker that leads something and has none under way. */
+  /** Starts a fetch at every broker that has partitions to read and no fetch in flight. */
   private poll(): void {
     if (this.over || this.cluster.isClosed) return;
     const wanted = new Map<number, Position[]>();
@@ -145,7 +148,7 @@ export class Fetcher {
     }
   }
 
-  /** Its log may lack what was read under an earlier leader: that comes first. */
+  /** True if the leader changed, so its log must be checked for truncation before fetching. */
   private isInDoubt(position: Position): boolean {
     const { topic, index, leaderEpoch, agreedEpoch } = position;
     if (agreedEpoch >= leaderEpoch) return false;
@@ -202,7 +205,7 @@ export class Fetcher {
               this.resting.add(position);
           }
         }
-        // Not before: who hears of records may have it poll.
+        // Clear this last, because the `fetched` callback may call `poll`.
         this.busy.delete(nodeId);
         this.poll();
       },
@@ -210,7 +213,7 @@ export class Fetcher {
     );
   }
 
-  /** The broker can't be sent such a request, and never will be. */
+  /** Fails the partitions permanently, because the broker doesn't support the request. */
   private refused(nodeId: number, positions: readonly Position[], why: string): void {
     this.cluster.options.warn?.(`records can't be fetched: ${why}`);
     const errorCode = ErrorCode.UNSUPPORTED_VERSION;
@@ -224,7 +227,9 @@ export class Fetcher {
     }
   }
 
-  /** What a nearby replica cannot give, the leader may have: true, if it was one. */
+  /**
+   * Falls back to the leader if `nodeId` is the partition's nearby replica. Returns true if it was.
+   */
   private leaves(nodeId: number, position: Position): boolean {
     if (position.nearby?.nodeId !== nodeId) return false;
     position.nearby = undefined;
@@ -245,12 +250,12 @@ export class Fetcher {
     };
   }
 
-  /** False: none of the partitions was answered. */
+  /** Returns false if the whole request failed. */
   private take(nodeId: number, session: FetchSession, answer: Answer): boolean {
     const { errorCode, sessionId, responses } = answer;
     if (errorCode !== ErrorCode.NONE) {
       this.sessions.delete(nodeId);
-      // Begun anew, it will do.
+      // A lost session can be recreated right away.
       return session.isOpen && sessionLost.has(errorCode);
     }
     if (!this.options.sessions || sessionId === 0) this.sessions.delete(nodeId);
@@ -261,7 +266,8 @@ export class Fetcher {
         const key = `${name}-${partition.partitionIndex}`;
         const position = this.positions.get(key);
         const asked = session.askedOf(key);
-        // Assigned anew, dropped, or asked for elsewhere since: the answer is to another question.
+        // Ignore stale responses: the partition was repositioned, dropped or fetched elsewhere
+        // since.
         if (position === undefined || position.offset !== asked?.offset) continue;
         if ((position.askedAt ?? nodeId) !== nodeId) continue;
         position.nearby = this.nearby.toldBy(nodeId, partition, asked) ?? position.nearby;
@@ -277,7 +283,7 @@ export class Fetcher {
     return true;
   }
 
-  /** False: it cannot be read here now. */
+  /** Returns false if the partition can't be read from this broker right now. */
   private takePartition(
     position: Position,
     partition: PartitionAnswer,
@@ -286,11 +292,11 @@ export class Fetcher {
     const { topic, index, offset: fetchOffset } = position;
     const { errorCode, highWatermark, logStartOffset, lastStableOffset } = partition;
     const records = withoutOldFormats(partition.records ?? EMPTY);
-    // Such as a disk, or a remote store, that does not answer now.
+    // For example, the broker's disk or remote store is temporarily unavailable.
     if (errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) return this.warnOf(position);
     position.hasFailed = false;
     if (errorCode === ErrorCode.NONE && records.byteLength === 0) return true;
-    // Another may lead by now, and lack these.
+    // A newer leader may already exist and lack these records.
     position.agreedEpoch = leaderEpoch;
     const isStable = this.options.readCommitted && lastStableOffset >= 0;
     const next = this.fetched({
@@ -308,7 +314,7 @@ export class Fetcher {
     if (next !== undefined) position.offset = next;
     else if (this.positions.get(position.key) === position) this.positions.delete(position.key);
     if (errorCode === ErrorCode.NONE || next === undefined) return true;
-    // With another offset to go on from there is nothing to wait for.
+    // After an offset reset, fetch again without waiting.
     return errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && next !== fetchOffset;
   }
 

@@ -1,34 +1,34 @@
-// Cuts the byte stream of a connection into frames, however the chunks fall. Whoever reads from a socket may put the bytes
-// where `room` says: those of a large frame are then where they belong, and nobody copies them.
+// Splits a connection's byte stream into frames, regardless of chunk boundaries. A socket can read
+// directly into the buffer that `room` returns, which avoids copying large frames.
 //
-// Hot: all that is consumed comes through here.
+// Hot path: every consumed byte passes through here.
 
 import { FRAME_LENGTH_BYTES } from "../../../protocol/src/kafka/frame.ts";
 import { WireError } from "../../../protocol/src/kafka/wire.ts";
 
-/** For the first bytes of a frame, and for many short ones. */
+/** Size of the buffer for frame headers and small frames. */
 const SHARED_BYTES = 16 * 1024;
 
 export class FrameReader {
   readonly #frameBytesMax: number;
   readonly #head = new DataView(new ArrayBuffer(FRAME_LENGTH_BYTES));
   #headBytes = 0;
-  /** What has begun to come, in memory of its own. */
+  /** The partially received frame, in its own buffer. */
   #frame: Uint8Array | undefined;
   #filled = 0;
-  /** Is written to again and again. */
+  /** Reused for every read. */
   #shared: Uint8Array | undefined;
 
   constructor(frameBytesMax: number) {
     this.#frameBytesMax = frameBytesMax;
   }
 
-  /** Where the next bytes may be put before `push` is told of them. */
+  /** Returns the buffer to read the next bytes into, before passing them to `push`. */
   room(): Uint8Array {
     return this.#frame?.subarray(this.#filled) ?? (this.#shared ??= new Uint8Array(SHARED_BYTES));
   }
 
-  /** The frames that the chunk completes, without their length. */
+  /** Returns the frames that this chunk completes, without their length prefix. */
   push(chunk: Uint8Array): Uint8Array[] {
     const frames: Uint8Array[] = [];
     for (let at = 0; at < chunk.byteLength;) {
@@ -70,7 +70,9 @@ export class FrameReader {
     );
   }
 
-  /** A whole frame of the chunk, which is the frame's to keep unless it is to be written to again. */
+  /**
+   * Extracts a complete frame from the chunk. Copies it only if the chunk is in the reused buffer.
+   */
   #cut(chunk: Uint8Array, at: number, length: number): Uint8Array {
     const frame = chunk.subarray(at, at + length);
     return chunk.buffer === this.#shared?.buffer ? Buffer.from(frame) : frame;
@@ -78,7 +80,7 @@ export class FrameReader {
 
   #fill(frame: Uint8Array, chunk: Uint8Array, at: number): number {
     const count = Math.min(frame.byteLength - this.#filled, chunk.byteLength - at);
-    // Otherwise it was put there.
+    // Skip the copy if the socket read directly into the frame.
     if (chunk.buffer !== frame.buffer) frame.set(chunk.subarray(at, at + count), this.#filled);
     this.#filled += count;
     return at + count;
@@ -86,10 +88,12 @@ export class FrameReader {
 }
 
 const HTTP = 0x48545450;
-/** An alert, in any version of TLS. */
+/** First two bytes of a TLS alert, in every TLS version. */
 const TLS_ALERT = 0x1503;
 
-/** What is spoken there instead, where the first bytes tell. */
+/**
+ * Recognizes HTTP and TLS responses by their first bytes, and returns an error message for them.
+ */
 function otherProtocol(head: DataView): string | undefined {
   if (head.getUint32(0) === HTTP) {
     return "an HTTP server answers there, and no broker: name the port of the Kafka listener";

@@ -1,5 +1,5 @@
-// Asks the cluster for the identity of an idempotent producer, until it is given one, has been refused too often or for too
-// long, or for good.
+// Requests a producer id and epoch for an idempotent producer. Retries until it succeeds, hits a
+// permanent error, or runs out of attempts or time.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -11,13 +11,13 @@ import type { ProducerIdentity } from "./producer-batch.ts";
 
 export type IdentityEvents = {
   given(identity: ProducerIdentity): void;
-  /** Whoever still needs one may ask again. */
+  /** The backoff has elapsed. Call `ask` again if an identity is still needed. */
   again(): void;
   refused(code: string): void;
 };
 
 const api = { request: InitProducerIdRequest, response: InitProducerIdResponse };
-/** Whoever asks again will hear the same. */
+/** Permanent errors. */
 const hopeless: ReadonlySet<number> = new Set([
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.UNSUPPORTED_VERSION,
@@ -40,7 +40,7 @@ export class IdentityRequest {
     this.events = events;
   }
 
-  /** Does nothing while an answer is awaited. */
+  /** Does nothing while a request is in flight. */
   ask(): void {
     if (this.isAsked) return;
     this.isAsked = true;

@@ -1,4 +1,4 @@
-// `gofka/client`: a client for Gofka, Kafka and whatever speaks their protocol.
+// `gofka/client`: a Node.js client for Gofka, Apache Kafka and compatible brokers.
 //
 //   const kafka = new Kafka({ brokers: ["localhost:9092"], clientId: "orders" });
 //   const producer = kafka.producer();
@@ -36,25 +36,31 @@ type OptionsOfSession = {
   readonly retry?: RetryOptions;
 };
 
-/** How to reach a cluster. Producers, consumers and admins that come of it have connections of their own. */
+/**
+ * Connection settings for a cluster. Creates producers, consumers and admin clients, each with its
+ * own connections.
+ */
 export class Kafka {
   readonly #settings: ClientSettings;
 
-  /** Throws a `TypeError` for options that cannot be meant; connects to nobody. */
+  /** Validates the options and throws a `TypeError` if one is invalid. Doesn't connect. */
   constructor(options: KafkaOptions) {
     this.#settings = settingsOf(options, ports, warnings);
   }
 
+  /** Creates a producer. It connects on first use. */
   producer(options: ProducerOptions = {}): KafkaProducer {
     checkProducerOptions(options);
     return new KafkaProducer(this.#sessionFor(options), options);
   }
 
+  /** Creates a consumer. It joins its group when you call `run` or iterate over it. */
   consumer(options: ConsumerOptions): KafkaConsumer {
     checkConsumerOptions(options);
     return new KafkaConsumer(this.#sessionFor(options), options);
   }
 
+  /** Creates an admin client. It connects on first use. */
   admin(): KafkaAdmin {
     return new KafkaAdmin(new Session(this.#settings, { allowAutoTopicCreation: false }));
   }
@@ -65,8 +71,9 @@ export class Kafka {
 }
 
 /**
- * The options that a file of Kafka's client properties comes to, as its own tools take one; `given` has the last word.
- * Throws a `TypeError` that names the property.
+ * Converts a Kafka client properties file, as used with `--command-config`, to options for `new
+ * Kafka()`. Options in `given` override the file. Throws a `TypeError` that names the invalid
+ * property.
  */
 export function kafkaOptionsFrom(
   file: string | Uint8Array | Readonly<Record<string, string>>,

@@ -1,6 +1,6 @@
-// Whether a new leader's log has what was read under an earlier one (KIP-320). After an election among replicas that were
-// behind it may lack the end, and have other records in its place: an offset alone does not tell. So the leader is asked
-// where the epoch ends in which the last record was written that was read.
+// Detects log truncation after a leader change (KIP-320). After an unclean election, the new leader
+// may have different records at offsets that were already read, so offsets alone can't reveal it.
+// The client asks the leader for the end offset of the last read record's epoch instead.
 
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -10,13 +10,16 @@ import {
 import type { Cluster } from "./cluster.ts";
 import type { Place } from "./fetch-session.ts";
 
-/** Up to where two logs agree, and the epoch of the last record before. */
+/** The offset up to which two logs agree, and the epoch of the last record before it. */
 export type LogEnd = { readonly offset: number; readonly leaderEpoch: number };
 
-/** `lastEpoch`: in which the record before `offset` was written. */
+/** `lastEpoch` is the leader epoch of the record before `offset`. */
 export type ReadPlace = Place & { readonly lastEpoch: number };
 
-/** `cut`: the log does not reach up to the place; `end` undefined: nobody knows where it leaves what was read. */
+/**
+ * `cut` means the log was truncated before the read position. Its `end` is undefined if the
+ * truncation point is unknown.
+ */
 export type Comparison =
   | { readonly kind: "same" }
   | { readonly kind: "notTold" }
@@ -27,7 +30,7 @@ const A_CONSUMER = -1;
 const same: Comparison = { kind: "same" };
 const notTold: Comparison = { kind: "notTold" };
 
-/** Asks one leader about places of partitions that it leads; `done` hears what is known of each. */
+/** Checks read positions against one leader's logs. Calls `done` with a lookup for the results. */
 export function compareLogs(
   cluster: Cluster,
   leaderId: number,
@@ -45,7 +48,7 @@ export function compareLogs(
     })),
   };
   cluster.callBroker(leaderId, api, body, (outcome) => {
-    // A broker that does not serve the question: offsets are all there is.
+    // If the broker doesn't support this request, rely on offsets alone.
     if (!outcome.ok) return done(() => (outcome.fault === "refused" ? same : notTold));
     const told = new Map(
       outcome.value.topics.flatMap(({ topic, partitions }) =>
@@ -56,7 +59,7 @@ export function compareLogs(
       const answer = told.get(keyOf(topic, index));
       if (answer === undefined) return notTold;
       const { errorCode, leaderEpoch, endOffset } = answer;
-      // What nothing mends is for the fetch to tell.
+      // Leave permanent errors for the fetch to report.
       if (errorCode !== ErrorCode.NONE) return describeError(errorCode).retriable ? notTold : same;
       if (leaderEpoch < 0 || endOffset < 0) return { kind: "cut", end: undefined };
       return endOffset >= offset ? same : { kind: "cut", end: { offset: endOffset, leaderEpoch } };

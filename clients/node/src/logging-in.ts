@@ -1,5 +1,5 @@
-// The login of one connection, and the next ones before the broker ends its session (KIP-368). While one is due, what is
-// under way is waited for, and nothing new is asked.
+// Authenticates one connection, and reauthenticates before the broker's session expires (KIP-368).
+// While reauthentication is due, in-flight requests finish and new ones wait.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -17,7 +17,7 @@ import type { ClientLogin, LoginStep, LoginTalk } from "./login.ts";
 
 const handshakeApi = { request: SaslHandshakeRequest, response: SaslHandshakeResponse };
 const authenticateApi = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse };
-/** Of a session's time, after which its client logs in anew. */
+/** Fraction of the session lifetime after which the client reauthenticates. */
 const AGAIN_AFTER = 0.85;
 
 export type LoginOwner = {
@@ -27,7 +27,7 @@ export type LoginOwner = {
     said: (answer: Infer<Message<R>>) => void,
   ): void;
   refused(why: string): void;
-  /** A login has become due. */
+  /** Called when reauthentication is due. */
   mayBegin(): void;
 };
 
@@ -46,7 +46,7 @@ export class LoggingIn {
     this.#owner = owner;
   }
 
-  /** Nothing else may be asked. */
+  /** True while other requests must wait. */
   get isOpen(): boolean {
     return this.#state !== "none";
   }

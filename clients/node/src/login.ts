@@ -1,4 +1,4 @@
-// How a client logs in, by SASL: what it says to the broker after its SaslHandshake.
+// The client side of the SASL mechanisms: the messages that follow SaslHandshake.
 
 import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
 import { ScramClient } from "../../../protocol/src/sasl/scram-client.ts";
@@ -9,25 +9,29 @@ export type Credentials =
       readonly mechanism: "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512";
       readonly username: string;
       readonly password: string;
-      /** SCRAM with a delegation token: its id and what was given with it, in base64, are name and password. */
+      /**
+       * SCRAM with a delegation token: the username is its id, and the password its HMAC in base64.
+       */
       readonly isToken?: boolean;
     }
-  /** `token`: a JWT that is good now; asked for anew at each login. */
+  /** `token` returns a currently valid JWT. It's called for every authentication. */
   | { readonly mechanism: "OAUTHBEARER"; readonly token: () => string | Promise<string> };
 
-/** What to say next, now or as soon as it is known; or it is over, for better or worse. */
+/** The next step of an exchange: send a message, wait for one to be ready, succeed or fail. */
 export type LoginStep =
   | { readonly say: Uint8Array<ArrayBuffer> }
   | { readonly later: (known: (step: LoginStep) => void) => void }
   | "done"
   | { readonly problem: string };
 
-/** One login: `undefined` asks for its first message, then each answer for the next. */
+/** One SASL exchange. Call it with undefined first, then with each response from the broker. */
 export type LoginTalk = (answer: Uint8Array | undefined) => LoginStep;
 
 const NONCE_BYTES = 18;
 
-/** Of all connections of a client: the rounds that a password goes through are the same for each of them. */
+/**
+ * Shared by all of a client's connections, so that the expensive salted password is computed once.
+ */
 export class ClientLogin {
   readonly mechanism: Credentials["mechanism"];
   readonly #credentials: Credentials;
@@ -82,7 +86,7 @@ function once(text: string): LoginTalk {
   return (answer) => (answer === undefined ? { say: bytesOf(text) } : "done");
 }
 
-/** RFC 7628: who is refused is told why, and has to say that it has heard it. */
+/** OAUTHBEARER (RFC 7628). A non-empty response from the broker describes an error. */
 function oauthTalk(token: string | Promise<string>): LoginTalk {
   const first = (known: string): LoginStep => ({
     say: bytesOf(`n,,\u0001auth=Bearer ${known}\u0001\u0001`),

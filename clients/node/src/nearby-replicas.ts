@@ -1,19 +1,19 @@
-// Where to read instead of at the leader: a leader sends readers of a rack to a replica there (KIP-392). It is asked again
-// after a while, when another leads, and when that replica fails; for some time it is then not told the rack, so that it
-// serves the reader itself.
+// Fetching from followers: a leader can redirect a consumer to a replica in its rack (KIP-392). The
+// consumer returns to the leader after a while, on a leader change, or if the replica fails. After
+// a failure it withholds its rack for some time, so that the leader serves it directly.
 
 import type { PartitionInfo } from "./cluster-picture.ts";
 import type { Cluster } from "./cluster.ts";
 
 export type NearbyReplica = {
   readonly nodeId: number;
-  /** Of the leader that has named it. */
+  /** Epoch of the leader that chose this replica. */
   readonly leaderEpoch: number;
   readonly untilMs: number;
 };
 
 const READ_THERE_MS = 300_000;
-/** By then a leader knows that a broker is gone. */
+/** Long enough for a leader to notice that a broker is down. */
 const LEADERS_ONLY_MS = 10_000;
 
 export class NearbyReplicas {
@@ -26,7 +26,7 @@ export class NearbyReplicas {
     this.#rackId = rackId;
   }
 
-  /** What brokers are told; empty: they are to send us nowhere. */
+  /** Rack to send in fetches. Empty while redirects are unwanted. */
   get rackId(): string {
     return this.#nowMs < this.#leadersOnlyUntilMs ? "" : this.#rackId;
   }
@@ -36,7 +36,7 @@ export class NearbyReplicas {
     return isNamed && this.#nowMs < replica.untilMs && this.#cluster.hasBroker(replica.nodeId);
   }
 
-  /** Undefined: the broker that has answered goes on by itself. */
+  /** Returns the replica that a response redirects to, or undefined to stay with this broker. */
   toldBy(
     nodeId: number,
     { preferredReadReplica: replicaId }: { readonly preferredReadReplica: number },
@@ -50,7 +50,7 @@ export class NearbyReplicas {
     return undefined;
   }
 
-  /** One could not be reached, or has not got what we read. */
+  /** Called when a replica is unreachable or returns an error. */
   failed(): void {
     this.#leadersOnlyUntilMs = this.#nowMs + LEADERS_ONLY_MS;
   }

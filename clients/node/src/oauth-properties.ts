@@ -1,24 +1,28 @@
-// What Kafka's client properties say of OAUTHBEARER: where the token comes from.
+// Reads the OAUTHBEARER token source from Kafka client properties. One of:
 //
-//   sasl.oauthbearer.token.endpoint.url=https://login.example/token   and id and secret of the client, or
-//   sasl.oauthbearer.token.endpoint.url=file:///run/secrets/token      or, for brokers that check no signature,
+//   sasl.oauthbearer.token.endpoint.url=https://login.example/token   (with a client id and secret)
+//   sasl.oauthbearer.token.endpoint.url=file:///run/secrets/token
 //   sasl.jaas.config=...OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="ann";
+//
+// The last form creates unsigned tokens, for brokers that don't verify signatures.
 
 import type { TokenSource } from "../../../protocol/src/base/token-source.ts";
 import type { OAuthToken } from "./api/kafka-options.ts";
 
-/** Gives what is to be asked at each login. */
+/** Creates the token provider that is called for every authentication. */
 export type TokenSupply = (source: TokenSource) => () => Promise<OAuthToken>;
 type Properties = Readonly<Record<string, string>>;
 
 const URL_KEY = "sasl.oauthbearer.token.endpoint.url";
 const CREDENTIALS = "sasl.oauthbearer.client.credentials.client";
 const LIFETIME_S = 3_600;
-/** What Kafka has for those two ways; other classes only Java can run. */
+/** Kafka's built-in classes, whose behavior this client implements. Custom classes need Java. */
 const HANDLERS = /(^|\.)OAuthBearer(Unsecured)?LoginCallbackHandler$/;
 const RETRIEVERS = /(^|\.)(Default|File|ClientCredentials)JwtRetriever$/;
 
-/** Throws a `TypeError` that names the property. `jaas`: the options of the login module. */
+/**
+ * Throws a `TypeError` that names the invalid property. `jaas` holds the login module's options.
+ */
 export function tokenSourceOf(
   properties: Properties,
   jaas: ReadonlyMap<string, string>,
@@ -57,7 +61,7 @@ function checkClass(properties: Properties, key: string, known: RegExp): void {
 const makers: Readonly<Record<string, (text: string) => unknown>> = {
   unsecuredLoginStringClaim_: (text) => text,
   unsecuredLoginNumberClaim_: Number,
-  // The first letter stands between the others.
+  // The first character is the list's separator.
   unsecuredLoginListClaim_: (text) => text.slice(1).split(text.slice(0, 1)),
 };
 

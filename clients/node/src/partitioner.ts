@@ -1,11 +1,11 @@
-// Which partition a record goes to: by its key as Java's clients do it (murmur2), or, without a key,
-// all of a batch to one partition and the next batch to another (KIP-480).
+// Chooses a record's partition. Keys are hashed with murmur2, as in the Java client. Records
+// without a key fill one batch, then move on to the next partition (KIP-480).
 
 const SEED = 0x9747b28c;
 const M = 0x5bd1e995;
 const R = 24;
 
-/** Austin Appleby's MurmurHash2, 32 bits, with the seed that Kafka chose. */
+/** Austin Appleby's 32-bit MurmurHash2, with Kafka's seed. */
 export function murmur2(bytes: Uint8Array, length = bytes.byteLength): number {
   let hash = SEED ^ length;
   const whole = length & ~3;
@@ -31,7 +31,7 @@ export function murmur2(bytes: Uint8Array, length = bytes.byteLength): number {
   return hash ^ (hash >>> 15);
 }
 
-/** The same as Java's default partitioner for records with a key; of a text, for its UTF-8. */
+/** Matches Java's default partitioner. A string key is hashed as UTF-8. */
 export function partitionOfKey(key: Uint8Array | string, partitionCount: number): number {
   const hash = typeof key === "string" ? murmur2OfText(key) : murmur2(key);
   return (hash & 0x7fff_ffff) % partitionCount;
@@ -49,7 +49,7 @@ function murmur2OfText(text: string): number {
   return murmur2(scratch, text.length);
 }
 
-/** The next one that has a leader; where none has, the next one. */
+/** Returns the next partition that has a leader, or simply the next one if none has. */
 export function nextPartition(
   last: number,
   partitionCount: number,
@@ -63,8 +63,9 @@ export function nextPartition(
 }
 
 /**
- * For records without a key: one partition of a topic until its batch has left, then the next one, so
- * that batches are full (KIP-480). Where it begins follows from `start`, so that many clients spread.
+ * Sticky partitioning for records without a key: stays on one partition until its batch is sent,
+ * which keeps batches full (KIP-480). `start` picks the first partition, to spread out many
+ * clients.
  */
 export class StickyPartitions {
   private readonly start: number;
@@ -74,7 +75,7 @@ export class StickyPartitions {
     this.start = start;
   }
 
-  /** `isOpen`: whether a partition's batch is still being filled. */
+  /** `isOpen` tests whether a partition's batch is still being filled. */
   pick(
     topic: string,
     partitionCount: number,

@@ -1,11 +1,15 @@
-// The pauses that a broker asks for when its client has used up a quota (KIP-219). The broker answers at once, and reads
-// nothing more until the pause is over; whoever sent something meanwhile would take it for lost, and send it twice.
+// Client-side throttling after a quota is exceeded (KIP-219). The broker responds immediately, then
+// stops reading for the throttle time. A request sent during that time could time out and be sent
+// twice.
 
 import type { Clock, TimerHandle } from "../../../protocol/src/ports.ts";
 import type { Range } from "./served-versions.ts";
 
 const PRODUCE = 0;
-/** A broker that knows this version of Produce asks for a pause that is to come; older ones have made it already. */
+/**
+ * Brokers that support this Produce version throttle after responding. Older ones delay the
+ * response instead.
+ */
 const FROM_PRODUCE_VERSION = 6;
 
 export class Pause {
@@ -13,7 +17,7 @@ export class Pause {
   readonly #over: () => void;
   #untilMs = -Infinity;
   #timer: TimerHandle | undefined;
-  /** Of all pauses so far: what was asked before one is answered so much later. */
+  /** Total throttle time so far. Pending requests extend their timeouts as it grows. */
   totalMs = 0;
 
   constructor(clock: Clock, over: () => void) {
@@ -25,7 +29,7 @@ export class Pause {
     return this.#timer !== undefined;
   }
 
-  /** An answer may ask for one. */
+  /** Starts or extends the pause if the response has a throttle time. */
   heed(answer: unknown, ranges: ReadonlyMap<number, Range> | undefined): void {
     if ((ranges?.get(PRODUCE)?.max ?? 0) < FROM_PRODUCE_VERSION) return;
     const { throttleTimeMs = 0 } = answer as { readonly throttleTimeMs?: number };

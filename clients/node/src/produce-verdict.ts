@@ -1,4 +1,4 @@
-// What the answer to a batch means: it is there, it will never be, or it may be tried again.
+// Classifies a Produce response: the batch was written, was rejected, or can be retried.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -13,7 +13,7 @@ export type Verdict =
       readonly kind: "refused" | "retry";
       readonly maybeTaken: boolean;
       readonly code: string;
-      /** Where the partition's log begins; -1: not told. */
+      /** The partition's log start offset, or -1 if not reported. */
       readonly logStartOffset?: number;
     };
 
@@ -29,7 +29,7 @@ export function verdictOf(outcome: Outcome<Infer<typeof ProduceResponse>>, acks:
   const answer = outcome.value.responses[0]?.partitionResponses[0];
   if (answer === undefined) return { kind: "retry", maybeTaken: true, code: "empty answer" };
   if (answer.errorCode === ErrorCode.NONE) return { kind: "taken", baseOffset: answer.baseOffset };
-  // It was there before, so long ago that the broker does not know where.
+  // The batch was written earlier, and the broker no longer knows its offset.
   if (answer.errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) {
     return { kind: "taken", baseOffset: -1 };
   }
@@ -40,7 +40,7 @@ export function verdictOf(outcome: Outcome<Infer<typeof ProduceResponse>>, acks:
   return { kind: retriable ? "retry" : "refused", maybeTaken, code, logStartOffset };
 }
 
-/** Who takes the batch instead, where the broker has told. */
+/** Returns the current leader, if the response names one. */
 export function leaderHintOf(
   outcome: Outcome<Infer<typeof ProduceResponse>>,
 ): LeaderHint | undefined {
@@ -66,22 +66,22 @@ export function isTooLarge(verdict: Verdict): boolean {
 }
 
 /**
- * Brokers before Kafka 2.5 forget a producer with the last of its records that retention deletes, and expect its
- * sequences to begin again.
+ * Brokers before Kafka 2.5 forget a producer once retention deletes its last record, and expect its
+ * sequence numbers to restart.
  */
 export function isForgotten(verdict: Verdict): boolean {
   return verdict.kind === "retry" && verdict.code === UNKNOWN_PRODUCER;
 }
 
-/** Whether more than what retention has deleted is missing of the acknowledged batches. */
+/** True if acknowledged batches are missing that retention can't have deleted. */
 export function hasLost({ acknowledgedTo }: PartitionQueue, verdict: Verdict): boolean {
   const { logStartOffset = -1 } = verdict.kind === "taken" ? {} : verdict;
   return logStartOffset < Math.max(0, acknowledgedTo);
 }
 
 /**
- * Errors after which the batch may be in the log all the same. A leader that stops leading while an
- * append waits to be acknowledged answers as one that never led (Kafka's DelayedProduce does, too).
+ * Errors after which the batch may still be in the log. A leader that is deposed while an append
+ * awaits acknowledgement also returns NOT_LEADER_OR_FOLLOWER (as Kafka's DelayedProduce does).
  */
 const leavesOpen: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,

@@ -1,5 +1,5 @@
-// A batch on its way from a producer: the records' bytes, whoever waits for them, and, once it has been
-// sealed, what every attempt sends alike.
+// A producer's batch: its encoded records and their delivery callbacks. Once it's sealed, every
+// attempt sends the same bytes.
 
 import {
   baseSequenceOf,
@@ -15,7 +15,7 @@ export type OutgoingRecord = {
   readonly timestampMs: number;
 };
 
-/** `unknown`: it may be there, and with idempotence at most once. */
+/** `unknown` means the record may have been written (at most once, with idempotence). */
 export type DeliveryReport =
   | { readonly kind: "ok"; readonly offset: number }
   | { readonly kind: "refused"; readonly code: string }
@@ -23,10 +23,10 @@ export type DeliveryReport =
 
 export type ProducerIdentity = { readonly producerId: number; readonly producerEpoch: number };
 
-/** Hears of `count` records in a row; `offset` is the first one's. */
+/** Receives the result for `count` consecutive records. `offset` is that of the first one. */
 export type Heard = (delivery: DeliveryReport, count: number) => void;
 
-/** About what a record takes in a batch. */
+/** Estimates a record's size in a batch. */
 export function sizeOfRecord(
   key: Content,
   value: Content,
@@ -45,21 +45,21 @@ function sizeOfContent(content: Content): number {
 
 export class ClientBatch {
   readonly #builder: BatchBuilder;
-  /** Whoever waits for the records, in their order, and for how many each. */
+  /** Delivery callbacks in record order. `#counts` holds the number of records for each. */
   readonly #heard: Heard[] = [];
   readonly #counts: number[] = [];
   readonly sinceMs: number;
   sealed: Uint8Array | undefined;
-  /** Under which identity it was sealed. */
+  /** Producer identity that the batch was sealed with. */
   identity: ProducerIdentity | undefined;
   attempts = 0;
-  /** Of whom it was sent to last; -1: not known. */
+  /** Epoch of the leader that the last attempt went to, or -1 if unknown. */
   leaderEpoch = -1;
   failed = false;
-  /** Some attempt may have reached the log. */
+  /** True if an earlier attempt may have reached the log. */
   maybeTaken = false;
 
-  /** `memory`: about as much as it will come to. */
+  /** `memory` should be about the expected size of the batch. */
   constructor(memory: Buffer, sinceMs: number) {
     this.sinceMs = sinceMs;
     this.#builder = new BatchBuilder({}, memory);
@@ -73,7 +73,7 @@ export class ClientBatch {
     return this.#builder.recordCount;
   }
 
-  /** Without compression. */
+  /** Uncompressed size. */
   get bytes(): number {
     return this.#builder.sizeBytes;
   }
@@ -94,7 +94,7 @@ export class ClientBatch {
     }
   }
 
-  /** Gives the batch its bytes and its place in the producer's sequence. */
+  /** Encodes the batch with its producer id and sequence number. */
   seal(
     compression: CodecName,
     identity: ProducerIdentity | undefined,
@@ -109,8 +109,8 @@ export class ClientBatch {
   }
 
   /**
-   * The same records in smaller batches of at most `bytesMax` without compression; a larger record gets a batch of its
-   * own. They keep the sequences that this batch has.
+   * Splits the batch into pieces of at most `bytesMax` uncompressed bytes. A larger record gets its
+   * own piece. The records keep their sequence numbers.
    */
   split(bytesMax: number, compression: CodecName, transactional: boolean): ClientBatch[] {
     const { sealed, identity } = this;
@@ -140,7 +140,7 @@ export class ClientBatch {
     }
   }
 
-  /** `offset` is the batch's. */
+  /** Calls the delivery callbacks. The `offset` in `delivery` is the batch's base offset. */
   tell(delivery: DeliveryReport): void {
     let before = 0;
     this.#heard.forEach((heard, at) => {

@@ -1,29 +1,28 @@
-// What a producer has for one partition: batches that wait to leave, and those that wait for an answer.
+// A producer's state for one partition: its queued batches, in-flight batches and sequence numbers.
 
 import type { ClientBatch, ProducerIdentity } from "./producer-batch.ts";
 
-/** Where records for one partition are put. */
 export type PartitionQueue = {
   readonly topic: string;
   readonly index: number;
-  /** What its larger ones of late came to. */
+  /** Size of recent large batches, used to size the next buffer. */
   usualBytes: number;
-  /** Bytes of a batch, once the leader has found one too large. */
+  /** Batch size limit, set once the leader has rejected a batch as too large. */
   bytesMax: number;
   readonly queued: ClientBatch[];
   readonly inFlight: ClientBatch[];
-  /** Sequences count per partition and identity. Lost with the first batch that is given up. */
+  /** Identity that `nextSequence` belongs to. Cleared when a batch fails permanently. */
   identity: ProducerIdentity | undefined;
   nextSequence: number;
-  /** Offset behind the last acknowledged batch; -1: none has been, or its offset isn't known. */
+  /** Offset after the last acknowledged batch, or -1 if unknown. */
   acknowledgedTo: number;
-  /** The leader has acknowledged a batch of this identity, and all since. */
+  /** True if the leader accepted the most recent batch, and so knows this identity. */
   isKnown: boolean;
-  /** Since nothing was taken any more; Infinity: the last batch was. */
+  /** Start of the current run of failures, or Infinity if the last batch succeeded. */
   failingSinceMs: number;
-  /** Nothing new leaves until what is in flight has come back and been put in order again. */
+  /** Blocks new sends until all in-flight batches have returned and been requeued in order. */
   retrying: boolean;
-  /** What is settled on the spot must not start the pump once more inside itself. */
+  /** Guards against reentering `pump` when a batch settles synchronously. */
   pumping: boolean;
   lingers: boolean;
 };
@@ -51,7 +50,7 @@ export function emptyQueue(
   };
 }
 
-/** The sequences of the partition begin again. */
+/** Switches the partition to a new identity and restarts its sequence numbers. */
 export function identify(queue: PartitionQueue, identity: ProducerIdentity): void {
   queue.identity = identity;
   queue.nextSequence = 0;
@@ -62,9 +61,9 @@ export function isSame(a: ProducerIdentity | undefined, b: ProducerIdentity): bo
   return a === b || (a?.producerId === b.producerId && a.producerEpoch === b.producerEpoch);
 }
 
-/** Where one more record may join others. */
+/** Returns the batch that still accepts records, if any. */
 export function openBatch({ queued }: PartitionQueue): ClientBatch | undefined {
   const last = queued.at(-1);
-  // A batch that has its bytes already is one that is tried again.
+  // A sealed batch in the queue is waiting for a retry, and can't change.
   return last?.sealed === undefined ? last : undefined;
 }

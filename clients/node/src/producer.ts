@@ -1,7 +1,7 @@
-// The producing side of a client: records gathered into batches, one queue per partition, retried in
-// order. With idempotence the broker drops what it has already taken, so a retry can never be seen
-// twice; without it `unknown` may mean that a record is there once, twice or not at all. A transactional producer
-// (transactions/) says under which identity its records leave, and when.
+// The producer core: collects records into batches, with one queue per partition, and retries them
+// in order. With idempotence the broker drops duplicates. Without it, `unknown` means that a record
+// may have been written once, twice or not at all. A transactional producer (transactions/)
+// controls which identity the batches use and when they may be sent.
 
 import { BatchMemory } from "./batch-memory.ts";
 import {
@@ -29,24 +29,27 @@ import { ClientBatch, sizeOfRecord } from "./producer-batch.ts";
 export type ProducerOptions = {
   /** -1 (all), 0 or 1. */
   readonly acks?: number;
-  /** Left out: when acks are -1. */
+  /** Default: true if `acks` is -1. */
   readonly idempotent?: boolean;
   readonly lingerMs?: number;
   readonly batchBytesMax?: number;
   readonly inFlightMax?: number;
-  /** Times a batch is sent before its outcome is given up. */
+  /** Maximum number of attempts per batch. */
   readonly attemptsMax?: number;
-  /** A batch that is older is not sent again, once its partition has failed for as long. */
+  /** A batch isn't retried once it's this old and its partition has been failing for as long. */
   readonly retryWithinMs?: number;
   readonly compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd";
 };
 
-/** What a transaction decides for the batches that are part of it. */
+/** Lets a transaction control how and when its batches are sent. */
 export type TransactionOfBatches = {
   readonly transactionalId: string;
-  /** In versions that mean what the transaction needs. */
+  /** Returns the Produce API, limited to the versions that fit the transaction protocol. */
   readonly api: () => typeof produceApi;
-  /** False: not yet. `flush` is called when it may have changed. */
+  /**
+   * Returns false to hold back a partition's batches. The transaction calls `flush` once that may
+   * have changed.
+   */
   readonly mayWriteTo: (topic: string, index: number) => boolean;
 };
 
@@ -59,18 +62,18 @@ export class Producer {
   private readonly transaction: TransactionOfBatches | undefined;
   private readonly partitions = new Map<string, PartitionQueue>();
   private readonly memory = new BatchMemory();
-  /** The newest one; a partition keeps the one it has while that is of use. */
+  /** The newest identity. A partition keeps its older one for as long as that works. */
   private identity: ProducerIdentity | undefined;
   private readonly identities: IdentityRequest;
-  /** Of records whose end is not known yet. */
+  /** Size of all records not yet settled. */
   bufferedBytes = 0;
-  /** Hears when that has become less. */
+  /** Called when `bufferedBytes` decreases. */
   freed: (() => void) | undefined;
   /** Called with the error whenever a batch has failed and will be sent again. */
   retried: ((code: string) => void) | undefined;
-  /** Asked before each batch. False: not yet; `flush` is called when that may have changed. */
+  /** Lets the owner hold back batches. The owner calls `flush` once sending is allowed again. */
   maySend: (() => boolean) | undefined;
-  /** Why nothing is sent any more; undefined: it is. */
+  /** Error code set by `abandon`. Nothing is sent while it's set. */
   private refusal: string | undefined;
 
   constructor(cluster: Cluster, options: ProducerOptions = {}, transaction?: TransactionOfBatches) {
@@ -94,7 +97,7 @@ export class Producer {
     });
   }
 
-  /** `delivered` hears once what came of the record. */
+  /** Calls `delivered` once, with the result. */
   send(
     topic: string,
     index: number,
@@ -105,7 +108,10 @@ export class Producer {
     this.write(this.queueOf(topic, index), key, value, headers, timestampMs, heard);
   }
 
-  /** Without an object for the record. `heard` is told of many in a row at once. */
+  /**
+   * Like `send`, without a record object. Consecutive records with the same callback share one
+   * call.
+   */
   write(
     partition: PartitionQueue,
     key: Content,
@@ -138,23 +144,23 @@ export class Producer {
     else clock.soon(leave);
   }
 
-  /** Whether a record for the partition would join others that are still waiting to leave. */
+  /** True if the partition has a batch that still accepts records. */
   hasOpenBatch(topic: string, index: number): boolean {
     const partition = this.partitions.get(`${topic}-${index}`);
     return partition !== undefined && openBatch(partition) !== undefined;
   }
 
-  /** The same, of a queue that is at hand. */
+  /** Like `hasOpenBatch`, without the lookup. */
   isOpen(partition: PartitionQueue): boolean {
     return openBatch(partition) !== undefined;
   }
 
-  /** Nobody need join those that wait to leave. */
+  /** Sends queued batches without waiting for `lingerMs`. */
   flush(): void {
     this.pumpAll();
   }
 
-  /** Records leave under this identity from now on. Sequences go on where it has not changed. */
+  /** Switches to this identity. Partitions that already use it keep their sequence numbers. */
   become(identity: ProducerIdentity): void {
     this.identity = identity;
     this.refusal = undefined;
@@ -163,12 +169,12 @@ export class Producer {
     }
   }
 
-  /** Some partition was given up with sequences that its leader has never seen. */
+  /** True if a failed batch left a gap in some partition's sequence numbers. */
   get hasGaps(): boolean {
     return [...this.partitions.values()].some(({ identity }) => identity === undefined);
   }
 
-  /** What has not left will not, and nothing is tried again, until it is told to `become` somebody. */
+  /** Fails all queued batches and stops retrying, until the next call to `become`. */
   abandon(code: string): void {
     this.refusal = code;
     this.pumpAll();
@@ -192,7 +198,7 @@ export class Producer {
     return partition;
   }
 
-  /** Why nothing can be sent; undefined: batches may leave. */
+  /** The reason that sending has stopped, or undefined. */
   private get whyStopped(): string | undefined {
     return this.cluster.isClosed ? "the client is closed" : this.refusal;
   }
@@ -210,7 +216,7 @@ export class Producer {
         continue;
       }
       const stale = batch.sealed !== undefined && batch.identity !== partition.identity;
-      // What may have been taken under an old identity cannot be sent again under another.
+      // Resending under a new identity could duplicate a batch that was written under the old one.
       if (stale && batch.maybeTaken) {
         this.tell(batch, { kind: "retry", maybeTaken: true, code: "identity lost" });
         continue;
@@ -226,15 +232,16 @@ export class Producer {
   }
 
   /**
-   * What a former leader has not answered goes to the next one before anything else does. That one takes any sequence
-   * of a producer that it does not know, and later records would stand before these.
+   * Requeues the batches still in flight to a former leader, so that the new leader gets them
+   * first. A leader accepts any sequence number from an unknown producer, so later batches could
+   * overtake them.
    */
   private takeBack(partition: PartitionQueue): void {
     const { topic, index, inFlight } = partition;
     const [first] = inFlight;
     if (first === undefined) return;
     const leaderEpoch = this.cluster.partition(topic, index)?.leaderEpoch ?? -1;
-    // They leave in order, and nearly always there is nothing to take back.
+    // Batches are sent in order, so checking the first one covers the common case.
     if (first.leaderEpoch >= leaderEpoch) return;
     const former = inFlight.filter((batch) => {
       return !batch.failed && batch.leaderEpoch >= 0 && batch.leaderEpoch < leaderEpoch;
@@ -256,15 +263,17 @@ export class Producer {
     if (queued.length === 0) return false;
     if (retrying || inFlight.length >= this.options.inFlightMax) return false;
     if (!this.options.idempotent) return this.maySend?.() ?? true;
-    // A batch of an old identity that has to be tried again would come behind those of the new one.
+    // Wait for batches with an old identity. If one needed a retry, it would land after the new
+    // ones.
     if (identity === undefined || inFlight.some((batch) => batch.identity !== identity))
       return false;
-    // Of a producer that it does not know a leader takes any sequence: also the second batch when it refuses the first.
+    // Send one batch at a time until the leader knows us. It accepts any sequence number from an
+    // unknown producer, so it could reject the first batch and write the second.
     if (!isKnown && inFlight.length > 0 && this.transaction === undefined) return false;
     return this.transaction?.mayWriteTo(topic, index) ?? this.maySend?.() ?? true;
   }
 
-  /** Fails all queued batches, also those that are queued meanwhile. */
+  /** Fails all queued batches, including any that the callbacks add. */
   private giveUp(partition: PartitionQueue, code: string): void {
     const { queued } = partition;
     for (let batch = queued.shift(); batch !== undefined; batch = queued.shift()) {
@@ -277,7 +286,7 @@ export class Producer {
     for (const partition of this.partitions.values()) this.pump(partition);
   }
 
-  /** A partition keeps the identity that it has. */
+  /** Gives the new identity to partitions that have none. */
   private takeIdentity(identity: ProducerIdentity): void {
     this.identity = identity;
     for (const partition of this.partitions.values()) {
@@ -310,7 +319,7 @@ export class Producer {
         transactional: this.transaction !== undefined,
       });
       partition.nextSequence = (partition.nextSequence + batch.recordCount) % 2 ** 31;
-      // With room for one that comes to a little more; a batch that outgrows its memory is copied.
+      // Leave room for a slightly larger batch, because outgrowing the buffer forces a copy.
       const { usualBytes } = partition;
       const ownBytes = batch.bytes + (batch.bytes >> 3);
       partition.usualBytes = Math.max(ownBytes, usualBytes - (usualBytes >> 3));
@@ -329,7 +338,7 @@ export class Producer {
       this.transaction?.api() ?? produceApi,
       body,
       (outcome) => {
-        // It was taken back, and may be on its way to another by now.
+        // Ignore a stale response: the batch was requeued, and may be in flight to another leader.
         if (batch.attempts !== attempt || batch.failed) return;
         const verdict = verdictOf(outcome, acks);
         const hint = verdict.kind === "retry" ? leaderHintOf(outcome) : undefined;
@@ -351,14 +360,15 @@ export class Producer {
       return this.maybeRetry(partition);
     }
     const isFirst = partition.inFlight[0] === batch;
-    // All before the first one was acknowledged: the log has lost some of that, and whatever came behind it.
+    // All earlier batches were acknowledged, so a sequence gap means the log was truncated. None of
+    // the later batches can be in it.
     const isLogCut = isFirst && isOutOfOrder(verdict);
     partition.isKnown = verdict.kind === "taken";
     if (isLogCut) {
       partition.identity = undefined;
       for (const each of [...partition.inFlight, ...partition.queued]) each.maybeTaken = false;
     }
-    // A transaction that has lost records fails.
+    // A transaction that has lost records must fail.
     const isLost =
       this.transaction !== undefined &&
       (isLogCut || (isFirst && isForgotten(verdict) && hasLost(partition, verdict)));
@@ -380,13 +390,15 @@ export class Producer {
     }
     partition.inFlight.splice(partition.inFlight.indexOf(batch), 1);
     this.tell(batch, verdict);
-    // A gap in the sequence would be refused for ever: start over under a new identity.
+    // The leader would reject every batch after a sequence gap, so start over with a new identity.
     if (verdict.kind !== "taken") partition.identity = undefined;
     if (partition.retrying) this.maybeRetry(partition);
     else this.pump(partition);
   }
 
-  /** The first in the queue was, or would be, too large for the topic. */
+  /**
+   * Splits a batch that is too large for the topic, and puts the pieces at the front of the queue.
+   */
   private split(partition: PartitionQueue, batch: ClientBatch): void {
     const { compression } = this.options;
     const pieces = batch.split(partition.bytesMax, compression, this.transaction !== undefined);
@@ -401,7 +413,7 @@ export class Producer {
     else if (this.identity !== undefined) identify(partition, { ...this.identity });
   }
 
-  /** After an attempt that has failed. */
+  /** Records a failed attempt, and returns true if the batch may be retried. */
   private isPatient(partition: PartitionQueue, { attempts, sinceMs }: ClientBatch): boolean {
     const { attemptsMax, retryWithinMs } = this.options;
     const nowMs = this.cluster.ports.clock.monotonicMs();
@@ -410,7 +422,7 @@ export class Producer {
     return attempts < attemptsMax && !isLate;
   }
 
-  /** Once everything in flight has come back, what failed goes out again in its first order. */
+  /** Once every in-flight batch has returned, requeues the failed ones in their original order. */
   private maybeRetry(partition: PartitionQueue): void {
     if (partition.inFlight.some(({ failed }) => !failed)) return;
     const again = partition.inFlight.splice(0);
@@ -421,7 +433,7 @@ export class Producer {
       this.pump(partition);
     };
     const { topic, index, bytesMax } = partition;
-    // A batch that was too large is split, and nothing has to be waited for.
+    // A batch that was too large only needs splitting, so skip the backoff.
     if (again.some((batch) => batch.bytes > bytesMax && batch.recordCount > 1)) return goOn();
     const triedEpoch = Math.max(-1, ...again.map(({ leaderEpoch }) => leaderEpoch));
     if (this.cluster.hasLaterLeader(topic, index, triedEpoch)) return goOn();
@@ -433,7 +445,7 @@ export class Producer {
     this.bufferedBytes -= batch.bytes - recordsAt;
     if (verdict.kind === "taken") {
       batch.tell({ kind: "ok", offset: Math.max(-1, verdict.baseOffset) });
-      // All that was written of it has come to the broker.
+      // The broker has received the only attempt, so the socket no longer needs this memory.
       const isFree = batch.attempts === 1 && this.options.acks !== 0;
       if (isFree && this.cluster.ports.forgetsWritten === true) this.memory.give(batch.memory);
     } else {

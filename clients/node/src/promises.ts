@@ -1,5 +1,5 @@
-// The client with promises, for people, tests and tools. A thin face: everything it knows is in the
-// callback core, which the simulator drives.
+// A thin promise wrapper around the callback core, for tests and tools. All logic lives in the
+// core, which the simulator drives.
 //
 //   const client = new Client(ports, { bootstrap: [{ host: "127.0.0.1", port: 9092 }] });
 //   await client.createTopic({ name: "words", partitions: 3 });
@@ -52,12 +52,12 @@ export class Client {
     return new PromisingProducer(this.cluster, options);
   }
 
-  /** Its records, and the offsets of groups, count together or not at all. */
+  /** Creates a producer that commits records and group offsets atomically. */
   transactionalProducer(options: TransactionalOptions): PromisingTransactionalProducer {
     return new PromisingTransactionalProducer(this.cluster, options);
   }
 
-  /** Writes what comes of each record of these topics exactly once. */
+  /** Creates a consume-transform-produce loop that processes each record exactly once. */
   processor(options: ProcessorOptions, process: Process): Processor {
     const { topics, ...others } = options;
     const consumer = this.groupConsumer({ ...others, autoCommit: false, readCommitted: true });
@@ -65,7 +65,7 @@ export class Client {
     return new Processor(this.cluster, consumer, this.transactionalProducer(others), process);
   }
 
-  /** Reads these partitions from these offsets on. */
+  /** Creates a consumer that reads the given partitions from the given offsets. */
   consumer(assignments: readonly Assignment[], options: FetcherOptions = {}): Consumer {
     const consumer = new Consumer(this.cluster, assignments, options, () => {
       this.consumers.delete(consumer);
@@ -74,7 +74,7 @@ export class Client {
     return consumer;
   }
 
-  /** Shares the topics it subscribes to with the other members of its group. */
+  /** Creates a consumer that shares its topics with the other members of its group. */
   groupConsumer(
     options: GroupConsumerOptions,
     listener: PromisingListener = {},
@@ -86,7 +86,6 @@ export class Client {
     return consumer;
   }
 
-  /** How many partitions the topic has. */
   async partitionCount(topic: string): Promise<number> {
     await settled<null>((done) => this.cluster.refresh([topic], done));
     const known = this.cluster.topic(topic);
@@ -119,7 +118,7 @@ export class Client {
     return new Map(result.configs.map(({ name, value }) => [name, value]));
   }
 
-  /** `null` brings the default back. */
+  /** A `null` value restores the default. */
   async setTopicConfigs(
     topic: string,
     values: Readonly<Record<string, string | null>>,
@@ -130,7 +129,10 @@ export class Client {
     accept(answer.responses?.[0], topic);
   }
 
-  /** `timestamp`: a time in milliseconds, -1 for the end, -2 for the start. -1: there is none. */
+  /**
+   * `timestamp` is a time in milliseconds, -1 for the end or -2 for the start. Returns -1 if no
+   * record matches.
+   */
   async offsetAt(topic: string, partition: number, timestamp: number): Promise<number> {
     const answer = await settled<{ errorCode: number; offset: number }>((done) => {
       this.admin.listOffset(topic, partition, timestamp, done);
@@ -138,7 +140,7 @@ export class Client {
     return accept(answer, `${topic}-${partition}`).offset;
   }
 
-  /** Gives where the partition begins from now on. -1: all that is visible goes. */
+  /** Returns the partition's new start offset. `before: -1` deletes up to the high watermark. */
   async deleteRecords(topic: string, partition: number, before: number): Promise<number> {
     const answer = await settled<{ errorCode: number; lowWatermark: number }>((done) => {
       this.admin.deleteRecords(topic, partition, before, done);
@@ -146,8 +148,10 @@ export class Client {
     return accept(answer, `${topic}-${partition}`).lowWatermark;
   }
 
-  /** What is still under way ends as refused or unknown; consumers end. Who is to leave its group in
-   * good order is closed before. */
+  /**
+   * Closes all consumers and connections. Pending requests fail as `refused` or `unknown`. To leave
+   * a group cleanly, await the group consumer's `close` first.
+   */
   close(): void {
     for (const consumer of this.consumers) consumer.close();
     for (const consumer of this.groupConsumers) void consumer.close();
@@ -171,7 +175,7 @@ export class PromisingProducer {
     this.router = new RecordRouter(cluster, this.producer, options.attemptsMax);
   }
 
-  /** Resolves when the record is where `acks` wants it; rejects with a `ClientError`. */
+  /** Resolves once the record is acknowledged as `acks` requires. Rejects with a `ClientError`. */
   send(topic: string, input: RecordInput): Promise<Sent> {
     const { partition } = input;
     const record = recordOf(input, this.cluster.ports.clock);
@@ -182,7 +186,7 @@ export class PromisingProducer {
     return sent;
   }
 
-  /** Waits until everything sent so far is settled, well or not. */
+  /** Resolves once all records sent so far have succeeded or failed. */
   async flush(): Promise<void> {
     await Promise.allSettled(this.underWay);
   }

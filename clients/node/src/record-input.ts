@@ -1,4 +1,4 @@
-// Records as people write them, and promises of what comes of them.
+// Record input and delivery promises for the promise wrappers.
 
 import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Clock } from "../../../protocol/src/ports.ts";
@@ -10,7 +10,7 @@ export type RecordInput = {
   readonly value: Uint8Array | string | null;
   readonly headers?: Readonly<Record<string, Uint8Array | string | null>>;
   readonly timestampMs?: number;
-  /** Left out: chosen by the key, or in turn. */
+  /** Default: chosen by the key, or by sticky partitioning. */
   readonly partition?: number;
 };
 
@@ -34,7 +34,7 @@ function bytesOf(value: Uint8Array | string | null): Uint8Array | null {
   return typeof value === "string" ? utf8.encode(value) : value;
 }
 
-/** Whoever does not wait for it has no trouble with its failure. */
+/** The caller may ignore the promise without causing an unhandled rejection. */
 export function deliveryOf(
   topic: string,
   send: (delivered: (delivery: DeliveryReport, index: number) => void) => void,
@@ -49,7 +49,7 @@ export function deliveryOf(
   return sent;
 }
 
-/** A delivery tells error codes as numbers; faults and sentences stay what they are. */
+/** Converts a numeric error code to its Kafka name. Other codes are returned unchanged. */
 export function nameOf(code: string): string {
   return /^-?\d+$/.test(code) ? describeError(Number(code)).name : code;
 }

@@ -1,5 +1,5 @@
-// Sends records to a topic, whatever partition that comes to: by key, or without a key to one partition
-// after the other. Asks how many partitions there are where that is not known.
+// Routes records to partitions: by key, or by sticky partitioning if there's no key. Fetches the
+// topic's metadata first if necessary.
 
 import { fnv1a32 } from "../../../protocol/src/base/hash.ts";
 import type { Cluster } from "./cluster.ts";
@@ -9,9 +9,9 @@ import type { Producer } from "./producer.ts";
 
 type Routed = {
   readonly record: OutgoingRecord;
-  /** Undefined: the router chooses it. */
+  /** Undefined lets the router choose. */
   readonly partition: number | undefined;
-  /** `index`: the partition, -1 when it never came to one. */
+  /** `index` is the partition, or -1 if none was chosen. */
   readonly delivered: (delivery: DeliveryReport, index: number) => void;
 };
 
@@ -20,7 +20,7 @@ export class RecordRouter {
   private readonly producer: Producer;
   private readonly attemptsMax: number;
   private readonly sticky: StickyPartitions;
-  /** Records of topics that are being asked for. */
+  /** Records waiting for metadata, by topic. */
   private readonly waiting = new Map<string, Routed[]>();
 
   constructor(cluster: Cluster, producer: Producer, attemptsMax = 10) {
@@ -30,7 +30,10 @@ export class RecordRouter {
     this.sticky = new StickyPartitions(fnv1a32(cluster.options.clientId));
   }
 
-  /** A record with a `partition` waits behind earlier ones too, or it would overtake them. */
+  /**
+   * A record with an explicit `partition` also waits behind earlier ones, or it would overtake
+   * them.
+   */
   send(
     topic: string,
     record: OutgoingRecord,

@@ -1,4 +1,5 @@
-// Partitions that cannot be read as things are known: they rest until their topics have been looked up, and a little longer.
+// Partitions that can't be fetched with the current metadata. They wait for a refresh plus a short
+// backoff.
 
 import type { Cluster } from "./cluster.ts";
 
@@ -23,7 +24,10 @@ export class RestingPlaces<P extends RestingPlace> {
     this.#resting.push(place);
   }
 
-  /** Asks about them, and about what nobody leads; who comes while an answer is awaited is next. */
+  /**
+   * Refreshes metadata for the waiting partitions and those without a leader. Partitions added
+   * during a refresh wait for the next one.
+   */
   lookUp(unled: readonly P[]): void {
     if (this.#isLookingUp) return;
     const waiting = this.#resting.filter(this.#isWanted);

@@ -1,4 +1,4 @@
-// What a broker says of the versions that it serves.
+// Decodes the API versions that a broker supports.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ApiVersionsResponse } from "../../../protocol/src/kafka/messages/18-api-versions.ts";
@@ -7,7 +7,7 @@ import type { Reader } from "../../../protocol/src/kafka/wire.ts";
 
 export type Range = { readonly min: number; readonly max: number };
 
-/** By the key of the API. */
+/** Returns the version ranges by API key. */
 export function rangesOf({
   apiKeys,
 }: Infer<typeof ApiVersionsResponse>): ReadonlyMap<number, Range> {
@@ -19,7 +19,7 @@ export function rangesOf({
   );
 }
 
-/** An error comes in the form of version 0, whatever was asked for (KIP-511). */
+/** An UNSUPPORTED_VERSION response always uses the version 0 format (KIP-511). */
 export function decodeVersions(reader: Reader, version: number): Infer<typeof ApiVersionsResponse> {
   const at = reader.at;
   const refused = reader.int16() === ErrorCode.UNSUPPORTED_VERSION;

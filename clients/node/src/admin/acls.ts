@@ -1,4 +1,4 @@
-// ACLs: who may do what.
+// Describes, creates and deletes ACLs.
 
 import {
   DescribeAclsRequest,
@@ -20,7 +20,7 @@ const describeApi = { request: DescribeAclsRequest, response: DescribeAclsRespon
 const createApi = { request: CreateAclsRequest, response: CreateAclsResponse };
 const deleteApi = { request: DeleteAclsRequest, response: DeleteAclsResponse };
 
-/** By Kafka's names and codes, which are those of kafkajs, too. */
+/** Resource types for ACLs. Names and codes match Kafka and kafkajs. */
 export const AclResourceTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -31,6 +31,7 @@ export const AclResourceTypes = {
   DELEGATION_TOKEN: 6,
   USER: 7,
 } as const;
+/** Ways in which an ACL's resource name is matched. */
 export const ResourcePatternTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -38,7 +39,9 @@ export const ResourcePatternTypes = {
   LITERAL: 3,
   PREFIXED: 4,
 } as const;
+/** Permission types for ACLs. */
 export const AclPermissionTypes = { UNKNOWN: 0, ANY: 1, DENY: 2, ALLOW: 3 } as const;
+/** Operations that an ACL allows or denies. */
 export const AclOperationTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -58,20 +61,25 @@ export const AclOperationTypes = {
   TWO_PHASE_COMMIT: 15,
 } as const;
 
-/** As kafkajs has it; types by their codes. */
+/** An access control rule, in kafkajs's format. */
 export type AclEntry = {
+  /** A value of `AclResourceTypes`. */
   readonly resourceType: number;
+  /** Resource name or prefix, or `*` for all. */
   readonly resourceName: string;
+  /** A value of `ResourcePatternTypes`. */
   readonly resourcePatternType: number;
-  /** `User:alice` */
+  /** Principal that the rule applies to, such as `User:alice`. */
   readonly principal: string;
-  /** `*`: from anywhere. */
+  /** Client IP address, or `*` for any. */
   readonly host: string;
+  /** A value of `AclOperationTypes`. */
   readonly operation: number;
+  /** A value of `AclPermissionTypes`. */
   readonly permissionType: number;
 };
 
-/** What is left out is any. */
+/** Selects ACLs. An omitted field matches any value. */
 export type AclFilter = { readonly [K in keyof AclEntry]?: AclEntry[K] | undefined };
 
 function wireFilter(filter: AclFilter) {
@@ -99,7 +107,7 @@ export async function describeAcls(
   );
 }
 
-/** An error for each, null: it is in force. */
+/** Returns an error or null for each ACL. */
 export async function createAcls(
   requests: AdminRequests,
   acls: readonly AclEntry[],
@@ -115,7 +123,7 @@ export type DeletedAcls = {
   readonly error: ClientError | null;
 };
 
-/** For each filter the ACLs that it has met. */
+/** Returns the deleted ACLs for each filter. */
 export async function deleteAcls(
   requests: AdminRequests,
   filters: readonly AclFilter[],

@@ -1,14 +1,14 @@
-// What brokers answer about each of several things, made into values and errors.
+// Converts the per-item error codes in broker responses to `ClientError`s.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ClientError } from "../client-error.ts";
 
-/** `ClientError.ofFault` makes this code of a request that never left. */
+/** The code that `ClientError.ofFault` assigns to a request the broker doesn't support. */
 const NOT_SERVED = "refused";
 
 type Coded = { readonly errorCode: number; readonly errorMessage?: string | null };
 
-/** The same question may get another answer in a moment. */
+/** Transient errors that are worth a retry. */
 const passing: ReadonlySet<number> = new Set([
   ErrorCode.LEADER_NOT_AVAILABLE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -28,36 +28,36 @@ export function isPassing(errorCode: number): boolean {
   return passing.has(errorCode);
 }
 
-/** `about`: what the broker says, or what was asked about. */
+/** `about` is the broker's error message, or the name of the affected resource. */
 export function errorOf(errorCode: number, about: string): ClientError {
   return new ClientError("refused", describeError(errorCode).name, about);
 }
 
-/** Null: it is done. */
+/** Returns null on success. */
 export function errorIn({ errorCode, errorMessage }: Coded, about?: string): ClientError | null {
   if (errorCode === ErrorCode.NONE) return null;
   const { meaning } = describeError(errorCode);
   const ownWords = about === undefined ? meaning : `${about}: ${meaning}`;
-  // Some brokers say nothing in as many words.
+  // Some brokers send an empty string instead of null.
   return errorOf(errorCode, errorMessage || ownWords);
 }
 
-/** The broker doesn't serve the request: it's too old, or too new. */
+/** True if the broker is too old or too new to support the request. */
 export function isNotServed(error: unknown): boolean {
   return error instanceof ClientError && error.code === NOT_SERVED;
 }
 
-/** Throws what the broker has refused. */
+/** Returns the response, or throws if it has an error code. */
 export function accept<T extends Coded>(answer: T, about?: string): T {
   const error = errorIn(answer, about);
   if (error !== null) throw error;
   return answer;
 }
 
-/** The broker's answer says nothing of something that was asked about. */
+/** Error for an item that is missing from the broker's response. */
 export const LACKING = new ClientError("unknown", "corrupt", "the broker's answer lacks it");
 
-/** Throws the first error of several changes, and says how many there are. */
+/** Throws the first error, with a count of the others. */
 export function acceptAll(changes: readonly { readonly error: ClientError | null }[]): void {
   const errors = changes.flatMap(({ error }) => error ?? []);
   const [first] = errors;

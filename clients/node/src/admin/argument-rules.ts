@@ -1,5 +1,5 @@
-// The arguments of the admin client's methods, checked before anything is sent. A misspelt option would otherwise be
-// ignored, and the cluster changed in another way than the program meant.
+// Validates the admin client's arguments before anything is sent. Otherwise a misspelled option
+// would be ignored, and the call would change the cluster in an unintended way.
 
 import type { Rule, Rules } from "../api/given-options.ts";
 import {
@@ -76,7 +76,7 @@ const aclEntry = {
   permissionType: whole,
 };
 
-/** By method. Positional arguments have the names of their parameters. */
+/** Rules by method. Positional arguments use their parameter names. */
 const rules = {
   createTopics: {
     topics: list(newTopic),
@@ -177,7 +177,10 @@ export function checkArguments(method: keyof typeof rules, given: unknown): void
   checkEntry(method, given, rules[method]);
 }
 
-/** Rejects every unknown name: a filter that ignored one would match, and delete, more ACLs than the program meant. */
+/**
+ * Rejects every unknown name, because ignoring one would make the filter delete more ACLs than
+ * intended.
+ */
 export function checkDeleteFilters(filters: readonly AclFilter[]): void {
   const isComplete = (filter: AclFilter): boolean =>
     Object.keys(aclFilter).every((each) => each in filter);

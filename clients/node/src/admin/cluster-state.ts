@@ -1,4 +1,4 @@
-// The cluster as a whole: its brokers, the quorum of its controllers, its features.
+// Cluster-wide admin calls: brokers, the controller quorum and feature levels.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import {
@@ -47,20 +47,20 @@ export type DescribedBroker = {
   readonly host: string;
   readonly port: number;
   readonly rack: string | null;
-  /** Clients are not sent to it. */
+  /** Clients aren't directed to a fenced broker. */
   readonly isFenced: boolean;
 };
 
 export type DescribedCluster = {
   readonly clusterId: string;
-  /** -1: not told. */
+  /** Node id of the controller, or -1 if unknown. */
   readonly controller: number;
   readonly brokers: readonly DescribedBroker[];
 };
 
 const FENCED_FROM = 2;
 
-/** Fenced brokers are there too, where the cluster tells of them. */
+/** Includes fenced brokers if the cluster reports them. */
 export async function describeCluster(requests: AdminRequests): Promise<DescribedCluster> {
   const body = (version: number) => ({
     includeClusterAuthorizedOperations: false,
@@ -83,7 +83,7 @@ export async function describeCluster(requests: AdminRequests): Promise<Describe
   return { clusterId: answer.clusterId, controller: answer.controllerId, brokers };
 }
 
-/** Brokers before Kafka 2.8 have no other way. */
+/** Fallback for brokers before Kafka 2.8, which lack DescribeCluster. */
 async function describeByMetadata(requests: AdminRequests): Promise<DescribedCluster> {
   const { clusterId, controllerId, brokers } = await requests.metadata([]);
   return {
@@ -95,24 +95,36 @@ async function describeByMetadata(requests: AdminRequests): Promise<DescribedClu
   };
 }
 
+/** A voter or observer of the metadata log. */
 export type QuorumMember = {
+  /** Node id. */
   readonly nodeId: number;
-  /** Null: the broker doesn't say (before Kafka 3.9), or the voter is known by its id alone. */
+  /**
+   * Id of the metadata directory. Null before Kafka 3.9, or if the voter is known only by its node
+   * id.
+   */
   readonly directoryId: string | null;
-  /** Where a voter listens for other controllers. */
+  /** Endpoints on which a voter accepts connections from other controllers. */
   readonly listeners: readonly VoterListener[];
+  /** True for a voter, false for an observer. */
   readonly votes: boolean;
+  /** End offset of the member's metadata log. */
   readonly logEndOffset: number;
-  /** When it last fetched, and when it last had all; null: not known. */
+  /** Time of the last fetch in milliseconds since 1970, or null if unknown. */
   readonly lastFetchMs: number | null;
+  /** Time when it was last caught up, in milliseconds since 1970, or null if unknown. */
   readonly lastCaughtUpMs: number | null;
 };
 
+/** State of the controller quorum. */
 export type DescribedQuorum = {
-  /** -1: nobody leads. */
+  /** Node id of the leader, or -1 if there's no leader. */
   readonly leaderId: number;
+  /** Current leader epoch. */
   readonly leaderEpoch: number;
+  /** Offset up to which the metadata log is committed. */
   readonly highWatermark: number;
+  /** Voters, followed by observers. */
   readonly members: readonly QuorumMember[];
 };
 
@@ -146,12 +158,15 @@ export async function describeQuorum(requests: AdminRequests): Promise<Described
   };
 }
 
+/** A cluster feature and its levels. */
 export type DescribedFeature = {
+  /** Feature name, such as `transaction.version`. */
   readonly feature: string;
-  /** On which the cluster has settled; 0: none. */
+  /** The cluster's finalized level, or 0 if the feature is off. */
   readonly level: number;
-  /** What the broker that was asked can do. */
+  /** Lowest level that the responding broker supports. */
   readonly supportedMin: number;
+  /** Highest level that the responding broker supports. */
   readonly supportedMax: number;
 };
 
@@ -172,13 +187,17 @@ export async function describeFeatures(requests: AdminRequests): Promise<Describ
 }
 
 export const upgradeTypes = { upgrade: 1, "safe-downgrade": 2, "unsafe-downgrade": 3 } as const;
+/** A change to a feature's level. */
 export type FeatureUpdate = {
+  /** Feature name. */
   readonly feature: string;
+  /** New level. */
   readonly level: number;
+  /** Kind of change. Lowering a level requires one of the downgrade types. Default: `upgrade`. */
   readonly type?: keyof typeof upgradeTypes;
 };
 
-/** All of them or none. */
+/** Applies all updates or none. */
 export async function updateFeatures(
   requests: AdminRequests,
   updates: readonly FeatureUpdate[],
@@ -198,22 +217,29 @@ export async function updateFeatures(
   });
 }
 
-/** One that is gone for good need not be waited for any more. */
+/** Removes the registration of a permanently retired broker. */
 export async function unregisterBroker(requests: AdminRequests, nodeId: number): Promise<void> {
   const codesOf = ({ errorCode }: { readonly errorCode: number }) => [errorCode];
   accept(await requests.controller(unregisterApi, { brokerId: nodeId }, codesOf));
 }
 
-/** A controller by its id and by the id of its directory, which changes when its disk is lost. */
+/**
+ * Identifies a voter by node id and directory id. The directory id changes when its disk is
+ * replaced.
+ */
 export type QuorumVoter = { readonly nodeId: number; readonly directoryId: string };
 
+/** An endpoint of a controller. */
 export type VoterListener = {
+  /** Listener name, such as `CONTROLLER`. */
   readonly name: string;
+  /** Host name or IP address. */
   readonly host: string;
+  /** TCP port. */
   readonly port: number;
 };
 
-/** A controller that follows already is asked for its vote from now on (KIP-853). */
+/** Promotes a controller from observer to voter (KIP-853). */
 export async function addVoter(
   requests: AdminRequests,
   { nodeId, directoryId }: QuorumVoter,

@@ -1,4 +1,4 @@
-// Settings of topics, brokers and groups: what they are, where each comes from, and others instead.
+// Describes and changes the configs of topics, brokers and groups.
 
 import {
   DescribeConfigsRequest,
@@ -30,7 +30,7 @@ const alterApi = {
 const replaceApi = { request: AlterConfigsRequest, response: AlterConfigsResponse };
 const listApi = { request: ListConfigResourcesRequest, response: ListConfigResourcesResponse };
 
-/** By Kafka's codes (`ConfigResource.Type`). */
+/** Kinds of resources that have configs, with Kafka's codes. */
 export const ConfigResourceType = {
   topic: 2,
   broker: 4,
@@ -40,9 +40,11 @@ export const ConfigResourceType = {
 } as const;
 export type ConfigResourceType = keyof typeof ConfigResourceType;
 
+/** A resource that has configs. */
 export type ConfigResource = {
+  /** Kind of resource. */
   readonly type: ConfigResourceType;
-  /** A topic, a group, the id of a broker; empty: what all brokers share. */
+  /** Topic name, group id or broker id. An empty name means the defaults for all brokers. */
   readonly name: string;
 };
 
@@ -57,18 +59,18 @@ const sources = [
   "client metrics",
   "group",
 ] as const;
-/** Where a value comes from. */
+/** Origin of a config value. */
 export type ConfigSource = (typeof sources)[number];
 
 export type DescribedConfig = {
   readonly name: string;
-  /** Null: it is secret, or not set. */
+  /** Null if the value is sensitive or unset. */
   readonly value: string | null;
   readonly source: ConfigSource;
   readonly isReadOnly: boolean;
   readonly isSensitive: boolean;
   readonly documentation: string | null;
-  /** All places that it could come from, the strongest first. */
+  /** Every source that could supply the value, highest precedence first. */
   readonly synonyms: readonly {
     readonly name: string;
     readonly value: string | null;
@@ -139,7 +141,10 @@ function typeOf(code: number): ConfigResourceType {
   return types.find((type) => ConfigResourceType[type] === code) ?? "topic";
 }
 
-/** Only a broker itself knows its settings; all others know the rest. */
+/**
+ * Groups resources by destination. A broker's own configs go to that broker, the rest to any
+ * broker.
+ */
 function toWhom<T extends ConfigResource>(
   resources: readonly T[],
 ): { readonly nodeId: number | undefined; readonly part: readonly T[] }[] {
@@ -156,7 +161,7 @@ function toWhom<T extends ConfigResource>(
 const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const;
 export type ConfigChange = {
   readonly name: string;
-  /** `append` and `subtract` are for lists. */
+  /** `append` and `subtract` apply to list configs. */
   readonly operation: keyof typeof operations;
   readonly value: string | null;
 };
@@ -164,7 +169,9 @@ export type ConfigChange = {
 export type ChangedResource = ConfigResource & { readonly error: ClientError | null };
 
 type ChangedConfigs = ConfigResource & { readonly configs: readonly ConfigChange[] };
-/** The broker whose own configs these are; undefined: the controller decides. */
+/**
+ * Changes for one request. `nodeId` is the broker they belong to, or undefined for the controller.
+ */
 type Place = { readonly nodeId: number | undefined; readonly part: readonly ChangedConfigs[] };
 type Altered = {
   readonly responses: readonly IncrementalAlterConfigsResponse["responses"][number][];
@@ -172,7 +179,7 @@ type Altered = {
 
 const codesIn = ({ responses }: Altered) => responses.map(({ errorCode }) => errorCode);
 
-/** Those that are not named stay as they are. */
+/** Leaves other configs unchanged. */
 export async function alterConfigs(
   requests: AdminRequests,
   changes: readonly ChangedConfigs[],
@@ -210,7 +217,7 @@ async function alterSome(
   return changedIn(answer);
 }
 
-/** For brokers before Kafka 2.3: configs that are set now are sent again with the change. */
+/** Fallback for brokers before Kafka 2.3: resends the current configs along with the change. */
 async function replaceAll(
   requests: AdminRequests,
   { nodeId, part }: Place,
@@ -244,7 +251,7 @@ function changedIn({ responses }: Altered): ChangedResource[] {
   });
 }
 
-/** Those that have settings of their own. */
+/** Lists the resources that have configs. */
 export async function listConfigResources(
   requests: AdminRequests,
   types: readonly ConfigResourceType[] = [],

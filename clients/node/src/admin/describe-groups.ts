@@ -1,5 +1,5 @@
-// One group: its state, its members, and what each of them reads. The kinds of groups have an API each, which knows
-// nothing of the others' groups: they are asked in turn for those that are still missing.
+// Describes groups: their state, members and assignments. Each group type has its own API, which
+// doesn't know groups of other types, so the APIs are tried in turn until every group is found.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -25,29 +25,42 @@ import { errorIn, errorOf } from "./answers.ts";
 import type { AdminRequests } from "./requests.ts";
 import { KeyType } from "./requests.ts";
 
+/** A member's partitions of one topic. */
 export type AssignedTopic = { readonly topic: string; readonly partitions: readonly number[] };
 
+/** A member of a group. */
 export type DescribedMember = {
+  /** Member id, unique within the group. */
   readonly memberId: string;
+  /** Group instance id of a static member, otherwise null. */
   readonly instanceId: string | null;
+  /** The member's client id. */
   readonly clientId: string;
+  /** Address that the member connected from. */
   readonly host: string;
-  /** Streams groups have tasks, and no topics of their own. */
+  /** Assigned partitions. Empty in streams groups, which assign tasks instead. */
   readonly assignment: readonly AssignedTopic[];
 };
 
+/** A group and its members. */
 export type DescribedGroup = {
+  /** Group id. */
   readonly groupId: string;
+  /** Group type, or `unknown` if the group couldn't be described. */
   readonly type: "classic" | "consumer" | "share" | "streams" | "unknown";
+  /** Group state, such as `Stable` or `Empty`. */
   readonly state: string;
-  /** `consumer` for those that read topics. */
+  /** Protocol type, such as `consumer` for a group that reads topics. */
   readonly protocolType: string;
-  /** Who shares out the partitions. */
+  /** Name of the partition assignor. */
   readonly assignor: string;
-  /** -1: not told, as of classic groups. */
+  /** Group epoch, or -1 for a classic group. */
   readonly epoch: number;
+  /** Node id of the group coordinator, or -1 if unknown. */
   readonly coordinator: number;
+  /** Current members. */
   readonly members: readonly DescribedMember[];
+  /** Error for this group, or null on success. */
   readonly error: ClientError | null;
 };
 
@@ -71,7 +84,7 @@ type Kind = (
 
 const isSeen = { includeAuthorizedOperations: false };
 
-/** In the order asked. */
+/** Returns the groups in the order requested. */
 export async function describeGroups(
   requests: AdminRequests,
   groupIds: readonly string[],
@@ -96,7 +109,7 @@ export async function describeGroups(
       const group = answer instanceof ClientError ? missing(groupId, answer) : answer.group;
       found.set(groupId, group);
       const isOther = isMissing(group);
-      // What the first one says of a group that nobody has is as good as the last one's.
+      // If no API finds the group, keep the first API's error.
       if (isOther && before !== undefined) found.set(groupId, before);
       return isOther;
     });
@@ -120,7 +133,7 @@ function missing(groupId: string, error: ClientError): DescribedGroup {
   };
 }
 
-/** Answers in the order asked, whatever order they came in. */
+/** Sorts the responses into request order. */
 function ordered<T extends { readonly groupId: string; readonly errorCode: number }>(
   groupIds: readonly string[],
   groups: readonly T[],
@@ -233,12 +246,12 @@ function topicsIn({
   return topicPartitions.map(({ topicName: topic, partitions }) => ({ topic, partitions }));
 }
 
-/** Kafka writes a slash before an address. */
+/** Kafka prefixes the address with a slash. */
 function hostOf(clientHost: string): string {
   return clientHost.replace(/^\//, "");
 }
 
-/** It is the clients' own format; what cannot be read tells nothing. */
+/** Clients define this format, so an undecodable assignment is treated as empty. */
 function assignmentIn(protocolType: string, bytes: Uint8Array): readonly AssignedTopic[] {
   if (protocolType !== "consumer") return [];
   try {

@@ -1,4 +1,4 @@
-// What groups have committed, and something else instead.
+// Reads, sets and deletes the committed offsets of groups.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -20,7 +20,7 @@ import { byTopic, inOrder } from "./parts.ts";
 import type { AdminRequests, TopicPartition } from "./requests.ts";
 import { KeyType } from "./requests.ts";
 
-/** From version 10 on topics have ids in place of their names. */
+/** Capped at version 9, because version 10 identifies topics by id instead of name. */
 const fetchApi = {
   request: { ...OffsetFetchRequest, versions: [1, 9] as const },
   response: OffsetFetchResponse,
@@ -39,17 +39,17 @@ export type CommittedOffset = TopicPartition & {
 
 export type GroupOffsets = {
   readonly groupId: string;
-  /** Those that are committed, in no order. */
+  /** Committed offsets, in no particular order. */
   readonly offsets: readonly CommittedOffset[];
   readonly error: ClientError | null;
 };
 
-/** Before it a request is for one group. */
+/** Earlier versions take one group per request. */
 const MANY_GROUPS_FROM = 8;
 
 type ToldGroup = OffsetFetchResponse["groups"][number];
 
-/** In the order asked; one question for each coordinator. */
+/** Returns the groups in the order requested. Sends one request per coordinator. */
 export async function fetchGroupOffsets(
   requests: AdminRequests,
   groupIds: readonly string[],
@@ -125,7 +125,7 @@ export async function setGroupOffsets(
   return await changed(requests, groupId, offsets, ask);
 }
 
-/** As if the group had never read them. */
+/** Deletes the group's committed offsets for these partitions. */
 export async function deleteGroupOffsets(
   requests: AdminRequests,
   groupId: string,

@@ -1,4 +1,4 @@
-// How far groups are: what they have committed beside where the partitions start and end.
+// Computes consumer lag from committed offsets and the partitions' start and end offsets.
 
 import { lagOf } from "../../../../protocol/src/base/lag.ts";
 import type { DescribedGroup, DescribedMember } from "./describe-groups.ts";
@@ -8,26 +8,29 @@ import { fetchGroupOffsets } from "./group-offsets.ts";
 import { listOffsets } from "./offsets.ts";
 import type { AdminRequests, TopicPartition } from "./requests.ts";
 
+/** A group's position in one partition. */
 export type PartitionProgress = TopicPartition & {
-  /** The next offset to be read; null: none is committed. */
+  /** Committed offset (the next one to read), or null if there isn't one. */
   readonly committed: number | null;
+  /** Text stored with the committed offset. */
   readonly metadata: string;
-  /** Null: the partition is not there, or does not answer. */
+  /** The partition's end offset, or null if the partition is missing or unavailable. */
   readonly end: number | null;
-  /** In records; null where either is not known. */
+  /** Number of unread records, or null if either offset is unknown. */
   readonly lag: number | null;
-  /** Who reads it; null: nobody. */
+  /** Member that the partition is assigned to, or null. */
   readonly member: DescribedMember | null;
 };
 
+/** A group's description with its offsets and lag. */
 export type GroupProgress = DescribedGroup & {
-  /** By topic and number; those that are committed or assigned. */
+  /** Partitions that are assigned or have a committed offset, sorted by topic and number. */
   readonly partitions: readonly PartitionProgress[];
-  /** The sum of what is known; null: nothing is. */
+  /** Total lag of the partitions whose lag is known, or null if there are none. */
   readonly lag: number | null;
 };
 
-/** In the order asked, with a few questions for each broker. */
+/** Returns the groups in the order requested. Sends only a few requests per broker. */
 export async function describeProgress(
   requests: AdminRequests,
   groupIds: readonly string[],
@@ -61,7 +64,7 @@ export async function describeProgress(
   });
 }
 
-/** Those that are known. */
+/** Omits partitions whose lookup failed. */
 async function offsetsAt(
   requests: AdminRequests,
   partitions: Iterable<TopicPartition>,

@@ -1,4 +1,4 @@
-// Groups of all kinds, as the admin client sees them.
+// Lists and deletes groups of any type.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -19,9 +19,9 @@ const deleteApi = { request: DeleteGroupsRequest, response: DeleteGroupsResponse
 
 export type ListedGroup = {
   readonly groupId: string;
-  /** As Kafka calls them, in small letters: classic, consumer, share, streams; empty: not told. */
+  /** `classic`, `consumer`, `share` or `streams`. Empty if the broker doesn't report it. */
   readonly type: string;
-  /** `Stable`, `Empty` and so on; empty: not told. */
+  /** Group state, such as `Stable` or `Empty`. Empty if the broker doesn't report it. */
   readonly state: string;
   readonly protocolType: string;
   readonly coordinator: number;
@@ -29,13 +29,13 @@ export type ListedGroup = {
 
 export type ListedGroups = {
   readonly groups: readonly ListedGroup[];
-  /** Of brokers that have not answered: their groups are missing. */
+  /** Errors by node id. Groups coordinated by these brokers are missing from the list. */
   readonly errors: ReadonlyMap<number, ClientError>;
 };
 
 const LOADING_TRIES_MAX = 5;
 
-/** Asks every broker, for each knows the groups that it coordinates. */
+/** Queries every broker, because each knows only the groups it coordinates. */
 export async function listGroups(requests: AdminRequests): Promise<ListedGroups> {
   const answers = await requests.everyBroker(async (nodeId) => {
     for (let tries = 1; ; tries++) {
@@ -61,7 +61,7 @@ export async function listGroups(requests: AdminRequests): Promise<ListedGroups>
 
 export type ChangedGroup = { readonly groupId: string; readonly error: ClientError | null };
 
-/** With their offsets. One that has members is refused. */
+/** Deletes groups and their offsets. Fails for a group that has members. */
 export async function deleteGroups(
   requests: AdminRequests,
   groupIds: readonly string[],

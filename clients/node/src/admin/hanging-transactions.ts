@@ -1,19 +1,21 @@
-// Transactions that nobody will end: a partition has one open of which no coordinator knows. Readers of committed
-// records wait behind it (KIP-664).
+// Finds hanging transactions: those that are open in a partition but unknown to every coordinator.
+// They never end, and they block `read_committed` consumers (KIP-664).
 
 import type { AdminRequests, TopicPartition } from "./requests.ts";
 import type { TransactionToAbort } from "./transactions.ts";
 import { describeProducers, describeTransactions, listTransactions } from "./transactions.ts";
 
+/** A transaction that is open in a partition but unknown to its coordinator. */
 export type HangingTransaction = TransactionToAbort & {
-  /** Where it begins. */
+  /** Offset of the transaction's first record. */
   readonly start: number;
+  /** Timestamp of the producer's last record, in milliseconds since 1970. */
   readonly lastTimestampMs: number;
-  /** Null: no coordinator has ever heard of its producer. */
+  /** Transactional id, or null if no coordinator knows the producer. */
   readonly transactionalId: string | null;
 };
 
-/** Only those whose last record is older than the longest that a transaction may take can be told from slow ones. */
+/** Ignores transactions written to within `olderThanMs`, which may just be slow. */
 export async function findHangingTransactions(
   requests: AdminRequests,
   partitions: readonly TopicPartition[],
@@ -33,7 +35,7 @@ export async function findHangingTransactions(
   if (open.length === 0) return [];
   const producerIds = [...new Set(open.map(({ producerId }) => producerId))];
   const { transactions, errors } = await listTransactions(requests, { producerIds });
-  // A coordinator that does not answer may know of them all.
+  // A coordinator that didn't respond might know any of these transactions.
   for (const error of errors.values()) throw error;
   const ids = new Map(transactions.map((each) => [each.producerId, each.transactionalId]));
   const described = await describeTransactions(requests, [...ids.values()]);

@@ -1,5 +1,5 @@
-// What the nodes of a cluster remember of its past. Each tells what it has seen: all of them have the same of the
-// metadata, and each has the groups that it coordinated. What several tell counts once.
+// Collects and merges the history of all nodes. Every node records the same metadata events, but
+// only its own groups' events. Duplicates are removed.
 
 import { sumOfCurves } from "../../../../protocol/src/kafka/curves.ts";
 import type { HistoryEvent } from "../../../../protocol/src/kafka/history-event.ts";
@@ -14,11 +14,11 @@ import type { AdminRequests } from "./requests.ts";
 const api = { request: DescribeClusterRequest, response: DescribeClusterResponse };
 
 export type ClusterHistory = HistoryFound & {
-  /** Nodes that did not answer: what only they have seen is missing. */
+  /** Nodes that didn't respond. Events that only they recorded are missing. */
   readonly silent: readonly number[];
 };
 
-/** Null: no broker has a history, as Kafka's have none. */
+/** Returns null if no broker keeps a history, as with Apache Kafka. */
 export async function findHistory(
   requests: AdminRequests,
   query: HistoryQuery,

@@ -1,5 +1,5 @@
-// What administrators ask of a cluster, with promises: `kafka.admin()`. These calls have the names and shapes of
-// kafkajs; offsets and times are numbers. The others are in own-calls.ts.
+// `kafka.admin()`: the admin methods that follow kafkajs's names and shapes, except that offsets
+// and timestamps are numbers. The remaining methods are in own-calls.ts.
 
 import type { ClientError } from "../client-error.ts";
 import type { AclEntry, AclFilter } from "./acls.ts";
@@ -42,15 +42,19 @@ function entryOf({ name, value, source }: Pick<DescribedConfig, "name" | "value"
   return { configName: name, configValue: value, configSource: source };
 }
 
+/** Manages topics, groups, configs, security and the cluster. Create one with `kafka.admin()`. */
 export class KafkaAdmin extends OwnAdminCalls {
   // ------------------------------------------------------------ topics
 
-  /** In no order. */
+  /** Returns the names of all topics, in no particular order. */
   async listTopics(): Promise<string[]> {
     return (await describeTopics(await this.requests(), null)).map(({ name }) => name);
   }
 
-  /** True when all have been made; false when one was there already. */
+  /**
+   * Creates topics. Returns false if any of them already existed. `validateOnly` checks the request
+   * without applying it.
+   */
   async createTopics(options: {
     readonly topics: readonly NewTopic[];
     readonly validateOnly?: boolean;
@@ -75,13 +79,17 @@ export class KafkaAdmin extends OwnAdminCalls {
     return !created.some(isThere);
   }
 
+  /** Deletes topics and all their records. */
   async deleteTopics(options: { readonly topics: readonly string[] }): Promise<void> {
     checkArguments("deleteTopics", options);
     const { topics } = options;
     acceptAll(await deleteTopics(await this.requests(), topics));
   }
 
-  /** `count`: how many there are to be. */
+  /**
+   * Adds partitions to topics. `count` is the new total, and `assignments` lists the replicas of
+   * each new partition.
+   */
   async createPartitions(options: {
     readonly topicPartitions: readonly {
       readonly topic: string;
@@ -99,7 +107,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     return true;
   }
 
-  /** Left out: of all topics. */
+  /** Returns the partitions, leaders and replicas of topics. Default: all topics. */
   async fetchTopicMetadata(options: { readonly topics?: readonly string[] } = {}): Promise<{
     readonly topics: readonly TopicMetadata[];
   }> {
@@ -117,7 +125,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     };
   }
 
-  /** `offset` and `high` are the next one to be written, `low` is the first that is there. */
+  /** Returns the start and end offset of each partition of a topic. */
   async fetchTopicOffsets(topic: string): Promise<readonly TopicOffset[]> {
     checkArguments("fetchTopicOffsets", { topic });
     const [low, high] = [
@@ -129,7 +137,10 @@ export class KafkaAdmin extends OwnAdminCalls {
     });
   }
 
-  /** The first record of each partition that is not older; behind the last one where all are. */
+  /**
+   * Returns each partition's first offset at or after `timestamp` (milliseconds since 1970).
+   * Returns the end offset if there's no such record, or no `timestamp`.
+   */
   async fetchTopicOffsetsByTimestamp(
     topic: string,
     timestamp?: number,
@@ -159,7 +170,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     );
   }
 
-  /** All before these offsets goes; -1: all that is there now. */
+  /** Deletes the records before the given offsets. Offset -1 deletes all current records. */
   async deleteTopicRecords(options: {
     readonly topic: string;
     readonly partitions: readonly SeekEntry[];
@@ -174,6 +185,7 @@ export class KafkaAdmin extends OwnAdminCalls {
 
   // ------------------------------------------------------------ groups
 
+  /** Lists all groups. Rejects if any broker fails to respond. */
   async listGroups(): Promise<{
     readonly groups: readonly { readonly groupId: string; readonly protocolType: string }[];
   }> {
@@ -182,7 +194,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     return { groups };
   }
 
-  /** Of every kind; each has its own error. */
+  /** Describes groups of any type. Errors are reported per group. */
   async describeGroups(
     groupIds: readonly string[],
   ): Promise<{ readonly groups: readonly DescribedGroup[] }> {
@@ -190,12 +202,13 @@ export class KafkaAdmin extends OwnAdminCalls {
     return { groups: await describeGroups(await this.requests(), groupIds) };
   }
 
+  /** Deletes groups and their committed offsets. The groups must have no members. */
   async deleteGroups(groupIds: readonly string[]): Promise<void> {
     checkArguments("deleteGroups", { groupIds });
     acceptAll(await deleteGroups(await this.requests(), groupIds));
   }
 
-  /** Without topics: of all that the group has committed something for. */
+  /** Returns a group's committed offsets. Default: all topics for which it has any. */
   async fetchOffsets(options: {
     readonly groupId: string;
     readonly topics?: readonly string[];
@@ -220,7 +233,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     }));
   }
 
-  /** The group must have no members. */
+  /** Sets a group's committed offsets. The group must have no members. */
   async setOffsets(options: {
     readonly groupId: string;
     readonly topic: string;
@@ -234,7 +247,10 @@ export class KafkaAdmin extends OwnAdminCalls {
     acceptAll(await setGroupOffsets(await this.requests(), groupId, offsets));
   }
 
-  /** To the end of the topic, or to its beginning. */
+  /**
+   * Moves a group's offsets to the end of a topic, or to its start with `earliest`. The group must
+   * have no members.
+   */
   async resetOffsets(options: {
     readonly groupId: string;
     readonly topic: string;
@@ -246,15 +262,15 @@ export class KafkaAdmin extends OwnAdminCalls {
     await this.setOffsets({ groupId, topic, partitions });
   }
 
-  // ------------------------------------------------------------ the cluster and its settings
+  // ------------------------------------------------------------ cluster and configs
 
+  /** Returns the brokers, the cluster id, and the controller's node id (null if unknown). */
   async describeCluster(): Promise<{
     readonly brokers: readonly {
       readonly nodeId: number;
       readonly host: string;
       readonly port: number;
     }[];
-    /** Null: not told. */
     readonly controller: number | null;
     readonly clusterId: string;
   }> {
@@ -262,6 +278,10 @@ export class KafkaAdmin extends OwnAdminCalls {
     return { ...cluster, controller: controller < 0 ? null : controller };
   }
 
+  /**
+   * Returns the configs of topics, brokers or groups. `includeSynonyms` adds every source of each
+   * value.
+   */
   async describeConfigs(options: {
     readonly resources: readonly ResourceToDescribe[];
     readonly includeSynonyms?: boolean;
@@ -294,7 +314,10 @@ export class KafkaAdmin extends OwnAdminCalls {
     };
   }
 
-  /** Those that are not named stay as they are, which kafkajs would reset. A value of null brings the default back. */
+  /**
+   * Changes configs. A `null` value restores the default. Unlike kafkajs, it leaves the other
+   * configs unchanged.
+   */
   async alterConfigs(options: {
     readonly resources: readonly {
       readonly type: number;
@@ -317,6 +340,7 @@ export class KafkaAdmin extends OwnAdminCalls {
 
   // ------------------------------------------------------------ ACLs and reassignments
 
+  /** Creates ACLs. Resolves to true, or rejects if any of them fails. */
   async createAcls(options: { readonly acl: readonly AclEntry[] }): Promise<boolean> {
     checkArguments("createAcls", options);
     const { acl } = options;
@@ -325,13 +349,13 @@ export class KafkaAdmin extends OwnAdminCalls {
     return true;
   }
 
-  /** What is left out is any. */
+  /** Returns the ACLs that match a filter. Default: all ACLs. */
   async describeAcls(filter: AclFilter = {}): Promise<readonly AclEntry[]> {
     checkArguments("describeAcls", filter);
     return await acls.describeAcls(await this.requests(), filter);
   }
 
-  /** Gives those that are gone. */
+  /** Deletes the ACLs that match any of the filters, and returns them. */
   async deleteAcls(options: {
     readonly filters: readonly AclFilter[];
   }): Promise<readonly AclEntry[]> {
@@ -343,7 +367,10 @@ export class KafkaAdmin extends OwnAdminCalls {
     return results.flatMap(({ deleted }) => deleted);
   }
 
-  /** Resolves when the cluster has begun; `replicas: null` calls off what is under way. */
+  /**
+   * Starts moving partitions to other brokers, without waiting for the move to finish. `replicas:
+   * null` cancels a reassignment.
+   */
   async alterPartitionReassignments(options: {
     readonly topics: readonly {
       readonly topic: string;
@@ -361,7 +388,7 @@ export class KafkaAdmin extends OwnAdminCalls {
     acceptAll(await alterPartitionReassignments(await this.requests(), moves));
   }
 
-  /** Left out: all that are under way. */
+  /** Returns the reassignments in progress. Default: all partitions. */
   async listPartitionReassignments(
     options: {
       readonly topics?: readonly {

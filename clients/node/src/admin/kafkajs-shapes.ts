@@ -1,8 +1,8 @@
-// What the calls of the admin client take and give where they have the names of kafkajs.
+// Argument and result types of the admin methods that follow kafkajs.
 
 import type { ConfigSource } from "./configs.ts";
 
-/** kafkajs' `ConfigResourceTypes`. */
+/** Resource types for `describeConfigs` and `alterConfigs`. */
 export const ConfigResourceTypes = {
   TOPIC: 2,
   BROKER: 4,
@@ -11,24 +11,33 @@ export const ConfigResourceTypes = {
   GROUP: 32,
 } as const;
 
+/** A topic to create. */
 export type NewTopic = {
+  /** Topic name. */
   readonly topic: string;
-  /** -1 or left out: as the cluster has it by default. */
+  /** Number of partitions. Default (or -1): the broker's `num.partitions`. */
   readonly numPartitions?: number;
+  /**
+   * Number of replicas per partition. Default (or -1): the broker's `default.replication.factor`.
+   */
   readonly replicationFactor?: number;
-  /** The brokers of each partition, instead of both. */
+  /** Replicas of each partition. Use it instead of `numPartitions` and `replicationFactor`. */
   readonly replicaAssignment?: readonly {
     readonly partition: number;
     readonly replicas: readonly number[];
   }[];
+  /** Topic configs, such as `retention.ms`. */
   readonly configEntries?: readonly { readonly name: string; readonly value: string }[];
 };
 
+/** A topic and the placement of its partitions. */
 export type TopicMetadata = {
+  /** Topic name. */
   readonly name: string;
+  /** Partitions in order. Brokers are identified by node id. */
   readonly partitions: readonly {
     readonly partitionId: number;
-    /** -1: none. */
+    /** Node id of the leader, or -1 if there's no leader. */
     readonly leader: number;
     readonly replicas: readonly number[];
     readonly isr: readonly number[];
@@ -36,19 +45,31 @@ export type TopicMetadata = {
   }[];
 };
 
+/** A partition and an offset in it. */
 export type PartitionOffset = { readonly partition: number; readonly offset: number };
+/**
+ * A partition's offset range. `low` is the first available offset; `high` and `offset` are the end
+ * offset.
+ */
 export type TopicOffset = PartitionOffset & { readonly high: number; readonly low: number };
-/** Offsets may come as text, as kafkajs has them. */
+/** A partition and an offset. As in kafkajs, the offset may be a string. */
 export type SeekEntry = { readonly partition: number; readonly offset: number | string | bigint };
 
+/** A config and its current value. */
 export type ConfigEntry = {
+  /** Config name, such as `retention.ms`. */
   readonly configName: string;
-  /** Null: it is secret, or not set. */
+  /** Value, or null if it's sensitive or unset. */
   readonly configValue: string | null;
+  /** Origin of the value, such as `topic` or `default`. */
   readonly configSource: ConfigSource;
+  /** True if the value is the built-in default. */
   readonly isDefault: boolean;
+  /** True if the broker hides the value. */
   readonly isSensitive: boolean;
+  /** True if the config can't be changed at runtime. */
   readonly readOnly: boolean;
+  /** Every source of the value, highest precedence first. Requires `includeSynonyms`. */
   readonly configSynonyms: readonly {
     readonly configName: string;
     readonly configValue: string | null;
@@ -56,8 +77,12 @@ export type ConfigEntry = {
   }[];
 };
 
+/** A resource whose configs to return. */
 export type ResourceToDescribe = {
+  /** A value of `ConfigResourceTypes`. */
   readonly type: number;
+  /** Topic name, group id or broker id. */
   readonly name: string;
+  /** Configs to return. Default: all. */
   readonly configNames?: readonly string[];
 };

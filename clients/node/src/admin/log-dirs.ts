@@ -1,4 +1,4 @@
-// The directories of brokers: what lies in them, and how much room is left.
+// Describes the brokers' log directories, and moves replicas between them.
 
 import {
   AlterReplicaLogDirsRequest,
@@ -17,32 +17,40 @@ import type { AdminRequests, TopicPartition } from "./requests.ts";
 const describeApi = { request: DescribeLogDirsRequest, response: DescribeLogDirsResponse };
 const alterApi = { request: AlterReplicaLogDirsRequest, response: AlterReplicaLogDirsResponse };
 
+/** A partition replica in a log directory. */
 export type ReplicaInDirectory = TopicPartition & {
+  /** Size on disk in bytes. */
   readonly bytes: number;
-  /** How many records it is behind the one in use, while it is moved here. */
+  /** Number of offsets by which this copy lags, for example while it's being moved here. */
   readonly offsetLag: number;
+  /** True for the destination copy of a move in progress. */
   readonly isFuture: boolean;
 };
 
+/** A log directory of a broker. */
 export type LogDirectory = {
+  /** Node id of the broker. */
   readonly nodeId: number;
-  /** Empty: the broker has not answered. */
+  /** Directory path. Empty if the broker didn't respond. */
   readonly path: string;
-  /** Of the volume; null: not told. */
+  /** Size of the volume in bytes, or null if the broker doesn't report it. */
   readonly totalBytes: number | null;
+  /** Free space on the volume in bytes, or null if the broker doesn't report it. */
   readonly usableBytes: number | null;
-  /** The broker puts no new partitions here. */
+  /** True if the broker places no new partitions here. */
   readonly isCordoned: boolean;
+  /** Replicas stored in the directory. */
   readonly replicas: readonly ReplicaInDirectory[];
+  /** Error for this directory or broker, or null on success. */
   readonly error: ClientError | null;
 };
 
-/** Null: of all brokers, and of all topics. One that does not answer has its error. */
+/** A broker that doesn't respond gets one entry with the error. */
 export async function describeLogDirs(
   requests: AdminRequests,
   { brokers = null, topics = null }: DirectoryFilter = {},
 ): Promise<LogDirectory[]> {
-  // All partitions of a topic cannot be asked for without their numbers, so all there are come.
+  // The request can only select partitions by number, so fetch all of them and filter here.
   const wanted = topics === null ? undefined : new Set(topics);
   const body = { topics: topics?.length === 0 ? [] : null };
   const ask = async (nodeId: number) =>
@@ -57,8 +65,11 @@ export async function describeLogDirs(
   });
 }
 
+/** Filter for `describeLogDirs`. */
 export type DirectoryFilter = {
+  /** Node ids to query. Default: all brokers. */
   readonly brokers?: readonly number[] | null;
+  /** Topics whose replicas to list. Default: all topics. */
   readonly topics?: readonly string[] | null;
 };
 
@@ -92,7 +103,7 @@ function directoryOf(
   };
 }
 
-/** Moves replicas of one broker into another of its directories. */
+/** Moves a broker's replicas to its other log directories. */
 export async function alterReplicaLogDirs(
   requests: AdminRequests,
   nodeId: number,

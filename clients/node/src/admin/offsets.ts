@@ -1,4 +1,4 @@
-// Where partitions begin and end, which offset a time has, and where they are to begin from now on.
+// Looks up partition offsets, and deletes records from the start of partitions.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -17,7 +17,7 @@ import type { AdminRequests, TopicPartition } from "./requests.ts";
 const listApi = { request: ListOffsetsRequest, response: ListOffsetsResponse };
 const deleteApi = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
 
-/** What ListOffsets calls them (KIP-79, KIP-734, KIP-405, KIP-1005, KIP-1023). */
+/** Special timestamps of ListOffsets (KIP-79, KIP-734, KIP-405, KIP-1005, KIP-1023). */
 export const specialTimes = {
   latest: -1n,
   earliest: -2n,
@@ -26,21 +26,29 @@ export const specialTimes = {
   "latest-tiered": -5n,
   "earliest-pending-upload": -6n,
 } as const;
+/**
+ * A time in milliseconds since 1970, or one of `earliest`, `latest`, `max-timestamp`,
+ * `earliest-local`, `latest-tiered` and `earliest-pending-upload`.
+ */
 export type OffsetAt = keyof typeof specialTimes | number;
 
+/** A partition and the position to look up in it. */
 export type WantedOffset = TopicPartition & { readonly at: OffsetAt };
+/** Result of `listOffsets` for one partition. */
 export type FoundOffset = TopicPartition & {
-  /** -1: there is none, as no record is that young. */
+  /** The offset, or -1 if no record is that recent. */
   readonly offset: number;
-  /** Of the record; -1 where none was looked for. */
+  /** Timestamp of the record in milliseconds since 1970, or -1 if the lookup wasn't by time. */
   readonly timestamp: number;
+  /** Leader epoch at that offset, or -1 if unknown. */
   readonly leaderEpoch: number;
+  /** Error for this partition, or null on success. */
   readonly error: ClientError | null;
 };
 
 const READ_COMMITTED = 1;
 
-/** In the order asked; one question for each broker. */
+/** Returns the offsets in the order requested. Sends one request per broker. */
 export async function listOffsets(
   requests: AdminRequests,
   wanted: readonly WantedOffset[],
@@ -79,11 +87,11 @@ export async function listOffsets(
 }
 
 export type RecordsToDelete = TopicPartition & {
-  /** The first that stays; -1: all that is there now goes. */
+  /** First offset to keep. -1 deletes all current records. */
   readonly offset: number;
 };
 export type DeletedRecords = TopicPartition & {
-  /** Where the partition begins now. */
+  /** The partition's new start offset. */
   readonly lowWatermark: number;
   readonly error: ClientError | null;
 };

@@ -1,5 +1,5 @@
-// The calls of the admin client that kafkajs has no names for. Each is a function of this folder, on the connections
-// of one client; where one asks about several things, each of them has its own error.
+// The admin methods that kafkajs doesn't have, plus connection handling and events. Each method
+// validates its arguments and delegates to a function in this folder.
 
 import type { AdminEvents } from "../api/client-events.ts";
 import { adminEvents } from "../api/client-events.ts";
@@ -52,13 +52,14 @@ const SALT_BYTES = 32;
 const ITERATIONS = 4_096;
 const LONGEST_TRANSACTION_MS = 15 * 60_000;
 
-/** What a user is given; the rest is chosen well. */
+/** A SCRAM credential to create or replace. The client generates the salt. */
 export type NewScramUser = Omit<ScramUpsertion, "salt" | "iterations"> & {
+  /** Number of hash iterations, at least 4,096. Default: 4,096. */
   readonly iterations?: number;
 };
 
 export class OwnAdminCalls {
-  /** Names for `on`. */
+  /** Event names for `on`. */
   readonly events = adminEvents;
   readonly #listeners: EventListeners<AdminEvents>;
   readonly #session: Session;
@@ -74,18 +75,19 @@ export class OwnAdminCalls {
     };
   }
 
-  /** Looks for a broker; the first call that needs one does so, too. */
+  /** Connects to a broker. Optional, since every method connects when needed. */
   async connect(): Promise<void> {
     await this.#session.open();
     this.#listeners.emit(adminEvents.CONNECT, {});
   }
 
+  /** Closes the connections. */
   async disconnect(): Promise<void> {
     this.#session.close();
     this.#listeners.emit(adminEvents.DISCONNECT, {});
   }
 
-  /** Gives what ends the listening. */
+  /** Adds an event listener. Returns a function that removes it. */
   on<Name extends keyof AdminEvents>(
     name: Name,
     listener: (event: ClientEvent<AdminEvents, Name>) => void,
@@ -93,6 +95,7 @@ export class OwnAdminCalls {
     return this.#listeners.add(name, listener);
   }
 
+  /** Calls `disconnect`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.disconnect();
   }
@@ -109,25 +112,32 @@ export class OwnAdminCalls {
 
   // ------------------------------------------------------------ cluster
 
+  /** Returns the leader, voters and observers of the controller quorum. */
   async describeQuorum(): Promise<DescribedQuorum> {
     return await clusterState.describeQuorum(await this.requests());
   }
 
+  /** Promotes a controller from observer to voter (KIP-853). */
   async addVoter(voter: QuorumVoter, listeners: readonly VoterListener[]): Promise<void> {
     checkArguments("addVoter", { ...voter, listeners });
     await clusterState.addVoter(await this.requests(), voter, listeners);
   }
 
+  /** Removes a voter from the controller quorum. */
   async removeVoter(voter: QuorumVoter): Promise<void> {
     checkArguments("removeVoter", voter);
     await clusterState.removeVoter(await this.requests(), voter);
   }
 
+  /** Returns the cluster's features, with their current and supported levels. */
   async describeFeatures(): Promise<readonly DescribedFeature[]> {
     return await clusterState.describeFeatures(await this.requests());
   }
 
-  /** All of them or none. */
+  /**
+   * Changes feature levels, either all of them or none. `validateOnly` checks the request without
+   * applying it.
+   */
   async updateFeatures(
     updates: readonly FeatureUpdate[],
     options: { readonly validateOnly?: boolean } = {},
@@ -136,25 +146,29 @@ export class OwnAdminCalls {
     acceptAll(await clusterState.updateFeatures(await this.requests(), updates, options));
   }
 
-  /** One that is gone for good need not be waited for any more. */
+  /** Removes a permanently retired broker from the cluster. */
   async unregisterBroker(nodeId: number): Promise<void> {
     checkArguments("unregisterBroker", { nodeId });
     await clusterState.unregisterBroker(await this.requests(), nodeId);
   }
 
+  /** Lists the resources that have configs. Default: all types. */
   async listConfigResources(
     types: readonly ConfigResourceType[] = [],
   ): Promise<readonly ConfigResource[]> {
     return await listConfigResources(await this.requests(), types);
   }
 
-  /** One that does not answer has its error. */
+  /**
+   * Returns the brokers' log directories, with disk usage. A broker that doesn't respond gets an
+   * entry with an error.
+   */
   async describeLogDirs(filter: DirectoryFilter = {}): Promise<readonly LogDirectory[]> {
     checkArguments("describeLogDirs", filter);
     return await describeLogDirs(await this.requests(), filter);
   }
 
-  /** Moves replicas of one broker into another of its directories. */
+  /** Moves a broker's replicas to its other log directories. */
   async alterReplicaLogDirs(
     nodeId: number,
     moves: readonly (TopicPartition & { readonly path: string })[],
@@ -165,7 +179,10 @@ export class OwnAdminCalls {
 
   // ------------------------------------------------------------ partitions and groups
 
-  /** Where partitions begin and end, or what was there at a time; in the order asked. */
+  /**
+   * Looks up offsets by time or position, in the order requested. With `readCommitted`, `latest` is
+   * the last stable offset.
+   */
   async listOffsets(
     wanted: readonly WantedOffset[],
     options: { readonly readCommitted?: boolean } = {},
@@ -174,7 +191,10 @@ export class OwnAdminCalls {
     return await listOffsets(await this.requests(), wanted, options);
   }
 
-  /** `unclean`: any replica that lives, though records may be lost. Null: all partitions. */
+  /**
+   * Triggers leader elections. `preferred` restores the first replica as leader. `unclean` elects
+   * any live replica, which can lose records. Default: all partitions.
+   */
   async electLeaders(
     type: "preferred" | "unclean",
     partitions: readonly TopicPartition[] | null = null,
@@ -183,25 +203,25 @@ export class OwnAdminCalls {
     return await electLeaders(await this.requests(), type, partitions);
   }
 
-  /** State, members, committed offsets and lag, with a few questions for each broker. */
+  /** Returns the state, members, committed offsets and lag of groups. */
   async describeGroupProgress(groupIds: readonly string[]): Promise<readonly GroupProgress[]> {
     checkArguments("describeGroupProgress", { groupIds });
     return await describeProgress(await this.requests(), groupIds);
   }
 
-  /** As if the group had never read them. */
+  /** Deletes a group's committed offsets for these partitions. */
   async deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     checkArguments("deleteOffsets", { groupId, partitions });
     acceptAll(await deleteGroupOffsets(await this.requests(), groupId, partitions));
   }
 
-  /** Where a share group begins in each partition that it reads. */
+  /** Returns a share group's start offset in each partition that it reads. */
   async describeShareOffsets(groupId: string): Promise<readonly ShareOffset[]> {
     checkArguments("describeShareOffsets", { groupId });
     return await describeShareOffsets(await this.requests(), groupId);
   }
 
-  /** The share group must have no members. */
+  /** Sets a share group's start offsets. The group must have no members. */
   async setShareOffsets(
     groupId: string,
     offsets: readonly Omit<ShareOffset, "lag">[],
@@ -210,7 +230,7 @@ export class OwnAdminCalls {
     acceptAll(await setShareOffsets(await this.requests(), groupId, offsets));
   }
 
-  /** As if the share group had never read these topics. It must have no members. */
+  /** Deletes a share group's offsets for these topics. The group must have no members. */
   async deleteShareOffsets(groupId: string, topics: readonly string[]): Promise<void> {
     checkArguments("deleteShareOffsets", { groupId, topics });
     acceptAll(await deleteShareOffsets(await this.requests(), groupId, topics));
@@ -218,11 +238,13 @@ export class OwnAdminCalls {
 
   // ------------------------------------------------------------ transactions
 
+  /** Lists the transactional ids known to all coordinators, with their state. */
   async listTransactions(filter: TransactionFilter = {}): Promise<ListedTransactions> {
     checkArguments("listTransactions", filter);
     return await transactions.listTransactions(await this.requests(), filter);
   }
 
+  /** Returns the state and partitions of transactions. Errors are reported per transactional id. */
   async describeTransactions(
     transactionalIds: readonly string[],
   ): Promise<readonly DescribedTransaction[]> {
@@ -230,6 +252,10 @@ export class OwnAdminCalls {
     return await transactions.describeTransactions(await this.requests(), transactionalIds);
   }
 
+  /**
+   * Returns the idempotent and transactional producers of partitions. Errors are reported per
+   * partition.
+   */
   async describeProducers(
     partitions: readonly TopicPartition[],
   ): Promise<readonly PartitionProducers[]> {
@@ -237,7 +263,11 @@ export class OwnAdminCalls {
     return await transactions.describeProducers(await this.requests(), partitions);
   }
 
-  /** Those that nobody will end. `olderThan`: at least the brokers' `transaction.max.timeout.ms`. */
+  /**
+   * Finds transactions that are open in these partitions but unknown to their coordinator.
+   * `olderThan` is the minimum idle time in milliseconds, and should be at least the brokers'
+   * `transaction.max.timeout.ms`. Default: 15 minutes.
+   */
   async findHangingTransactions(
     partitions: readonly TopicPartition[],
     olderThan = LONGEST_TRANSACTION_MS,
@@ -246,7 +276,7 @@ export class OwnAdminCalls {
     return await findHangingTransactions(await this.requests(), partitions, olderThan);
   }
 
-  /** In that partition alone, whatever its coordinator knows. */
+  /** Aborts a hanging transaction in one partition, bypassing its coordinator. */
   async abortTransaction(transaction: TransactionToAbort): Promise<void> {
     checkArguments("abortTransaction", transaction);
     await transactions.abortTransaction(await this.requests(), transaction);
@@ -254,13 +284,16 @@ export class OwnAdminCalls {
 
   // ------------------------------------------------------------ users, quotas, tokens
 
-  /** Null: all there are. */
+  /** Returns the SCRAM mechanisms of users. Default: all users. */
   async describeScramUsers(users: readonly string[] | null = null): Promise<readonly ScramUser[]> {
     checkArguments("describeScramUsers", { users });
     return await describeScramUsers(await this.requests(), users);
   }
 
-  /** Passwords stay here: brokers are told what they prove themselves by. */
+  /**
+   * Creates, replaces or deletes SCRAM credentials. Brokers receive only a salted hash of each
+   * password.
+   */
   async alterScramUsers(change: {
     readonly upsertions?: readonly NewScramUser[];
     readonly deletions?: readonly ScramDeletion[];
@@ -274,7 +307,10 @@ export class OwnAdminCalls {
     acceptAll(await alterScramUsers(await this.requests(), { upsertions, deletions }));
   }
 
-  /** `strict`: only of those whom the filter names and nothing else. */
+  /**
+   * Returns the quotas that match a filter. `strict` excludes entities that have components the
+   * filter doesn't mention.
+   */
   async describeQuotas(
     filter: QuotaFilter = {},
     options: { readonly strict?: boolean } = {},
@@ -285,6 +321,7 @@ export class OwnAdminCalls {
     });
   }
 
+  /** Sets or removes quotas. `validateOnly` checks the request without applying it. */
   async alterQuotas(
     changes: readonly QuotaChange[],
     options: { readonly validateOnly?: boolean } = {},
@@ -294,22 +331,32 @@ export class OwnAdminCalls {
     acceptAll(errors.map((error) => ({ error })));
   }
 
+  /** Creates a delegation token (KIP-48). */
   async createDelegationToken(token: NewToken = {}): Promise<DelegationToken> {
     checkArguments("createDelegationToken", token);
     return await tokens.createToken(await this.requests(), token);
   }
 
-  /** Gives when it ends now, in ms since 1970. */
+  /**
+   * Extends a token by `period` milliseconds (default: the broker's setting). Returns the new
+   * expiry time in milliseconds since 1970.
+   */
   async renewDelegationToken(hmac: Uint8Array, period = -1): Promise<number> {
     return await tokens.renewToken(await this.requests(), hmac, period);
   }
 
-  /** Without a period it ends at once. */
+  /**
+   * Expires a token after `period` milliseconds (default: immediately). Returns the new expiry time
+   * in milliseconds since 1970.
+   */
   async expireDelegationToken(hmac: Uint8Array, period = -1): Promise<number> {
     return await tokens.expireToken(await this.requests(), hmac, period);
   }
 
-  /** Of those who have them or may renew them, like `User:alice`; null: all that one may see. */
+  /**
+   * Returns the tokens that these principals, such as `User:alice`, own or may renew. Default: all
+   * tokens you may see.
+   */
   async describeDelegationTokens(
     owners: readonly string[] | null = null,
   ): Promise<readonly DelegationToken[]> {

@@ -1,4 +1,4 @@
-// Who leads partitions, and where their replicas are.
+// Leader elections and partition reassignments.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -31,11 +31,13 @@ const listApi = {
 type Coded = { readonly errorCode: number };
 const codesOf = ({ errorCode }: Coded): readonly number[] => [errorCode];
 
+/** Result of a change to one partition. `error` is null on success. */
 export type ChangedPartition = TopicPartition & { readonly error: ClientError | null };
 
 /**
- * `preferred`: the first replica leads again; `unclean`: any that lives, though records may be lost. Null: all
- * partitions. Those that needed no election are left out of the answer when all were meant.
+ * `preferred` restores the first replica as leader. `unclean` elects any live replica, which can
+ * lose records. Null selects all partitions, and the result then omits those that needed no
+ * election.
  */
 export async function electLeaders(
   requests: AdminRequests,
@@ -66,7 +68,7 @@ export async function electLeaders(
 }
 
 export type Reassignment = TopicPartition & {
-  /** The first one leads by preference; null: what is under way is called off. */
+  /** Target replicas, with the preferred leader first. Null cancels the reassignment. */
   readonly replicas: readonly number[] | null;
 };
 
@@ -91,14 +93,17 @@ export async function alterPartitionReassignments(
   );
 }
 
+/** A partition reassignment in progress. */
 export type OngoingReassignment = TopicPartition & {
-  /** Those there were and those to come. */
+  /** All replicas, including those being added or removed. */
   readonly replicas: readonly number[];
+  /** Node ids of the replicas being added. */
   readonly addingReplicas: readonly number[];
+  /** Node ids of the replicas being removed. */
   readonly removingReplicas: readonly number[];
 };
 
-/** Null: all that are under way. */
+/** Null selects all partitions. */
 export async function listPartitionReassignments(
   requests: AdminRequests,
   partitions: readonly TopicPartition[] | null = null,

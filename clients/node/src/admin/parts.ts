@@ -1,12 +1,12 @@
-// Cuts what is asked into as many questions as it needs.
+// Splits items into requests, and matches responses back to the items.
 
-/** Each part weighs at most 1, or has one item alone. */
+/** Splits items into parts with a total weight of at most 1. A heavier item gets its own part. */
 export function inParts<T>(items: readonly T[], weightOf: (item: T) => number): readonly T[][] {
   const parts: T[][] = [];
   let weight = Infinity;
   for (const item of items) {
     const more = weightOf(item);
-    // Many small fractions do not add up to exactly 1.
+    // Allow for floating-point error in the sum.
     if (weight + more > 1 + 1e-9) {
       parts.push([]);
       weight = 0;
@@ -17,7 +17,7 @@ export function inParts<T>(items: readonly T[], weightOf: (item: T) => number): 
   return parts;
 }
 
-/** By topic, as most requests want partitions. */
+/** Groups items by topic, as most requests require. */
 export function byTopic<T extends { readonly topic: string }>(
   items: readonly T[],
 ): ReadonlyMap<string, readonly T[]> {
@@ -30,7 +30,7 @@ export function byTopic<T extends { readonly topic: string }>(
   return found;
 }
 
-/** Answers by topic and partition, in the order of the items; undefined: the broker has left it out. */
+/** Returns the response for each item in order, or undefined if the broker omitted it. */
 export function inOrder<I extends { readonly topic: string; readonly partition: number }, A>(
   items: readonly I[],
   answers: Iterable<readonly [topic: string, partition: number, answer: A]>,

@@ -1,4 +1,4 @@
-// Quotas of users, client ids and addresses.
+// Describes and changes quotas for users, client ids and IP addresses.
 
 import {
   DescribeClientQuotasRequest,
@@ -18,17 +18,25 @@ const describeApi = {
 };
 const alterApi = { request: AlterClientQuotasRequest, response: AlterClientQuotasResponse };
 
+/** Kinds of clients that a quota can apply to. */
 export type QuotaEntityType = "user" | "client-id" | "ip";
-/** Whom a quota is for; null: whoever has none of his own. */
+/**
+ * The user, client id or IP address that a quota applies to. A null name means the default quota.
+ */
 export type QuotaEntity = { readonly [T in QuotaEntityType]?: string | null };
 
+/** The quotas of one entity. */
 export type DescribedQuota = {
+  /** Clients that the quotas apply to. */
   readonly entity: QuotaEntity;
-  /** `producer_byte_rate` and so on. */
+  /** Limits by name, such as `producer_byte_rate`. */
   readonly values: Readonly<Record<string, number>>;
 };
 
-/** `any`: of whatever name. */
+/**
+ * Selects quotas. A string matches that name, null matches the default, and `{ any: true }` matches
+ * every name.
+ */
 export type QuotaFilter = {
   readonly [T in QuotaEntityType]?: string | null | { readonly any: true };
 };
@@ -53,13 +61,15 @@ export async function describeQuotas(
   }));
 }
 
+/** A change to the quotas of one entity. */
 export type QuotaChange = {
+  /** Clients that the quotas apply to. */
   readonly entity: QuotaEntity;
-  /** Null takes one away. */
+  /** Limits to set, by name. Null removes a limit. */
   readonly values: Readonly<Record<string, number | null>>;
 };
 
-/** An error for each, null: it is in force. */
+/** Returns an error or null for each change. */
 export async function alterQuotas(
   requests: AdminRequests,
   changes: readonly QuotaChange[],

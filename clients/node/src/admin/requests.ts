@@ -1,5 +1,5 @@
-// Asks brokers on behalf of the admin client: any of them, the controller, the coordinators of groups and of
-// transactions, the leaders of partitions. Where the picture of the cluster was out of date, or a broker is on its way, it asks again.
+// Routes admin requests to any broker, the controller, a coordinator or a partition leader. Retries
+// when metadata is stale or a broker isn't ready yet.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -22,14 +22,14 @@ type Body<Q extends Shape> = Draft<Message<Q>> | ((version: number) => Draft<Mes
 export type Metadata = Infer<typeof MetadataResponse>;
 
 export type RequestOptions = {
-  /** How long a question may take, with all its tries. */
+  /** Timeout for a request, including its retries. */
   readonly timeoutMs?: number;
 };
 
-/** False: what was asked may have been done, and must not be done twice. */
+/** True if the request is safe to resend when its outcome is unknown. Default: false. */
 export type Repeat = {
   readonly mayRepeat?: boolean;
-  /** Until when there may be an answer; left out: as long as any question may take. */
+  /** Deadline on the monotonic clock. Default: `timeoutMs` from now. */
   readonly untilMs?: number;
 };
 
@@ -38,7 +38,7 @@ export type KeyType = (typeof KeyType)[keyof typeof KeyType];
 
 export type { TopicPartition };
 
-/** An answer, or why there is none. */
+/** A broker's result for one item, or the error that prevented it. */
 export type Answer<A> = A | ClientError;
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
@@ -46,29 +46,29 @@ const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResp
 const TIMEOUT_MS = 30_000;
 const TIMEOUT_MS_MAX = 0x7fff_ffff;
 const TRIES_MAX = 6;
-/** Whoever asks for a coordinator alone, as brokers before v4 want it. */
+/** FindCoordinator takes one key per request before this version. */
 const MANY_KEYS_FROM = 4;
 
-/** How a question is spread over the brokers that can answer it. */
+/** Describes how to split a request across the brokers responsible for its items. */
 export type Spread<I, A> = {
-  /** Which broker has each of them, -1: none has. */
+  /** Maps each item to its broker, or to -1 if it has none. */
   readonly find: (items: readonly I[]) => Promise<ReadonlyMap<I, number>>;
-  /** Answers in the order of the items. */
+  /** Returns the results in the order of the items. */
   readonly ask: (nodeId: number, items: readonly I[]) => Promise<readonly A[]>;
   readonly codeOf: (answer: A) => number;
-  /** Infinity: as many as there is time for. */
+  /** Infinity retries until the timeout. */
   readonly triesMax?: number;
 };
 
 export class AdminRequests {
   readonly cluster: Cluster;
   readonly timeoutMs: number;
-  /** As the last answers had them. */
+  /** Topic metadata from the most recent responses. */
   private readonly topics = new Map<string, Metadata["topics"][number]>();
 
   constructor(cluster: Cluster, { timeoutMs = TIMEOUT_MS }: RequestOptions = {}) {
     this.cluster = cluster;
-    // Requests carry it, too.
+    // Requests carry the timeout as an int32.
     this.timeoutMs = Math.min(Math.ceil(timeoutMs), TIMEOUT_MS_MAX);
   }
 
@@ -94,7 +94,9 @@ export class AdminRequests {
     }, repeat);
   }
 
-  /** Brokers pass such requests on; those of clusters with ZooKeeper name the one that leads. */
+  /**
+   * KRaft brokers forward these requests. With ZooKeeper, the client has to find the controller.
+   */
   async controller<Q extends Shape, R extends Shape>(
     api: ApiPair<Q, R>,
     body: Body<Q>,
@@ -114,7 +116,7 @@ export class AdminRequests {
     return answer;
   }
 
-  /** Null: of all topics. */
+  /** Null selects all topics. */
   async metadata(names: readonly string[] | null, untilMs?: number): Promise<Metadata> {
     const topics = names?.map((name) => ({ name })) ?? null;
     const body = { topics, allowAutoTopicCreation: false };
@@ -131,7 +133,7 @@ export class AdminRequests {
     return metadata;
   }
 
-  /** All brokers that are alive, each asked once; one that does not answer has its error. */
+  /** Calls `ask` once for each live broker, and returns its result or error. */
   async everyBroker<A>(ask: (nodeId: number) => Promise<A>): Promise<Map<number, Answer<A>>> {
     const { brokers } = await this.metadata([]);
     const answers = brokers.map(async ({ nodeId }) => {
@@ -140,7 +142,7 @@ export class AdminRequests {
     return new Map(await Promise.all(answers));
   }
 
-  /** Asks each partition's leader, in one question for each broker. */
+  /** Queries each partition's leader, with one request per broker. */
   async leadersOf<I extends TopicPartition, A>(
     items: readonly I[],
     ask: Spread<I, A>["ask"],
@@ -166,7 +168,7 @@ export class AdminRequests {
     return await this.spread(items, { find, ask, codeOf });
   }
 
-  /** Asks the coordinator of each group or transactional id, in one question for each broker. */
+  /** Queries the coordinator of each group or transactional id, with one request per broker. */
   async coordinatorsOf<A>(
     keys: readonly string[],
     type: KeyType,
@@ -174,7 +176,7 @@ export class AdminRequests {
     codeOf: Spread<string, A>["codeOf"],
   ): Promise<Answer<A>[]> {
     const find = async (wanted: readonly string[]) => await this.findCoordinators(wanted, type);
-    // The first question makes Kafka create the coordinators' topic, which takes it several seconds.
+    // The first request makes Kafka create the coordinator's topic, which takes several seconds.
     return await this.spread(keys, { find, ask, codeOf, triesMax: Infinity });
   }
 
@@ -207,7 +209,7 @@ export class AdminRequests {
     return found;
   }
 
-  /** What comes back for each item; those whose broker was the wrong one, or not ready, are asked for again. */
+  /** Returns a result for each item. Retries items whose broker was wrong or not ready. */
   private async spread<I, A>(items: readonly I[], how: Spread<I, A>): Promise<Answer<A>[]> {
     const answers = new Map<I, Answer<A>>();
     const untilMs = this.nowMs + this.timeoutMs;
@@ -246,7 +248,7 @@ export class AdminRequests {
     }
   }
 
-  /** Until `work` is done, or there is no time left. */
+  /** Waits for `work`, but no longer than the deadline. */
   private async within(untilMs: number, work: Promise<void>): Promise<void> {
     const { clock } = this.cluster.ports;
     const late = Promise.withResolvers<void>();
@@ -266,11 +268,12 @@ export class AdminRequests {
       const leftMs = Math.max(1, untilMs - this.nowMs);
       const outcome = await new Promise<Outcome<T>>((resolve) => ask(leftMs, resolve));
       if (outcome.ok) return outcome.value;
-      // The connection knows only the time that was left for this try.
+      // Report the overall timeout. The connection knows only the time that was left for this
+      // attempt.
       const detail = outcome.detail.replace(`within ${leftMs} ms`, `within ${this.timeoutMs} ms`);
       const error = ClientError.ofFault({ ...outcome, detail });
       const isLast = tries >= TRIES_MAX || this.nowMs >= untilMs || this.cluster.isClosed;
-      // One that has refused will do so again; one that was silent has had all the time there was.
+      // A refusal would only repeat, and a timeout has used up all the time.
       const isFinal = outcome.fault === "refused" || outcome.fault === "timeout";
       if (isLast || isFinal || (error.kind === "unknown" && !mayRepeat)) throw error;
       await this.backOff(tries);

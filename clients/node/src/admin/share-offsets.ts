@@ -1,5 +1,5 @@
-// Where share groups (KIP-932) begin in each partition: what lies before is done with, what comes after may be with some
-// member at the moment.
+// Reads, sets and deletes the start offsets of share groups (KIP-932). Records before the start
+// offset are finished; later ones may be in flight.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -34,15 +34,17 @@ const deleteApi = {
   response: DeleteShareGroupOffsetsResponse,
 };
 
+/** A share group's position in one partition. */
 export type ShareOffset = TopicPartition & {
+  /** Start offset. All earlier messages are finished. */
   readonly offset: number;
-  /** Messages that are not done with; null: the broker does not tell. */
+  /** Number of unfinished messages, or null if the broker doesn't report it. */
   readonly lag: number | null;
 };
 
 type Coded = { readonly errorCode: number };
 
-/** Those of the partitions that the group has begun to read. */
+/** Returns only the partitions that the group has started to read. */
 export async function describeShareOffsets(
   requests: AdminRequests,
   groupId: string,
@@ -88,7 +90,7 @@ export async function setShareOffsets(
   });
 }
 
-/** As if the group had never read these topics. It must have no members. */
+/** The group must have no members. */
 export async function deleteShareOffsets(
   requests: AdminRequests,
   groupId: string,

@@ -1,4 +1,4 @@
-// Delegation tokens (KIP-48): a login that somebody may pass on for a while.
+// Delegation tokens (KIP-48): temporary credentials that a user can pass on.
 
 import {
   CreateDelegationTokenRequest,
@@ -35,27 +35,36 @@ const describeApi = {
 
 const codesOf = ({ errorCode }: { readonly errorCode: number }): readonly number[] => [errorCode];
 
-/** `User:alice` */
+/** A principal such as `User:alice`. */
 type Principal = string;
 
+/** Temporary credentials that act on behalf of a user. */
 export type DelegationToken = {
+  /** Token id, used as the SCRAM username. */
   readonly tokenId: string;
-  /** What one logs in with as a password, once it is base64. */
+  /** The token's secret. Encoded in base64, it's the SCRAM password. */
   readonly hmac: Uint8Array;
+  /** Principal that the token authenticates as, such as `User:alice`. */
   readonly owner: Principal;
+  /** Principal that created the token. */
   readonly requester: Principal;
+  /** Principals that may renew the token, besides its owner. */
   readonly renewers: readonly Principal[];
+  /** Creation time in milliseconds since 1970. */
   readonly issuedMs: number;
+  /** Expiry time unless renewed, in milliseconds since 1970. */
   readonly expiresMs: number;
-  /** Beyond it nobody can renew it. */
+  /** Time after which the token can't be renewed, in milliseconds since 1970. */
   readonly endsMs: number;
 };
 
+/** Options for `createDelegationToken`. */
 export type NewToken = {
-  /** Left out: whoever asks. */
+  /** Principal that the token authenticates as. Default: the caller. */
   readonly owner?: Principal;
+  /** Principals that may renew the token, besides its owner. Default: none. */
   readonly renewers?: readonly Principal[];
-  /** Left out: as long as the cluster allows. */
+  /** Maximum lifetime in milliseconds. Default: the longest that the cluster allows. */
   readonly lifetimeMs?: number;
 };
 
@@ -79,7 +88,8 @@ export async function createToken(
   const body = (version: number) => ({
     renewers: renewers.map(principalOf),
     maxLifetimeMs: lifetimeMs,
-    // An older broker must refuse an owner, not overlook it.
+    // Always send an explicit owner, so that the request fails on an older broker instead of
+    // ignoring it.
     ...(version >= OWNER_FROM || named !== undefined
       ? {
           ownerPrincipalType: named?.principalType ?? null,
@@ -100,7 +110,7 @@ export async function createToken(
   };
 }
 
-/** Gives when it ends now. */
+/** Returns the new expiry time. */
 export async function renewToken(
   requests: AdminRequests,
   hmac: Uint8Array,
@@ -110,7 +120,7 @@ export async function renewToken(
   return accept(await requests.controller(renewApi, body, codesOf)).expiryTimestampMs;
 }
 
-/** Left out: it ends at once. */
+/** Expires the token immediately unless `inMs` is set. */
 export async function expireToken(
   requests: AdminRequests,
   hmac: Uint8Array,
@@ -120,7 +130,7 @@ export async function expireToken(
   return accept(await requests.controller(expireApi, body, codesOf)).expiryTimestampMs;
 }
 
-/** Null: of all owners. */
+/** Null selects all owners. */
 export async function describeTokens(
   requests: AdminRequests,
   owners: readonly Principal[] | null = null,

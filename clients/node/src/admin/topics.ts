@@ -1,4 +1,4 @@
-// Topics, as the admin client sees and changes them.
+// Describes, creates and deletes topics, and adds partitions.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -21,11 +21,11 @@ import type { AdminRequests, Metadata } from "./requests.ts";
 
 export type DescribedPartition = {
   readonly partition: number;
-  /** -1: none leads. */
+  /** Node id of the leader, or -1 if there's no leader. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
-  /** Those in sync. */
+  /** In-sync replicas. */
   readonly isr: readonly number[];
   readonly offlineReplicas: readonly number[];
 };
@@ -38,7 +38,7 @@ export type DescribedTopic = {
   readonly error: ClientError | null;
 };
 
-/** Null: all topics. In one question, however many they are. */
+/** Null selects all topics. Always sends a single request. */
 export async function describeTopics(
   requests: AdminRequests,
   names: readonly string[] | null,
@@ -60,7 +60,7 @@ function described(topic: Metadata["topics"][number]): DescribedTopic {
       offlineReplicas: partition.offlineReplicas,
     }))
     .sort((a, b) => a.partition - b.partition);
-  // Some partitions without a leader: the topic is there all the same.
+  // The topic exists even if some of its partitions have no leader.
   const isThere = topic.errorCode === ErrorCode.LEADER_NOT_AVAILABLE && topic.partitions.length > 0;
   return {
     name,
@@ -73,16 +73,16 @@ function described(topic: Metadata["topics"][number]): DescribedTopic {
 
 // ------------------------------------------------------------ changes
 
-/** The controller decides about all of a request at once, and takes no more than 10,000 partitions with it. */
+/** The controller handles a request atomically, and accepts at most 10,000 partitions in one. */
 const PARTITIONS_MAX = 5_000;
 const TOPICS_MAX = 1_000;
 
 export type NewTopicPlan = {
   readonly topic: string;
-  /** Left out: as the cluster has it by default. */
+  /** Default: the broker's `num.partitions`. */
   readonly partitions?: number | undefined;
   readonly replicationFactor?: number | undefined;
-  /** The brokers of each partition, instead of both. */
+  /** Replicas of each partition. Replaces `partitions` and `replicationFactor`. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
   readonly configs?: Readonly<Record<string, string>> | undefined;
 };
@@ -90,16 +90,16 @@ export type NewTopicPlan = {
 export type CreatedTopic = {
   readonly topic: string;
   readonly topicId: string | null;
-  /** -1: not told. */
+  /** -1 if the broker doesn't report it. */
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly error: ClientError | null;
 };
 
 export type ChangeOptions = {
-  /** All is checked and nothing is done. */
+  /** Checks the request without applying it. */
   readonly validateOnly?: boolean;
-  /** Hears how many have been answered. */
+  /** Reports progress: the number of topics handled so far. */
   readonly told?: (count: number) => void;
 };
 
@@ -168,9 +168,9 @@ export async function deleteTopics(
 
 export type MorePartitions = {
   readonly topic: string;
-  /** How many there are to be. */
+  /** New total number of partitions. */
   readonly count: number;
-  /** The brokers of each new one; left out: the cluster decides. */
+  /** Replicas of each new partition. Default: the cluster chooses. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
 };
 

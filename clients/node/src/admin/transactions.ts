@@ -1,4 +1,4 @@
-// Transactions: which there are, which partition each holds up, and the end of one that hangs.
+// Lists and describes transactions and producers, and aborts hanging transactions.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -31,28 +31,39 @@ const describeApi = {
 const producersApi = { request: DescribeProducersRequest, response: DescribeProducersResponse };
 const markersApi = { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse };
 
+/** A transactional id and its state. */
 export type ListedTransaction = {
+  /** Transactional id. */
   readonly transactionalId: string;
+  /** Node id of the transaction coordinator. */
   readonly coordinator: number;
+  /** Producer id assigned to the transactional id. */
   readonly producerId: number;
+  /** Transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
 };
 
+/** Filter for `listTransactions`. An omitted field matches everything. */
 export type TransactionFilter = {
+  /** Matches these states, such as `Ongoing`. */
   readonly states?: readonly string[];
+  /** Matches these producer ids. */
   readonly producerIds?: readonly number[];
-  /** Those that have run longer than so. */
+  /** Matches transactions that have been open longer than this, in milliseconds. */
   readonly longerThanMs?: number | undefined;
-  /** A regular expression of RE2. */
+  /** Matches transactional ids against this RE2 regular expression. */
   readonly idPattern?: string | undefined;
 };
 
+/** Result of `listTransactions`. */
 export type ListedTransactions = {
+  /** Matching transactions, sorted by transactional id. */
   readonly transactions: readonly ListedTransaction[];
+  /** Errors by node id. Transactions coordinated by these brokers are missing from the list. */
   readonly errors: ReadonlyMap<number, ClientError>;
 };
 
-/** Asks every broker, for each knows those that it coordinates. */
+/** Queries every broker, because each knows only the transactions it coordinates. */
 export async function listTransactions(
   requests: AdminRequests,
   { states = [], producerIds = [], longerThanMs, idPattern }: TransactionFilter = {},
@@ -60,7 +71,8 @@ export async function listTransactions(
   const body = {
     stateFilters: states,
     producerIdFilters: producerIds,
-    // A broker that does not know a filter that is wanted must not leave it out.
+    // Always send a requested filter, so that the request fails on an older broker instead of
+    // ignoring it.
     ...(longerThanMs === undefined ? {} : { durationFilter: longerThanMs }),
     ...(idPattern === undefined ? {} : { transactionalIdPattern: idPattern }),
   };
@@ -85,16 +97,25 @@ export async function listTransactions(
   return { transactions, errors };
 }
 
+/** The coordinator's view of a transactional id. */
 export type DescribedTransaction = {
+  /** Transactional id. */
   readonly transactionalId: string;
+  /** Node id of the transaction coordinator, or -1 if unknown. */
   readonly coordinator: number;
+  /** Transaction state, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string;
+  /** Producer id assigned to the transactional id. */
   readonly producerId: number;
+  /** Current producer epoch. */
   readonly producerEpoch: number;
+  /** Transaction timeout in milliseconds. */
   readonly timeoutMs: number;
-  /** Null: none is open. */
+  /** Start of the open transaction in milliseconds since 1970, or null if none is open. */
   readonly startedMs: number | null;
+  /** Partitions in the open transaction. */
   readonly partitions: readonly TopicPartition[];
+  /** Error for this transactional id, or null on success. */
   readonly error: ClientError | null;
 };
 
@@ -143,22 +164,31 @@ function noTransaction(transactionalId: string): Omit<DescribedTransaction, "err
   };
 }
 
+/** A producer's state in one partition. */
 export type ActiveProducer = {
+  /** Producer id. */
   readonly producerId: number;
+  /** Producer epoch. */
   readonly producerEpoch: number;
+  /** Sequence number of the producer's last record. */
   readonly lastSequence: number;
+  /** Timestamp of the producer's last record, in milliseconds since 1970. */
   readonly lastTimestampMs: number;
+  /** Coordinator epoch of the last transaction marker, or -1 if there isn't one. */
   readonly coordinatorEpoch: number;
-  /** Where its open transaction begins; null: none is open. */
+  /** First offset of the producer's open transaction, or null if none is open. */
   readonly transactionStart: number | null;
 };
 
+/** The producers of one partition. */
 export type PartitionProducers = TopicPartition & {
+  /** Idempotent and transactional producers that the leader tracks. */
   readonly producers: readonly ActiveProducer[];
+  /** Error for this partition, or null on success. */
   readonly error: ClientError | null;
 };
 
-/** In the order asked. */
+/** Returns the partitions in the order requested. */
 export async function describeProducers(
   requests: AdminRequests,
   partitions: readonly TopicPartition[],
@@ -190,10 +220,13 @@ export async function describeProducers(
   });
 }
 
+/**
+ * Identifies a transaction in one partition. You can pass a result of `findHangingTransactions`.
+ */
 export type TransactionToAbort = TopicPartition &
   Pick<ActiveProducer, "producerId" | "producerEpoch" | "coordinatorEpoch">;
 
-/** Ends it in that partition alone, whatever its coordinator knows: for one that hangs. */
+/** Aborts a hanging transaction in one partition, bypassing its coordinator. */
 export async function abortTransaction(
   requests: AdminRequests,
   transaction: TransactionToAbort,

@@ -1,4 +1,4 @@
-// Users who log in by SCRAM. A password never leaves: the cluster is told what it proves it by.
+// Manages SCRAM credentials. Brokers receive only a salted hash, never the password.
 
 import {
   DescribeUserScramCredentialsRequest,
@@ -26,16 +26,20 @@ const codes = { "SCRAM-SHA-256": 1, "SCRAM-SHA-512": 2 } as const;
 export type ScramMechanism = keyof typeof codes;
 const hashes = { "SCRAM-SHA-256": "sha256", "SCRAM-SHA-512": "sha512" } as const;
 
+/** A user's SCRAM credentials. */
 export type ScramUser = {
+  /** Username. */
   readonly user: string;
+  /** One entry for each mechanism that the user has a password for. */
   readonly credentials: readonly {
     readonly mechanism: ScramMechanism;
     readonly iterations: number;
   }[];
+  /** Error for this user, or null on success. */
   readonly error: ClientError | null;
 };
 
-/** Null: all there are. */
+/** Null selects all users. */
 export async function describeScramUsers(
   requests: AdminRequests,
   users: readonly string[] | null = null,
@@ -52,15 +56,20 @@ export async function describeScramUsers(
   }));
 }
 
+/** A SCRAM credential to create or replace. */
 export type ScramUpsertion = {
+  /** Username. */
   readonly user: string;
+  /** `SCRAM-SHA-256` or `SCRAM-SHA-512`. */
   readonly mechanism: ScramMechanism;
+  /** Password. It's hashed locally and never sent. */
   readonly password: string;
-  /** 4,096 or more. */
+  /** Number of hash iterations, at least 4,096. */
   readonly iterations: number;
-  /** Random, of at least 16 bytes. */
+  /** At least 16 random bytes. */
   readonly salt: Uint8Array;
 };
+/** A SCRAM credential to delete. */
 export type ScramDeletion = { readonly user: string; readonly mechanism: ScramMechanism };
 
 export async function alterScramUsers(

@@ -1,4 +1,5 @@
-// All configs of a resource after a change of some: brokers before Kafka 2.3 replace them all at once.
+// Computes a resource's full set of configs after a change, because brokers before Kafka 2.3 can
+// only replace all of them at once.
 
 import { ClientError } from "../client-error.ts";
 
@@ -6,7 +7,7 @@ type Config = { readonly name: string; readonly value: string | null };
 type Own = Config & { readonly isSensitive: boolean };
 type Change = Config & { readonly operation: "set" | "delete" | "append" | "subtract" };
 
-/** `own`: the configs that are set for the resource itself. */
+/** `own` holds the configs that are set on the resource itself. */
 export function wholeConfigs(
   resource: string,
   own: readonly Own[],

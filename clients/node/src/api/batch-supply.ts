@@ -1,6 +1,6 @@
-// Keeps a consumer in its group, and gives batches to whoever has time for them: one of a partition at a time, so that its
-// messages stay in order. The consumer is polled all the while, so a slow message holds up nothing but its own
-// partition; partitions change hands when the message that is being worked on is done.
+// Polls the group consumer and hands batches to idle workers, one task per partition at a time to
+// keep its messages in order. Polling never stops, so a slow handler delays only its own partition
+// and the consumer stays in its group. A partition is handed over once its current message is done.
 
 import type { ClientError } from "../client-error.ts";
 import type { BatchChoice, HandedBatches } from "../group/assigned-partition.ts";
@@ -8,25 +8,25 @@ import type { GroupConsumer } from "../group/group-consumer.ts";
 import type { TopicPartition } from "../group/topic-partition.ts";
 import { keyOf } from "../group/topic-partition.ts";
 
-/** What one worker has of one partition. */
+/** The batches of one partition that a worker is processing. */
 export type Task = {
   readonly key: string;
   readonly batches: HandedBatches;
-  /** Of the next message to be worked on. */
+  /** Offset of the next message to process. */
   next: number;
-  /** The rest is not to be worked on: the partition is others', or read from elsewhere, or paused. */
+  /** Skip the remaining messages: the partition was revoked, repositioned or paused. */
   isStale: boolean;
-  /** The rest is to be read again, when the partition goes on. */
+  /** Fetch the remaining messages again when the partition resumes. */
   comesAgain: boolean;
-  /** False: how far it has been worked on says nothing any more, and is not committed. */
+  /** False if the task's progress is obsolete and must not be committed. */
   counts: boolean;
-  /** The log was cut there meanwhile: what has been worked on behind it has never been. */
+  /** Offset at which the log was truncated while the task ran. Progress beyond it is discarded. */
   cutAt?: number;
 };
 
 export type BatchSource = Pick<GroupConsumer, "pollBatches" | "chooseAgain">;
 
-/** A poll without news ends after so long; before the consumer is ready it is looked at more often. */
+/** Poll timeout. Polls are shorter until the consumer is ready, so that `run` resolves promptly. */
 const POLL_MS = 1_000;
 const POLL_FIRST_MS = 20;
 
@@ -35,12 +35,12 @@ export class BatchSupply {
   readonly #polled: (failure: ClientError | undefined) => void;
   readonly #tasks = new Map<string, Task>();
   readonly #takers: ((task: Task | undefined) => void)[] = [];
-  /** Who waits for tasks to end. */
+  /** Callbacks to run when a task ends. */
   #ending: (() => void)[] = [];
   #isOver = false;
   isReady = false;
 
-  /** `polled` hears after each poll, and why there will be no other. */
+  /** Calls `polled` after each poll. A failure means that polling has stopped. */
   constructor(source: BatchSource, polled: (failure: ClientError | undefined) => void) {
     this.#source = source;
     this.#polled = polled;
@@ -63,7 +63,7 @@ export class BatchSupply {
     poll();
   }
 
-  /** The next batches; undefined: there will be none. Each has to be given back by `done`. */
+  /** Resolves with the next task, or undefined once stopped. Pass each task to `done` afterward. */
   take(): Promise<Task | undefined> {
     if (this.#isOver) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -72,7 +72,7 @@ export class BatchSupply {
     });
   }
 
-  /** The partition is others', or read from elsewhere: nothing of what is being worked on there is of interest. */
+  /** Discards the partition's running task, because the partition was lost or repositioned. */
   abandon(partition: TopicPartition): void {
     const task = this.taskOf(partition);
     if (task === undefined) return;
@@ -89,7 +89,10 @@ export class BatchSupply {
     return this.#tasks.get(keyOf(partition));
   }
 
-  /** The messages that are being worked on are the last ones of these partitions, or of all. Resolves after them. */
+  /**
+   * Stops these partitions (default: all) after their current message, and resolves when their
+   * tasks have ended.
+   */
   async interrupt(partitions?: readonly TopicPartition[]): Promise<void> {
     const keys = partitions?.map(keyOf) ?? [...this.#tasks.keys()];
     const tasks = keys.flatMap((key) => this.#tasks.get(key) ?? []);
@@ -99,7 +102,7 @@ export class BatchSupply {
     }
   }
 
-  /** Nobody is given anything any more. */
+  /** Stops handing out tasks. */
   stop(): void {
     this.#isOver = true;
     for (const taker of this.#takers.splice(0)) taker(undefined);
@@ -107,7 +110,7 @@ export class BatchSupply {
 
   #give(batches: HandedBatches): void {
     const taker = this.#takers.shift();
-    // Stopped meanwhile: whoever has the partition next begins where the last commit has ended.
+    // Already stopped. The partition's next owner starts from the last commit.
     if (taker === undefined) return;
     const key = keyOf(batches);
     const task: Task = {

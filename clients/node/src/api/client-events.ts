@@ -1,4 +1,4 @@
-// What `producer.on` and `admin.on` tell, under the names that kafkajs has for it.
+// Events of `producer.on` and `admin.on`. The names match kafkajs.
 
 import type { RequestReport } from "../connection.ts";
 
@@ -11,11 +11,15 @@ export const producerEvents = {
   REQUEST_TIMEOUT: "producer.network.request_timeout",
 } as const;
 
+/** Payloads of producer events, by event name. */
 export type ProducerEvents = {
+  /** `connect()` succeeded. */
   "producer.connect": Nothing;
+  /** `disconnect()` finished. */
   "producer.disconnect": Nothing;
-  /** A broker has answered. */
+  /** A broker responded to a request. */
   "producer.network.request": RequestReport;
+  /** A request timed out. */
   "producer.network.request_timeout": RequestReport;
 };
 
@@ -26,10 +30,14 @@ export const adminEvents = {
   REQUEST_TIMEOUT: "admin.network.request_timeout",
 } as const;
 
+/** Payloads of admin client events, by event name. */
 export type AdminEvents = {
+  /** `connect()` succeeded. */
   "admin.connect": Nothing;
+  /** `disconnect()` finished. */
   "admin.disconnect": Nothing;
-  /** A broker has answered. */
+  /** A broker responded to a request. */
   "admin.network.request": RequestReport;
+  /** A request timed out. */
   "admin.network.request_timeout": RequestReport;
 };

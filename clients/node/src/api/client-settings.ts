@@ -1,5 +1,5 @@
-// The options of `new Kafka()` as the core takes them, checked when the program starts and not when it first
-// connects.
+// Validates the options of `new Kafka()` and converts them to internal settings, so that mistakes
+// surface at startup instead of on the first connection.
 
 import type { StoreSource, TlsDialOptions } from "../../../../protocol/src/base/tls-settings.ts";
 import type { SocketAddress } from "../../../../protocol/src/ports.ts";
@@ -30,7 +30,7 @@ import type {
 
 export type FullPorts = ClientPorts & Required<Pick<ClientPorts, "random">>;
 
-/** What all clients of one `Kafka` have in common. */
+/** Settings shared by all clients of one `Kafka` instance. */
 export type ClientSettings = {
   readonly ports: FullPorts;
   readonly brokers: () => Promise<readonly SocketAddress[]>;
@@ -39,16 +39,16 @@ export type ClientSettings = {
   readonly login: ClientLogin | undefined;
   readonly connectWithinMs: number;
   readonly requestTimeoutMs: number;
-  /** So often something is tried, and for so long; one of them is Infinity. */
+  /** Retries are limited by either attempts or time. The other limit is Infinity. */
   readonly attemptsMax: number;
   readonly retryWithinMs: number;
   readonly pauses: RetryPauses;
-  /** As the program gave it. */
+  /** The `retry` option, unmodified. */
   readonly retry: RetryOptions;
   readonly logger: ClientLogger;
 };
 
-/** How long to wait before something is tried again, as `Cluster` takes it. */
+/** Backoff settings, in the form that `Cluster` takes. */
 export type RetryPauses = Pick<
   ClientOptions,
   "retryBackoffMs" | "retryBackoffMsMax" | "retryMultiplier"
@@ -82,13 +82,13 @@ const tlsRules = {
   checkHostname: aBoolean,
 };
 
-/** As `delivery.timeout.ms` of Java's producer. */
+/** Matches the Java producer's `delivery.timeout.ms`. */
 const RETRY_WITHIN_MS = 120_000;
 
 const nothing = (): void => {};
 const silent: ClientLogger = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-/** `logger`: where the program names none. */
+/** `logger` is the fallback if the options don't include one. */
 export function settingsOf(
   options: KafkaOptions,
   ports: FullPorts,
@@ -115,7 +115,7 @@ export function settingsOf(
   };
 }
 
-/** A method that the program's logger doesn't have is not called. */
+/** Tolerates a logger that lacks some of the methods. */
 function loggerOf(given: Partial<ClientLogger>): ClientLogger {
   return {
     debug: (text) => given.debug?.(text),
@@ -125,7 +125,7 @@ function loggerOf(given: Partial<ClientLogger>): ClientLogger {
   };
 }
 
-/** Only what the program has set. */
+/** Returns only the backoff settings that the application set. */
 export function pausesOf(retry: RetryOptions = {}): RetryPauses {
   const { initialRetryTime, multiplier, maxRetryTime } = retry;
   return {
@@ -144,7 +144,7 @@ export function patienceOf({
 
 const PORT_MAX = 65_535;
 
-/** Each as `host:port` or `[::1]:port`; one text may name several. */
+/** Parses `host:port` and `[::1]:port`. A string may hold several, separated by commas. */
 export function addressesOf(brokers: string | readonly string[]): readonly SocketAddress[] {
   const names = [brokers].flat().flatMap((each) => String(each).split(","));
   const addresses = names.filter((name) => name.trim() !== "").map(addressOf);
@@ -171,7 +171,8 @@ function addressOf(given: string): SocketAddress {
 }
 
 function likelyMeant(text: string): string {
-  // Without brackets, a last group of four or five digits is more likely a port than a part of the address.
+  // Without brackets, a final group of four or five digits is probably a port, not part of the
+  // address.
   const ipv6 = /^\[([^\]]+)\](?::(\d+))?|^(.*:.*:.*[^:]):(\d{4,5})$|^(.*:.*:.*)$/.exec(text);
   if (ipv6 !== null) return `[${ipv6[1] ?? ipv6[3] ?? ipv6[5]}]:${ipv6[2] ?? ipv6[4] ?? 9092}`;
   return /:\d+$/.test(text) ? text : `${text.replace(/:.*$/, "") || "localhost"}:9092`;

@@ -1,4 +1,4 @@
-// Why no broker could be reached, in a sentence that says where to look.
+// Builds the error for a failed connection attempt, with a hint about what to check.
 
 import { bootstrapAddress } from "../../../../protocol/src/base/bootstrap-address.ts";
 import type { Fault } from "../../../../protocol/src/base/outcome.ts";
@@ -6,10 +6,10 @@ import type { SocketAddress } from "../../../../protocol/src/ports.ts";
 import { ClientError } from "../client-error.ts";
 import type { ClientSettings } from "./client-settings.ts";
 
-/** As OpenSSL says it of an answer that is none of TLS. */
+/** OpenSSL's messages for a response that isn't TLS. */
 const NO_TLS = /wrong version number|packet length too long/i;
 
-/** Nothing that passes: another protocol is spoken there, or the login is wrong. */
+/** True if retrying can't help: the server speaks another protocol, or authentication failed. */
 export function isHopeless(fault: Fault | undefined): boolean {
   if (fault === undefined) return false;
   return fault.fault === "corrupt" || fault.fault === "refused" || NO_TLS.test(fault.detail);

@@ -1,4 +1,4 @@
-// What a consumer can be told.
+// Options for `kafka.consumer()`: types, validation and defaults.
 
 import type { AssignorName } from "../group/assignors/index.ts";
 import { clientAssignors } from "../group/assignors/index.ts";
@@ -20,46 +20,85 @@ import {
 } from "./given-options.ts";
 import type { RetryOptions } from "./kafka-options.ts";
 
+/** A topic name and a partition number. */
 export type PartitionOfTopic = { readonly topic: string; readonly partition: number };
 type Told = (partitions: readonly PartitionOfTopic[]) => Promise<void> | void;
 
+/** Options for `kafka.consumer()`. */
 export type ConsumerOptions = {
+  /**
+   * Consumer group to join. Members of a group share its partitions and committed offsets.
+   * Required.
+   */
   readonly groupId: string;
-  /** `consumer`: the brokers share partitions out, and only those that move stand still (KIP-848). `classic` when left out. */
+  /**
+   * Group protocol. With `consumer`, the broker assigns partitions, and a rebalance pauses only the
+   * partitions that move (KIP-848). Default: `classic`.
+   */
   readonly protocol?: "classic" | "consumer";
-  /** A static member: after a restart within `sessionTimeout` it has its partitions back (KIP-345). */
+  /**
+   * Makes this a static member, which keeps its partitions if it restarts within the session
+   * timeout (KIP-345).
+   */
   readonly groupInstanceId?: string;
-  /** Of the protocol `classic`, in order of preference. `["range", "cooperative-sticky"]` when left out. */
+  /**
+   * Assignors for the `classic` protocol, in order of preference. Default: `["range",
+   * "cooperative-sticky"]`.
+   */
   readonly partitionAssigners?: readonly AssignorName[];
-  /** A member that is not heard of for so long is out of the group. 45,000 when left out. */
+  /**
+   * Time without a heartbeat after which the group removes this member, in milliseconds. `classic`
+   * protocol only. Default: 45,000.
+   */
   readonly sessionTimeout?: number;
-  /** 3,000 when left out. */
+  /** Heartbeat interval in milliseconds. `classic` protocol only. Default: 3,000. */
   readonly heartbeatInterval?: number;
-  /** So long a rebalance waits for the message, or the batch, that is being worked on. 300,000 when left out. */
+  /** Time that a rebalance waits for a running handler, in milliseconds. Default: 300,000. */
   readonly rebalanceTimeout?: number;
-  /** `read_uncommitted` also reads transactions that are open or aborted. `read_committed` when left out. */
+  /**
+   * `read_uncommitted` also returns messages from open and aborted transactions. Default:
+   * `read_committed`.
+   */
   readonly isolation?: "read_committed" | "read_uncommitted";
-  /** Where to begin without a committed offset; `fromBeginning` of `subscribe` is another word for `earliest`. */
+  /**
+   * Start position if there's no valid committed offset: `earliest`, `latest`, `none` (fail), or a
+   * duration such as `by_duration:PT1H`. `fromBeginning` in `subscribe` overrides it with
+   * `earliest`. Default: `latest`.
+   */
   readonly offsetReset?: OffsetReset;
-  /** Where the program runs, as the brokers' `broker.rack` has it. Brokers may let it read from a replica there. */
+  /**
+   * Rack of this consumer, matching the brokers' `broker.rack`. Lets brokers direct it to a replica
+   * in the same rack.
+   */
   readonly rackId?: string;
-  /** Bytes that one answer brings of a partition. 1 MiB when left out. */
+  /** Maximum bytes per partition in a fetch response. Default: 1 MiB. */
   readonly maxBytesPerPartition?: number;
-  /** Bytes that one answer brings. 10 MiB when left out. */
+  /** Maximum bytes in a fetch response. Default: 10 MiB. */
   readonly maxBytes?: number;
-  /** A broker that has fewer waits, for `maxWaitTimeInMs`. 1 when left out. */
+  /** Bytes that a broker waits for before it responds to a fetch. Default: 1. */
   readonly minBytes?: number;
-  /** 500 when left out. */
+  /** Maximum time that a broker waits for `minBytes`, in milliseconds. Default: 500. */
   readonly maxWaitTimeInMs?: number;
+  /** Asks brokers to create missing topics, if their configuration allows it. Default: `true`. */
   readonly allowAutoTopicCreation?: boolean;
-  /** After so long new topics and partitions are looked for. 300,000 when left out. */
+  /** Interval for discovering new topics and partitions, in milliseconds. Default: 300,000. */
   readonly metadataMaxAge?: number;
-  /** Retries of a handler that fails. When they are used up, the consumer emits `CRASH` and restarts at the same message. */
+  /**
+   * Retry settings for this consumer. When a failing handler has used up its retries, the consumer
+   * emits `CRASH` and restarts at the same message. Default: the `retry` option of `new Kafka()`.
+   */
   readonly retry?: RetryOptions;
-  /** Each is waited for. Whoever has a partition next gets it after `onPartitionsRevoked`. */
+  /** Called and awaited when partitions are assigned, before they are read. */
   readonly onPartitionsAssigned?: Told;
+  /**
+   * Called and awaited before partitions move to another member. This is the last chance to commit
+   * their offsets.
+   */
   readonly onPartitionsRevoked?: Told;
-  /** They may be others' already: there is nothing left to commit. */
+  /**
+   * Called and awaited when partitions were taken away without a handover. Another member may own
+   * them already, so it's too late to commit.
+   */
   readonly onPartitionsLost?: Told;
 };
 

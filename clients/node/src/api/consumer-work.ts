@@ -1,7 +1,7 @@
-// What `run` does with a batch: message by message, or as a whole; again from where it failed, as long as the partition
-// is the consumer's.
+// Runs the `eachMessage` or `eachBatch` handler on fetched batches. After a failure, it retries
+// from the failed message for as long as the consumer owns the partition.
 //
-// Hot: `eachMessage`.
+// Hot path: `eachMessage`.
 
 import type { Clock } from "../../../../protocol/src/ports.ts";
 import { ClientError } from "../client-error.ts";
@@ -13,28 +13,42 @@ import type { OffsetInput, TopicOffsets } from "./kafka-transaction.ts";
 import { offsetOf, offsetsOf } from "./kafka-transaction.ts";
 import type { WorkedOffsets } from "./worked-offsets.ts";
 
+/** Argument of an `eachMessage` handler. */
 export type EachMessagePayload = {
+  /** Topic name. */
   readonly topic: string;
+  /** Partition number. */
   readonly partition: number;
+  /** The message to process. */
   readonly message: ReceivedMessage;
-  /** Need not be called: the consumer is heard of by itself. */
+  /**
+   * Does nothing, because the consumer sends heartbeats in the background. Exists for compatibility
+   * with kafkajs.
+   */
   readonly heartbeat: () => Promise<void>;
-  /** No more of this partition; what is returned makes it go on. */
+  /** Pauses this partition. Returns a function that resumes it. */
   readonly pause: () => () => void;
 };
 
-/** Each offset is that of the next message to read. */
+/** Offsets that are resolved but not committed. Each is the offset of the next message to read. */
 export type UncommittedOffsets = {
+  /** Offsets by topic and partition. */
   readonly topics: readonly {
     readonly topic: string;
     readonly partitions: readonly { readonly partition: number; readonly offset: number }[];
   }[];
 };
 
+/** Argument of an `eachBatch` handler. */
 export type EachBatchPayload = {
+  /** The messages to process. */
   readonly batch: MessageBatch;
-  /** This message has been worked on, and those before it. */
+  /** Marks the message at this offset, and all earlier ones, as processed. */
   readonly resolveOffset: (offset: OffsetInput) => void;
+  /**
+   * Does nothing, because the consumer sends heartbeats in the background. Exists for compatibility
+   * with kafkajs.
+   */
   readonly heartbeat: () => Promise<void>;
   /** Commits the given offsets. Without them, commits the resolved offsets if a commit is due. */
   readonly commitOffsetsIfNecessary: (offsets?: {
@@ -42,9 +56,13 @@ export type EachBatchPayload = {
   }) => Promise<void>;
   /** Resolved offsets that aren't committed yet, for `commitOffsetsIfNecessary` or `sendOffsets`. */
   readonly uncommittedOffsets: () => UncommittedOffsets;
+  /** False once the consumer is stopping. */
   readonly isRunning: () => boolean;
-  /** The partition is others' by now, or read from elsewhere: leave the rest of the batch. */
+  /**
+   * True once the partition has been revoked, paused or repositioned. Skip the rest of the batch.
+   */
   readonly isStale: () => boolean;
+  /** Pauses this partition. Returns a function that resumes it. */
   readonly pause: () => () => void;
 };
 
@@ -52,11 +70,11 @@ export type Handler =
   | { readonly eachMessage: (payload: EachMessagePayload) => Promise<void> | void }
   | {
       readonly eachBatch: (payload: EachBatchPayload) => Promise<void> | void;
-      /** Whether a batch counts as worked on when the handler has ended. */
+      /** Whether to mark the whole batch as processed when the handler returns. */
       readonly resolvesAll: boolean;
     };
 
-/** Throws a `TypeError` unless there is one of them. */
+/** Throws a `TypeError` unless exactly one handler is set. */
 export function handlerOf({
   eachMessage,
   eachBatch,
@@ -77,14 +95,17 @@ export type WorkOwner = {
   readonly offsets: WorkedOffsets;
   isRunning(): boolean;
   pause(task: Task): () => void;
-  /** `failures`: in a row, at one message. Resolves when the handler may be called again. */
+  /**
+   * Resolves when the handler may be retried. `failures` counts consecutive failures at one
+   * message.
+   */
   failed(reason: unknown, failures: number): Promise<void>;
   ended(task: Task): void;
 };
 
-/** So long the event loop may wait for messages that take no time of their own. */
+/** Longest time that synchronous handlers may block the event loop. */
 const TURN_MS = 15;
-/** Messages between two looks at the clock. */
+/** Number of messages between clock checks. */
 const LOOK_EVERY = 16;
 const heard = Promise.resolve();
 const heartbeat = (): Promise<void> => heard;
@@ -97,7 +118,7 @@ export class ConsumerWork {
     this.#owner = owner;
   }
 
-  /** Until there is nothing more to be had. */
+  /** Processes tasks until the supply stops. */
   async run(handler: Handler): Promise<void> {
     const { supply } = this.#owner;
     for (;;) {
@@ -111,7 +132,7 @@ export class ConsumerWork {
     }
   }
 
-  /** The event loop has its turn now and then, whatever the messages do. */
+  /** Commits if due, and yields to the event loop every `TURN_MS`. */
   async rest(): Promise<void> {
     const { clock, offsets } = this.#owner;
     offsets.commitIfDue(false);
@@ -142,7 +163,7 @@ export class ConsumerWork {
   #finish(task: Task): void {
     const { batches, key } = task;
     if (task.next < batches.nextOffset) {
-      // Offsets without messages count as read, too.
+      // Also advance past offsets that hold no messages.
       task.next = batches.nextOffset;
       this.#owner.offsets.workedTo(batches, key, task.next, 0);
     }
@@ -188,7 +209,7 @@ export class ConsumerWork {
     };
     const { topic, partition, highWatermark } = batches;
     const from = task.next;
-    /** The handler knows that it is to leave the rest. */
+    /** True once `isStale` or `isRunning` has signaled the handler to stop. */
     let isTold = false;
     const telling = (isToLeave: boolean): boolean => {
       isTold ||= isToLeave;
@@ -206,11 +227,11 @@ export class ConsumerWork {
       pause: () => this.#owner.pause(task),
     });
     const lastOffset = left.at(-1)!.offset;
-    // Stopped or handed over meanwhile, it has been worked on as a whole all the same by whoever did not know.
+    // If the batch went stale but the handler never noticed, it still processed the whole batch.
     const isWhole = !task.isStale || !(task.comesAgain || isTold || task.next > from);
     if (resolvesAll && isWhole) resolveOffset(lastOffset);
     await this.rest();
-    // What the handler has not resolved comes again.
+    // Redeliver the messages that the handler didn't resolve.
     if (!task.isStale && task.next <= lastOffset) task.isStale = task.comesAgain = true;
   }
 }

@@ -1,4 +1,4 @@
-// Why messages were not taken, with what to do about it.
+// Builds the errors for rejected messages and topics, with advice on how to fix them.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ClientError } from "../client-error.ts";
@@ -22,7 +22,9 @@ const advice: Readonly<Record<string, string>> = {
     "fewer replicas are in sync than min.insync.replicas of the topic: start the brokers that are missing",
 };
 
-/** Nobody has said no: a broker could not be reached, or did not answer. */
+/**
+ * Codes that mean a broker was unreachable or didn't respond, as opposed to rejecting the request.
+ */
 const unreached: ReadonlySet<string> = new Set(["stopped", "timeout", "ECONNRESET", "no leader"]);
 
 export function deliveryFailure(
@@ -44,13 +46,13 @@ const hopeless: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_TOPIC_EXCEPTION,
 ]);
 
-/** Why a topic is not known; undefined: asking again may help. */
+/** Returns the topic's metadata error code if it's permanent, or undefined if a retry may help. */
 export function hopelessTopic(cluster: Cluster, topic: string): string | undefined {
   const code = cluster.refusalOf(topic);
   return hopeless.has(code) ? String(code) : undefined;
 }
 
-/** For whoever wants to read it. */
+/** Builds the consumer's error for a topic it can't read. */
 export function refusedTopic(topic: string, code: string): ClientError {
   const { name, meaning } = describeError(Number(code));
   const isForbidden = name === "TOPIC_AUTHORIZATION_FAILED";

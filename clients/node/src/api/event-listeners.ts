@@ -1,16 +1,19 @@
-// Who listens to the events of a producer, a consumer or an admin. They are told in the middle of the client's work, which
-// goes on whatever they do: one that fails is logged.
+// Event listeners of a producer, consumer or admin client. Listeners run in the middle of the
+// client's work, so their errors are logged instead of thrown.
 
 import type { ClientLogger } from "./kafka-options.ts";
 
+/** An event passed to a listener. */
 export type ClientEvent<Events, Name extends keyof Events> = {
+  /** Event name. */
   readonly type: Name;
+  /** Event details, which depend on the type. */
   readonly payload: Events[Name];
 };
 
 type Listener<Events> = (event: ClientEvent<Events, keyof Events>) => unknown;
 
-/** `Events`: what each of them tells, by its name. */
+/** `Events` maps each event name to its payload. */
 export class EventListeners<Events> {
   readonly #names: readonly (keyof Events & string)[];
   readonly #logger: ClientLogger;
@@ -21,7 +24,7 @@ export class EventListeners<Events> {
     this.#logger = logger;
   }
 
-  /** Gives what ends the listening. */
+  /** Returns a function that removes the listener. */
   add<Name extends keyof Events & string>(
     name: Name,
     listener: (event: ClientEvent<Events, Name>) => void,
@@ -38,7 +41,7 @@ export class EventListeners<Events> {
     return () => void listeners.delete(listener as Listener<Events>);
   }
 
-  /** False: nobody listens. */
+  /** Returns false if the event has no listeners. */
   emit<Name extends keyof Events>(type: Name, payload: Events[Name]): boolean {
     const listeners = this.#listeners.get(type);
     if (listeners === undefined || listeners.size === 0) return false;

@@ -1,21 +1,21 @@
-// Checks what programs pass to the client. JavaScript accepts misspelt options and values of any type; a wrong one
-// would otherwise be ignored, or fail later in a request.
+// Validates the arguments that applications pass to the client. JavaScript accepts misspelled
+// options and values of any type, which would otherwise be ignored or fail later in a request.
 
 import { editDistance, nearestName } from "../../../../protocol/src/base/nearest-name.ts";
 
 export type Rule = {
   readonly wanted: string;
   readonly fits: (value: unknown) => boolean;
-  /** This and the next two apply to `checkEntry` only. */
+  /** This field and the next two apply only to `checkEntry`. */
   readonly isNeeded?: true;
-  /** The value is an array of objects with these rules. */
+  /** The value is an array of objects that follow these rules. */
   readonly entries?: Rules;
-  /** Programs use the name by mistake for this one. */
+  /** Marks the name as a common mistake for this other name. */
   readonly means?: string;
 };
 export type Rules = Readonly<Record<string, Rule>>;
 
-/** Throws a `TypeError` for an unknown option and for a value of the wrong kind. */
+/** Throws a `TypeError` for an unknown option or an invalid value. */
 export function checkGiven(where: string, given: unknown, known: Rules): void {
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
     throw new TypeError(`${where} takes an object of options`);
@@ -33,8 +33,9 @@ export function checkGiven(where: string, given: unknown, known: Rules): void {
 }
 
 /**
- * Checks an argument of a method, or one of its entries. Programs pass on objects that have more properties, so an
- * unknown name is rejected only if it's a slip for a known one that is missing. `null` is the same as left out.
+ * Validates a method argument or one of its entries. Applications often pass objects with extra
+ * properties, so an unknown name is rejected only if it's a typo for a known name that's missing.
+ * `null` is treated as omitted.
  */
 export function checkEntry(where: string, given: unknown, known: Rules): void {
   if (typeof given !== "object" || given === null) throw new TypeError(`${where} is not an object`);
@@ -60,11 +61,11 @@ export function checkEntries(where: string, given: unknown, known: Rules): void 
   given.forEach((entry, at) => checkEntry(`${where}[${at}]`, entry, known));
 }
 
-/** Results of `slipOf`, which is called for each extra property of each message. */
+/** Cache for `slipOf`, which runs for every extra property of every message. */
 const slips = new WeakMap<Rules, Map<string, string | undefined>>();
 const SLIPS_MAX = 256;
 
-/** The known name that was meant; undefined if the name is right, or stands for something else. */
+/** Returns the known name that `name` is a typo for, or undefined if it's correct or unrelated. */
 export function slipOf(name: string, known: Rules): string | undefined {
   if (Object.hasOwn(known, name)) return known[name]!.means;
   const found = slips.get(known) ?? slips.set(known, new Map()).get(known)!;
@@ -77,7 +78,7 @@ export function slipOf(name: string, known: Rules): string | undefined {
   return found.get(name);
 }
 
-/** In names up to this length, two wrong letters make another word: `seq` is no slip for `key`. */
+/** In names up to this length, two edits make a different word: `seq` isn't a typo for `key`. */
 const SHORT_NAME = 5;
 
 function isSlip(given: string, known: string): boolean {
@@ -95,7 +96,7 @@ export const orNull = ({ wanted, fits }: Rule): Rule => ({
   fits: (value) => value === null || fits(value),
 });
 
-/** For an option that the method doesn't have, and that it would be wrong to ignore. */
+/** Rule for an unsupported option that would be dangerous to ignore. */
 export const leftOut = (advice: string): Rule => ({
   wanted: `left out: ${advice}`,
   fits: (value) => value === false,
@@ -108,7 +109,7 @@ const ofType = (type: string, wanted: string): Rule => ({
 
 export const aText = ofType("string", "text");
 export const aBoolean = ofType("boolean", "true or false");
-/** Also accepts what JavaScript takes for the intended boolean. The text "false" would be true. */
+/** Also accepts values that coerce to the intended boolean. The string "false" doesn't. */
 export const aFlag: Rule = {
   wanted: "true or false",
   fits: (value) =>
@@ -129,13 +130,13 @@ export const aNumberFrom = (min: number): Rule => ({
 
 export const INT32_MAX = 0x7fff_ffff;
 
-/** For a value that requests carry in 32 bits; the fraction is cut off before. */
+/** Rule for a value sent as an int32. Fractions are dropped before sending. */
 export const anInt32From = (min: number): Rule => ({
   wanted: `a number from ${min} to ${INT32_MAX}`,
   fits: (value) => typeof value === "number" && value >= min && value <= INT32_MAX,
 });
 
-/** Text is accepted: partitions are often the keys of an object. */
+/** Accepts strings, because partition numbers are often object keys. */
 export const aPartition: Rule = {
   wanted: "a whole number from 0 on",
   fits: (value) => {
@@ -144,7 +145,7 @@ export const aPartition: Rule = {
   },
 };
 
-/** `Number()` alone would take null, true and "" for offsets. */
+/** `Number()` alone would accept null, true and "" as offsets. */
 export const anOffset: Rule = {
   wanted: "a whole number",
   fits: (value) =>
@@ -158,7 +159,7 @@ export const oneOf = (...words: readonly unknown[]): Rule => ({
   fits: (value) => words.includes(value),
 });
 
-/** Topics, groups and the like. A `Set` works too, a single text doesn't. */
+/** Rule for a list of topics, groups or other names. Accepts a `Set`, but not a single string. */
 export const namesOf = (each: Rule): Rule => ({
   wanted: `an array, each element ${each.wanted}`,
   fits: (value) => (Array.isArray(value) || value instanceof Set) && [...value].every(each.fits),

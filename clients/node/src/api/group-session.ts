@@ -1,5 +1,5 @@
-// A consumer's time in its group, from `run` to `stop`: the member, the batches it is given, and how far they have been
-// worked through.
+// One run of a consumer, from `run` to `stop`: its group membership, its batches and its processed
+// offsets.
 
 import type { Clock } from "../../../../protocol/src/ports.ts";
 import type { ClientError } from "../client-error.ts";
@@ -27,7 +27,9 @@ export class GroupSession {
   readonly core: GroupConsumer;
   readonly supply: BatchSupply;
   readonly offsets: WorkedOffsets;
-  /** Resolves when the member has its first partitions and knows where to begin in them, or has been closed. */
+  /**
+   * Resolves once the first partitions and their start offsets are known, or the session is closed.
+   */
   readonly ready: Promise<void>;
   readonly #closing = Promise.withResolvers<void>();
   /** Resolves when `close` is called. */
@@ -37,14 +39,14 @@ export class GroupSession {
   readonly #broken: (reason: Error) => void;
   readonly #cluster: Cluster;
   readonly #clock: Clock;
-  /** Whoever has nothing by then is not going to get anything soon. */
+  /** Deadline after which an empty assignment is accepted as the first one. */
   readonly #emptyUntilMs: number;
   #isAssigned = false;
   #becomeReady!: () => void;
   #failBeforeReady!: (reason: Error) => void;
   #isOver = false;
 
-  /** `broken` hears what ends it, once it is ready. */
+  /** Calls `broken` for a fatal error after `ready` has resolved. Earlier errors reject `ready`. */
   constructor(
     cluster: Cluster,
     options: ConsumerOptions,
@@ -57,7 +59,7 @@ export class GroupSession {
     this.#broken = broken;
     this.#cluster = cluster;
     this.#clock = cluster.ports.clock;
-    // Members of the protocol `consumer` are in the group before they are told what is theirs.
+    // With the `consumer` protocol, a member joins before it receives its assignment.
     const emptyMs = options.protocol === "consumer" ? EMPTY_MS : 0;
     this.#emptyUntilMs = this.#clock.monotonicMs() + emptyMs;
     this.ready = new Promise((resolve, reject) => {
@@ -86,7 +88,7 @@ export class GroupSession {
     this.supply.start();
   }
 
-  /** The partition goes on behind what has been worked on, even if more had been fetched. */
+  /** Ends a task. If it was interrupted, reading resumes after the last processed message. */
   ended(task: Task): void {
     if (task.cutAt !== undefined) {
       task.next = Math.min(task.next, task.cutAt);
@@ -111,20 +113,20 @@ export class GroupSession {
     this.core.resume(partitions);
   }
 
-  /** False: the partition is not the consumer's. */
+  /** Returns false if the partition isn't assigned to this consumer. */
   seek(partition: TopicPartition, offset: number): boolean {
     const isOurs = this.core.seek(partition, offset);
     this.supply.abandon(partition);
-    // Whoever goes on after this consumer goes on there.
+    // Commit the new position, so that the partition's next owner starts there.
     if (isOurs) this.offsets.workedTo(partition, keyOf(partition), offset, 0);
     return isOurs;
   }
 
-  /** The message that is being worked on is the last one of what was fetched before. */
+  /** Handles log truncation: the current message is the last one processed from earlier fetches. */
   #cut(partition: TopicPartition, endOffset: number | undefined): void {
     this.offsets.forget([partition]);
     const task = this.supply.taskOf(partition);
-    // Sought elsewhere, or on its way to another member.
+    // The partition was already repositioned, or is being revoked.
     if (task === undefined || (task.isStale && !task.comesAgain)) return;
     task.isStale = true;
     task.counts = false;
@@ -132,7 +134,10 @@ export class GroupSession {
     task.cutAt = endOffset ?? 0;
   }
 
-  /** Where nothing is committed, what is being worked on comes again. */
+  /**
+   * Rewinds running tasks to the committed offsets. Without one, a task restarts at its current
+   * message.
+   */
   async returnToCommitted(partitions: readonly TopicPartition[]): Promise<void> {
     for (let attempt = 1; !this.#isOver; attempt++) {
       const held = partitions.flatMap((partition) => this.supply.taskOf(partition) ?? []);
@@ -154,14 +159,14 @@ export class GroupSession {
     }
   }
 
-  /** The messages that are being worked on are the last ones. Commits, if that is wanted, and leaves the group. */
+  /** Waits for the current messages, commits if auto-commit is on, and leaves the group. */
   async close(): Promise<void> {
     this.#isOver = true;
     this.#closing.resolve();
     this.supply.stop();
     await this.supply.interrupt();
     await new Promise<void>((resolve) => this.core.close(resolve));
-    // Whoever waits for partitions will get none.
+    // Release a `run` call that is still waiting for partitions.
     this.#becomeReady();
   }
 
@@ -213,7 +218,7 @@ export class GroupSession {
     done: () => void,
   ): Promise<void> {
     await this.supply.interrupt(partitions);
-    // Whoever has them next begins where the last commit has ended.
+    // The next owner starts from this commit.
     await this.offsets.commitLast().catch(() => {});
     await new Promise<void>((resolve) => this.#tell(told, partitions, resolve));
     this.offsets.forget(partitions);

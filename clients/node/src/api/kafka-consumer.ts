@@ -1,4 +1,4 @@
-// `kafka.consumer()`: the messages of topics, shared with the other members of a group.
+// `kafka.consumer()`: reads topics as a member of a consumer group.
 //
 //   const consumer = kafka.consumer({ groupId: "billing" });
 //   await consumer.subscribe({ topics: ["orders"] });
@@ -38,19 +38,36 @@ import type { Session } from "./session.ts";
 import type { Assignment, SubscribeOptions } from "./subscriptions.ts";
 import { Subscriptions } from "./subscriptions.ts";
 
+/** Options for `consumer.run()`. Set either `eachMessage` or `eachBatch`. */
 export type RunOptions = {
-  /** Called for one message after the other; one that fails comes again. */
+  /** Handles one message at a time. If it throws, it's called again with the same message. */
   readonly eachMessage?: (payload: EachMessagePayload) => Promise<void> | void;
-  /** Called for what one answer has brought of a partition. */
+  /**
+   * Handles a batch of messages from one partition. If it throws, it's called again with the
+   * unresolved messages.
+   */
   readonly eachBatch?: (payload: EachBatchPayload) => Promise<void> | void;
-  /** `false`: only what `resolveOffset` was called for counts as worked on. */
+  /**
+   * Marks the whole batch as processed when `eachBatch` returns. If `false`, only `resolveOffset`
+   * does. Default: `true`.
+   */
   readonly eachBatchAutoResolve?: boolean;
-  /** So many partitions are worked on at once; within one, messages stay in order. 1 when left out. */
+  /** Number of partitions to process concurrently. Each partition stays in order. Default: 1. */
   readonly partitionsConsumedConcurrently?: number;
-  /** `false`: offsets are committed by `commitOffsets`, or in transactions. */
+  /**
+   * Commits processed offsets automatically. If `false`, use `commitOffsets` or a transaction.
+   * Default: `true`.
+   */
   readonly autoCommit?: boolean;
-  /** Commits after so many milliseconds, and after so many messages; both left out: after each batch. */
+  /**
+   * Commit interval in milliseconds. Default: commit after each batch, unless `autoCommitThreshold`
+   * is set.
+   */
   readonly autoCommitInterval?: number | null;
+  /**
+   * Number of messages after which to commit. Default: commit after each batch, unless
+   * `autoCommitInterval` is set.
+   */
   readonly autoCommitThreshold?: number | null;
 };
 
@@ -74,13 +91,15 @@ const assignRules = { topic: needed(aText), partition: needed(aPartition), offse
 const offsetRules = { ...assignRules, offset: needed(anOffset) };
 const pauseRules = { topic: needed(aText), partitions: listOf(aPartition), partition: aPartition };
 
+/** An offset to commit for one partition. */
 export type OffsetToStore = PartitionOfTopic & {
-  /** Of the next message to be read. */
+  /** Offset of the next message to read. */
   readonly offset: OffsetInput;
+  /** Text to store with the offset. Default: empty. */
   readonly metadata?: string | null;
 };
 
-/** The default of kafkajs. */
+/** Same default as kafkajs. */
 const HANDLER_RETRIES = 5;
 
 type Running = {
@@ -89,8 +108,9 @@ type Running = {
   workers: Promise<unknown>;
 };
 
+/** Reads topics as a member of a consumer group. Create one with `kafka.consumer()`. */
 export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
-  /** Names for `on`. */
+  /** Event names for `on`. */
   readonly events = consumerEvents;
   readonly #session: Session;
   readonly #options: ConsumerOptions;
@@ -98,9 +118,9 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   readonly #subscriptions = new Subscriptions();
   #running: Running | undefined;
   #stopping: Promise<void> | undefined;
-  /** The last messages are being worked on: their handlers may still commit. */
+  /** The session that is stopping. Its last handlers may still commit. */
   #ending: GroupSession | undefined;
-  /** How often it has been told to stop. */
+  /** Number of `stop` calls, used to detect one during startup. */
   #stops = 0;
 
   /** @internal */
@@ -114,32 +134,42 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     };
   }
 
-  /** Looks for a broker, so that a wrong address shows at the start. `run` does so, too. */
+  /**
+   * Connects to a broker. Optional, since `run` connects too, but it reveals a wrong address at
+   * startup.
+   */
   async connect(): Promise<void> {
     await this.#session.open();
     this.#listeners.emit(consumerEvents.CONNECT, {});
   }
 
-  /** Stops, and closes the connections. */
+  /**
+   * Stops the consumer and closes its connections. Don't await it inside a handler, because it
+   * waits for that handler.
+   */
   async disconnect(): Promise<void> {
     await this.stop();
     this.#session.close();
     this.#listeners.emit(consumerEvents.DISCONNECT, {});
   }
 
+  /** Calls `disconnect`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.disconnect();
   }
 
-  /** Several calls add up, also while the consumer runs. */
+  /**
+   * Adds topics to the subscription. You can call it repeatedly, even while the consumer is
+   * running.
+   */
   async subscribe(options: SubscribeOptions): Promise<void> {
     this.#subscriptions.add(options);
     this.#running?.session.core.subscribe(this.#subscriptions.choice);
   }
 
   /**
-   * Reads these partitions, and is no member of the group: others may read them, too. In place of `subscribe`, before
-   * `run`.
+   * Reads specific partitions without joining the group, so other consumers may read them too. Call
+   * it instead of `subscribe`, before `run`.
    */
   assign(partitions: readonly Assignment[]): void {
     checkEntries("assign: partitions", partitions, assignRules);
@@ -148,8 +178,9 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   }
 
   /**
-   * Joins the group, and resolves when the first partitions are there: what is sent from then on arrives; or when the
-   * consumer has been stopped before. Rejects with a `ClientError` when the brokers refuse the consumer.
+   * Joins the group and starts calling the handler. Resolves once the first partitions and their
+   * start offsets are known, so no message sent after that is missed. Also resolves if the consumer
+   * is stopped first. Rejects with a `ClientError` if the brokers reject the consumer.
    */
   async run(options: RunOptions): Promise<void> {
     checkGiven("run", options, runRules);
@@ -169,8 +200,8 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   }
 
   /**
-   * One message after the other. Each counts as worked on when the next one is asked for; leaving the loop stops the
-   * consumer. Throws what ends the consumer.
+   * Iterates over messages with `for await`. A message is marked as processed when you request the
+   * next one. Leaving the loop stops the consumer. Throws if the consumer fails.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<ReceivedMessage, void, void> {
     let broken: Error | undefined;
@@ -213,7 +244,10 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     session.offsets.commitIfDue(true);
   }
 
-  /** The message that is being worked on is the last one. Commits, if that is wanted, and leaves the group. */
+  /**
+   * Waits for running handlers, commits if `autoCommit` is on, and leaves the group. Don't await it
+   * inside a handler.
+   */
   async stop(): Promise<void> {
     this.#stops += 1;
     const running = this.#running;
@@ -231,24 +265,30 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
 
   // ------------------------------------------------------------ partitions
 
+  /** Returns the partitions currently assigned to this consumer. */
   assignment(): PartitionOfTopic[] {
     return this.#running?.session.core.assignment() ?? [];
   }
 
-  /** No more of these topics, or of these partitions of them, until they are resumed. */
+  /** Stops reading these topics or partitions until you call `resume`. */
   pause(topics: readonly PartitionsOfTopic[]): void {
     this.#mustRun("pause").pause(this.#chosen("pause", topics));
   }
 
+  /** Resumes reading paused topics or partitions. */
   resume(topics: readonly PartitionsOfTopic[]): void {
     this.#mustRun("resume").resume(this.#chosen("resume", topics));
   }
 
+  /** Returns the paused partitions. */
   paused(): PartitionOfTopic[] {
     return this.#running?.session.core.paused() ?? [];
   }
 
-  /** The next message of the partition is the one with this offset. Throws when the partition is another member's. */
+  /**
+   * Continues reading a partition at the given offset. Throws if the partition isn't assigned to
+   * this consumer.
+   */
   seek(to: PartitionOfTopic & { readonly offset: OffsetInput }): void {
     checkEntry("seek", to, offsetRules);
     const { topic, offset } = to;
@@ -261,7 +301,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     );
   }
 
-  /** Stores how far the group has read; left out: as far as this consumer has worked. */
+  /** Commits offsets for the group. Default: everything this consumer has processed. */
   async commitOffsets(offsets?: readonly OffsetToStore[]): Promise<void> {
     checkEntries("commitOffsets: offsets", offsets ?? [], offsetRules);
     const { offsets: worked } = this.#mustRun("commitOffsets");
@@ -276,7 +316,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
 
   // ------------------------------------------------------------ events
 
-  /** Gives what ends the listening. */
+  /** Adds an event listener. Returns a function that removes it. */
   on<Name extends ConsumerEventName>(
     name: Name,
     listener: (event: ConsumerEvent<Name>) => void,
@@ -284,7 +324,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     return this.#listeners.add(name, listener);
   }
 
-  /** @internal For `sendOffsets` of a transaction. */
+  /** @internal Used by a transaction's `sendOffsets`. */
   offsetsForTransaction(topics: readonly TopicOffsets[] | undefined): OffsetsInTransaction {
     const { core, offsets } = this.#mustRun("sendOffsets");
     const chosen = topics === undefined ? offsets.uncommitted() : offsetsOf(topics);
@@ -298,14 +338,14 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     };
   }
 
-  /** @internal After a transaction of which nobody knows whether it was committed. */
+  /** @internal Called after a transaction with an unknown outcome. */
   async returnToCommitted(partitions: readonly TopicPartition[]): Promise<void> {
     await this.#running?.session.returnToCommitted(partitions);
   }
 
-  // ------------------------------------------------------------ a time in the group
+  // ------------------------------------------------------------ group sessions
 
-  /** Undefined: it has been stopped meanwhile. */
+  /** Returns undefined if the consumer was stopped in the meantime. */
   async #begin(
     options: RunOptions,
     heardBroken?: (reason: Error) => void,
@@ -356,7 +396,10 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     return this.#running;
   }
 
-  /** Throws for a topic that may not be read; one that is not there yet is waited for. */
+  /**
+   * Connects and fetches metadata. Throws for an unauthorized or invalid topic, but only warns
+   * about a missing one.
+   */
   async #lookAround(): Promise<Cluster> {
     const { names } = this.#subscriptions;
     const cluster = await this.#session.open();
@@ -373,7 +416,9 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     return cluster;
   }
 
-  /** Resolves when the handler is to be called again. As in kafkajs, a crash comes after the last retry. */
+  /**
+   * Resolves when it's time to retry the handler. As in kafkajs, `CRASH` follows the last retry.
+   */
   async #handlerFailed(session: GroupSession, error: Error, failures: number): Promise<void> {
     const { groupId, retry } = this.#options;
     const { logger, retry: defaults } = this.#session.settings;
@@ -409,7 +454,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
       `the consumer has left the group ${groupId}: ${error.message}`,
     );
     const isHeard = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
-    // Without this, a program that has no CRASH listener would run on and read nothing.
+    // Without this, an application with no CRASH listener would keep running and read nothing.
     if (!isHeard && isThrown) void Promise.reject(error);
   }
 
@@ -430,9 +475,11 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   }
 }
 
+/** Partitions to pause or resume. */
 export type PartitionsOfTopic = {
+  /** Topic name. */
   readonly topic: string;
-  /** Default: all partitions. */
+  /** Partition numbers. Default: all partitions. */
   readonly partitions?: readonly number[];
   /** A single partition, as `assignment()` and `paused()` return them. */
   readonly partition?: number;

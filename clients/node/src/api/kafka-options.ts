@@ -1,86 +1,115 @@
-// What a program tells `new Kafka()`. Names are those of kafkajs where it has the option; all times are in
+// Options for `new Kafka()`. Names match kafkajs where it has the same option. All times are in
 // milliseconds.
 
-/** PEM text, several of them, or a file in PEM or PKCS#12. */
+/** PEM content (one item or several), or the path of a PEM or PKCS#12 file. */
 export type PemOrStore =
   | string
   | Uint8Array
   | readonly (string | Uint8Array)[]
   | { readonly file: string; readonly password?: string };
 
+/** TLS settings for the `ssl` option. */
 export type TlsOptions = {
-  /** Who signs the brokers' certificates; left out: whoever the system trusts. */
+  /** Certificate authorities to trust. Default: the system's. */
   readonly ca?: PemOrStore;
-  /** The certificate that the client shows, and its key. */
+  /** Client certificate, for mutual TLS. Requires `key`. */
   readonly cert?: PemOrStore;
+  /** Private key of the client certificate. Requires `cert`. */
   readonly key?: PemOrStore;
-  /** Opens the key. */
+  /** Passphrase of the private key. */
   readonly passphrase?: string;
-  /** The name that the certificates have to bear; left out: the host that is dialled. */
+  /** Host name that broker certificates must match. Default: the host being connected to. */
   readonly servername?: string;
-  /** `false` lets any certificate pass: whoever stands between can read along. */
+  /** `false` accepts any certificate, which allows man-in-the-middle attacks. Default: `true`. */
   readonly rejectUnauthorized?: boolean;
-  /** `false`: a certificate that the authorities have signed will do, whatever host it is for. */
+  /** `false` accepts a certificate from a trusted authority for any host name. Default: `true`. */
   readonly checkHostname?: boolean;
 };
 
 type PasswordMechanism = "plain" | "scram-sha-256" | "scram-sha-512";
 
+/**
+ * SASL credentials: a username and password for PLAIN or SCRAM, or a token provider for
+ * OAUTHBEARER.
+ */
 export type SaslOptions =
   | {
       readonly mechanism: PasswordMechanism | Uppercase<PasswordMechanism>;
       readonly username: string;
       readonly password: string;
-      /** SCRAM by a delegation token: its id is the username, its code (`hmac`, in base64) the password. */
+      /**
+       * Authenticate with a delegation token over SCRAM: `username` is the token id and `password`
+       * its `hmac` in base64. Default: `false`.
+       */
       readonly delegationToken?: boolean;
     }
   | {
       readonly mechanism: "oauthbearer" | "OAUTHBEARER";
-      /** Asked for a token at each login. */
+      /** Returns a token. Called for every authentication. */
       readonly oauthBearerProvider: () => OAuthToken | Promise<OAuthToken>;
     };
 
+/** A bearer token, usually a JWT. */
 export type OAuthToken = { readonly value: string };
 
-/** `console` is one, and so is any logger that takes a text first. */
+/** A logger whose methods take a string, such as `console`. */
 export type ClientLogger = {
+  /** Logs details for troubleshooting. */
   readonly debug: (text: string) => void;
+  /** Logs normal operation. */
   readonly info: (text: string) => void;
+  /** Logs a problem that the client recovers from, such as a missing topic or a truncated log. */
   readonly warn: (text: string) => void;
+  /** Logs a failed handler or listener, or a consumer that stopped. */
   readonly error: (text: string) => void;
 };
 
+/** Retry limit and exponential backoff. */
 export type RetryOptions = {
-  /** Retries before giving up. Default: 5 for a consumer's handler; requests are retried for about two minutes. */
+  /**
+   * Retries before giving up. Default: 5 for a consumer's handler; requests are retried for about
+   * two minutes.
+   */
   readonly retries?: number;
-  /** First pause in milliseconds. Default: 50. */
+  /** Delay before the first retry in milliseconds. Default: 50. */
   readonly initialRetryTime?: number;
-  /** Each pause is this many times as long as the one before. Default: 2. */
+  /** Factor by which the delay grows with each retry. Default: 2. */
   readonly multiplier?: number;
-  /** Longest pause in milliseconds. Default: 1,000. */
+  /** Maximum delay between retries in milliseconds. Default: 1,000. */
   readonly maxRetryTime?: number;
-  /** Accepted for kafkajs, and ignored: pauses have no random part. */
+  /** Ignored, because delays have no jitter. Accepted for compatibility with kafkajs. */
   readonly factor?: number;
   /** Called when a consumer's handler has used up its retries. Return `false` to stop the consumer. Default: restart. */
   readonly restartOnFailure?: (error: Error) => Promise<boolean> | boolean;
 };
 
+/** Options for `new Kafka()`. */
 export type KafkaOptions = {
-  /** `host:port` of some brokers; they name the others. A function is asked when a client connects. */
+  /**
+   * Bootstrap brokers as `host:port`. The client discovers the rest of the cluster from them. A
+   * function is called each time a client connects.
+   */
   readonly brokers:
     | string
     | readonly string[]
     | (() => string | readonly string[] | Promise<string | readonly string[]>);
-  /** By what logs and quotas of the brokers know the program. `gofka-client` when left out. */
+  /** Name of this application in the brokers' logs and quotas. Default: `gofka-client`. */
   readonly clientId?: string;
-  /** `true`: with the certificates that the system trusts. */
+  /**
+   * TLS settings. `true` turns on TLS with the system's certificate authorities. Default: `false`.
+   */
   readonly ssl?: boolean | TlsOptions;
+  /** SASL credentials. Default: no authentication. */
   readonly sasl?: SaslOptions;
-  /** So long `connect` looks for a broker that answers. 10,000 when left out. */
+  /** Time to find a reachable broker when connecting, in milliseconds. Default: 10,000. */
   readonly connectionTimeout?: number;
-  /** So long a broker may take to answer. 30,000 when left out. */
+  /** Request timeout in milliseconds. Default: 30,000. */
   readonly requestTimeout?: number;
+  /** Default retry settings for all producers, consumers and admin clients. */
   readonly retry?: RetryOptions;
-  /** Left out: warnings and errors are warnings of the process, which Node writes to stderr. */
+  /**
+   * Receives log messages. Default: warnings and errors go to `process.emitWarning`, which prints
+   * them to stderr.
+   */
   readonly logger?: ClientLogger;
 };

@@ -1,4 +1,4 @@
-// `kafka.producer()`: messages to topics, one by one or together in transactions.
+// `kafka.producer()`: sends messages to topics, with or without transactions.
 //
 //   const producer = kafka.producer();
 //   await producer.send({ topic: "orders", messages: [{ key: "ann", value: "3 apples" }] });
@@ -31,14 +31,15 @@ const disconnectRules = {
   timeout: { wanted: "milliseconds", fits: (value: unknown) => !Number.isNaN(Number(value)) },
 };
 
+/** Sends messages to topics. Create one with `kafka.producer()`. */
 export class KafkaProducer {
-  /** Names for `on`. */
+  /** Event names for `on`. */
   readonly events = producerEvents;
   readonly #listeners: EventListeners<ProducerEvents>;
   readonly #session: Session;
   readonly #options: ProducerOptions;
   #connected: Connected | undefined;
-  /** Messages wait for it that were sent before there was a connection. */
+  /** The pending connection that early `send` calls are waiting for. */
   #opening: Promise<unknown> | undefined;
   #isDisconnected = false;
 
@@ -53,7 +54,10 @@ export class KafkaProducer {
     };
   }
 
-  /** Looks for a broker, so that a wrong address shows at the start. The first `send` does so, too. */
+  /**
+   * Connects to a broker. Optional, since `send` connects too, but it reveals a wrong address at
+   * startup.
+   */
   async connect(): Promise<void> {
     this.#isDisconnected = false;
     await this.#open();
@@ -61,11 +65,11 @@ export class KafkaProducer {
   }
 
   /**
-   * Waits for what has been sent, and closes the connections. With `timeout`: for so many milliseconds; what has no
-   * answer by then is refused.
+   * Waits for pending messages, then closes the connections. `timeout` limits the wait, in
+   * milliseconds; messages still pending after that are rejected. Default: no limit.
    */
   async disconnect(options: { readonly timeout?: number } = {}): Promise<void> {
-    // As a listener it is passed a signal's name or an event.
+    // When used as a listener, this method receives a signal name or an event.
     if (typeof options === "object") checkEntry("disconnect", options, disconnectRules);
     const { timeout = Infinity } = options;
     this.#isDisconnected = true;
@@ -81,34 +85,42 @@ export class KafkaProducer {
     this.#listeners.emit(producerEvents.DISCONNECT, {});
   }
 
+  /** Calls `disconnect`, for `await using`. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.disconnect();
   }
 
   /**
-   * Resolves when all messages are where `acks` wants them, and tells where. Rejects with a `ClientError`: of the kind
-   * `refused` when one was not taken, of the kind `unknown` when nobody can tell.
+   * Sends messages to a topic. Resolves with their partitions and offsets once they're acknowledged
+   * as `acks` requires. Rejects with a `ClientError` of kind `refused` if a message was not
+   * written, or `unknown` if it may have been.
    */
   send(record: TopicMessages): Promise<RecordMetadata[]> {
     return this.#send("send", record);
   }
 
-  /** The same for several topics. */
+  /** Like `send`, for several topics. */
   sendBatch(batch: {
     readonly topicMessages: readonly TopicMessages[];
   }): Promise<RecordMetadata[]> {
     return this.#send("sendBatch", batch);
   }
 
-  /** Sends at once what waits for more to join it, and resolves when everything sent so far is settled, well or not. */
+  /**
+   * Sends lingering batches now, and resolves once all messages sent so far have succeeded or
+   * failed.
+   */
   async flush(): Promise<void> {
     await this.#opening;
     await this.#connected?.sender.flush();
   }
 
-  /** Begins a transaction, to be ended by its `commit` or `abort`. One at a time. */
+  /**
+   * Starts a transaction, which you end with `commit` or `abort`. Requires `transactionalId`. Only
+   * one can be open at a time.
+   */
   transaction(): Promise<KafkaTransaction>;
-  /** Commits when `work` has ended well, and aborts when it throws, which is thrown on. */
+  /** Runs `work` in a transaction. Commits if it succeeds; aborts and rethrows if it throws. */
   transaction<T>(work: (transaction: KafkaTransaction) => Promise<T> | T): Promise<T>;
   async transaction<T>(
     work?: (transaction: KafkaTransaction) => Promise<T> | T,
@@ -131,7 +143,7 @@ export class KafkaProducer {
     return result;
   }
 
-  /** Gives what ends the listening. */
+  /** Adds an event listener. Returns a function that removes it. */
   on<Name extends keyof ProducerEvents>(
     name: Name,
     listener: (event: ClientEvent<ProducerEvents, Name>) => void,
@@ -139,7 +151,10 @@ export class KafkaProducer {
     return this.#listeners.add(name, listener);
   }
 
-  /** A producer of the same transactional id has begun later: this one can do nothing any more. */
+  /**
+   * True once a newer producer with the same `transactionalId` has replaced this one, or a
+   * transaction has timed out. A fenced producer can't send again.
+   */
   get isFenced(): boolean {
     return this.#connected?.transactions?.isFenced ?? false;
   }
@@ -158,7 +173,7 @@ export class KafkaProducer {
     } catch (reason) {
       return Promise.reject(reason as Error);
     }
-    // The caller may use its arrays again.
+    // Copy the arrays, because the caller may reuse them.
     const copies = topics.map(({ topic, messages }) => ({ topic, messages: [...messages] }));
     const opened = this.#open();
     const sent = opened.then(({ sender }) => sender.send(copies));

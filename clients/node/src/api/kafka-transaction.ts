@@ -1,4 +1,4 @@
-// One transaction: its messages, and offsets of consumer groups, count together or not at all.
+// A transaction commits its messages and consumer offsets atomically.
 
 import { ClientError } from "../client-error.ts";
 import type { Cluster } from "../cluster.ts";
@@ -21,19 +21,24 @@ import type { RecordMetadata, TopicMessages } from "./messages-to-send.ts";
 import { topicsOf } from "./messages-to-send.ts";
 import type { ProducerOptions } from "./producer-options.ts";
 
-/** Offsets come as numbers, texts or bigints; each is that of the next message to be read. */
+/** An offset as a number, a string or a bigint. */
 export type OffsetInput = number | string | bigint;
 
+/** Offsets to commit for a topic. Each is the offset of the next message to read. */
 export type TopicOffsets = {
+  /** Topic name. */
   readonly topic: string;
+  /** Offset for each partition. */
   readonly partitions: readonly { readonly partition: number; readonly offset: OffsetInput }[];
 };
 
-/** A consumer that shares its name in the group with the transaction. */
+/** A consumer whose offsets a transaction can commit. Pass the result of `kafka.consumer()`. */
 export type GroupMember = {
   /** @internal */
   offsetsForTransaction(topics: readonly TopicOffsets[] | undefined): OffsetsInTransaction;
-  /** @internal Nobody knows whether they count: the member goes on where its group has committed. */
+  /**
+   * @internal Rewinds to the group's committed offsets after a transaction with an unknown outcome.
+   */
   returnToCommitted(partitions: readonly TopicPartition[]): Promise<void>;
 };
 
@@ -41,12 +46,16 @@ const sendOffsetsRules = { consumer: anObject, consumerGroupId: aText, topics: a
 const placeRules = { partition: needed(aPartition), offset: needed(anOffset) };
 const topicRules = { topic: needed(aText), partitions: needed(entriesOf(placeRules)) };
 
+/**
+ * An open transaction. Its messages and offsets are committed atomically. Create one with
+ * `producer.transaction()`.
+ */
 export class KafkaTransaction {
   readonly #cluster: Cluster;
   readonly #core: TransactionalProducer;
   readonly #sender: MessageSender;
   readonly #options: ProducerOptions;
-  /** Whose offsets are part of it. */
+  /** Consumers whose offsets are part of this transaction. */
   readonly #members = new Map<GroupMember, TopicPartition[]>();
   #isActive = true;
 
@@ -63,16 +72,20 @@ export class KafkaTransaction {
     this.#options = options;
   }
 
-  /** False once it is being ended. */
+  /** False once `commit` or `abort` has been called. */
   isActive(): boolean {
     return this.#isActive;
   }
 
-  /** Need not be waited for: `commit` does, and fails when this has. */
+  /**
+   * Sends messages in this transaction. You don't have to await it: `commit` waits for all sends,
+   * and fails if one failed.
+   */
   send(record: TopicMessages): Promise<RecordMetadata[]> {
     return this.#send("send", record);
   }
 
+  /** Like `send`, for several topics. */
   sendBatch(batch: {
     readonly topicMessages: readonly TopicMessages[];
   }): Promise<RecordMetadata[]> {
@@ -80,8 +93,9 @@ export class KafkaTransaction {
   }
 
   /**
-   * How far a group has read, as part of the transaction. With `consumer`, which must not commit by itself
-   * (`run({ autoCommit: false })`), only while it is a member; `topics` left out: all that it has been given.
+   * Commits a group's offsets as part of this transaction. With `consumer`, the commit succeeds
+   * only while the consumer is a group member, and `topics` defaults to its resolved but
+   * uncommitted offsets. Run that consumer with `autoCommit: false`.
    */
   async sendOffsets(
     offsets:
@@ -104,18 +118,22 @@ export class KafkaTransaction {
   }
 
   /**
-   * Rejects with a `ClientError` of the kind `refused` when the transaction was aborted instead, and of the kind
-   * `unknown` when nobody can tell.
+   * Commits the transaction. Rejects with a `ClientError` of kind `refused` if it was aborted
+   * instead, or `unknown` if the outcome isn't known.
    */
   async commit(): Promise<void> {
     await this.#end(true);
   }
 
+  /** Aborts the transaction. `read_committed` consumers never see its messages. */
   async abort(): Promise<void> {
     await this.#end(false);
   }
 
-  /** @internal That the producer is fenced explains what else has failed. */
+  /**
+   * @internal Aborts after an error. Fencing replaces an earlier `ClientError`, because it's the
+   * root cause.
+   */
   async abortAfter(reason: unknown): Promise<void> {
     if (!this.#isActive) return;
     try {
@@ -137,7 +155,10 @@ export class KafkaTransaction {
     }
   }
 
-  /** The next transaction ends this one, one way or the other; then the groups know how far they are. */
+  /**
+   * Settles an unknown outcome: starting another transaction forces this one to complete or abort.
+   * The consumers then rewind to their committed offsets.
+   */
   async #decide(): Promise<void> {
     for (let attempt = 1; !this.#core.isFenced && !this.#cluster.isClosed; attempt++) {
       try {
@@ -156,7 +177,8 @@ export class KafkaTransaction {
       this.#mustBeActive();
       const topics = topicsOf(method, given, this.#options);
       const sent = this.#sender.sendExpected(topics, (count) => this.#core.expect(count));
-      // Whoever does not wait for it hears of its failure from the commit.
+      // Avoid an unhandled rejection. `commit` reports the failure if the caller doesn't await
+      // this.
       sent.catch(() => {});
       return sent;
     } catch (reason) {
@@ -170,7 +192,7 @@ export class KafkaTransaction {
   }
 }
 
-/** For a group without members, such as one that a program keeps for itself. */
+/** Offsets for a group without members, which an application uses only to store its position. */
 function ofGroup(groupId: string, topics: readonly TopicOffsets[]): OffsetsInTransaction {
   const outsider = { memberId: "", generationId: -1, groupInstanceId: null };
   const offsets = offsetsOf(topics);
@@ -186,7 +208,7 @@ export function offsetsOf(topics: readonly TopicOffsets[]) {
   });
 }
 
-/** Throws a `TypeError` for what is none. */
+/** Throws a `TypeError` for an invalid offset. */
 export function offsetOf(given: OffsetInput): number {
   if (anOffset.fits(given) && Number(given) >= 0) return Number(given);
   throw new TypeError(`an offset has to be a whole number from 0 on, not ${String(given)}`);

@@ -1,12 +1,16 @@
-// What `eachBatch` is given: the messages that one answer of a broker has brought of a partition.
+// The batch that an `eachBatch` handler receives.
 
 import type { ReceivedMessage } from "./received-messages.ts";
 
+/** Consecutive messages from one partition, as passed to `eachBatch`. */
 export class MessageBatch {
+  /** Topic name. */
   readonly topic: string;
+  /** Partition number. */
   readonly partition: number;
-  /** Behind the last message that consumers could read when the batch came. */
+  /** The partition's high watermark when the batch was fetched. */
   readonly highWatermark: number;
+  /** Messages in offset order. */
   readonly messages: readonly ReceivedMessage[];
 
   /** @internal */
@@ -22,24 +26,27 @@ export class MessageBatch {
     this.messages = messages;
   }
 
+  /** True if the batch has no messages. */
   isEmpty(): boolean {
     return this.messages.length === 0;
   }
 
+  /** Offset of the first message, or null if the batch is empty. */
   firstOffset(): number | null {
     return this.messages[0]?.offset ?? null;
   }
 
+  /** Offset of the last message, or `highWatermark - 1` if the batch is empty. */
   lastOffset(): number {
     return this.messages.at(-1)?.offset ?? this.highWatermark - 1;
   }
 
-  /** How many offsets the partition went on behind the batch when it came. */
+  /** Number of offsets between the last message and the high watermark. */
   offsetLag(): number {
     return Math.max(0, this.highWatermark - 1 - this.lastOffset());
   }
 
-  /** The same, counted from the batch's first message. */
+  /** Like `offsetLag`, counted from the first message. */
   offsetLagLow(): number {
     return Math.max(0, this.highWatermark - 1 - (this.firstOffset() ?? this.lastOffset()));
   }

@@ -1,7 +1,8 @@
-// Takes the messages of `send` apart: each to its partition, as bytes in a batch, without an object or a promise of
-// its own. What there is no room for waits, in order; what is for a topic that is being looked up waits for that alone.
+// Routes the messages of a `send` to their partitions and writes them into batches, without
+// allocating an object or promise per message. When the buffer is full, messages wait in order. A
+// metadata lookup delays only the messages for its topic.
 //
-// Hot.
+// Hot path.
 
 import { ClientError } from "../client-error.ts";
 import type { Cluster } from "../cluster.ts";
@@ -15,6 +16,7 @@ import { checkMessages, headersOf, timestampOf } from "./messages-to-send.ts";
 import type { TicketOwner } from "./send-ticket.ts";
 import { PartitionShare, SendTicket } from "./send-ticket.ts";
 
+/** Returns the partition number for a message that doesn't specify one. */
 export type Partitioner = (choice: {
   readonly topic: string;
   readonly partitionMetadata: readonly { readonly partitionId: number; readonly leader: number }[];
@@ -22,34 +24,34 @@ export type Partitioner = (choice: {
 }) => number;
 
 export type SenderOptions = {
-  /** Bytes of messages whose end is not known yet. */
+  /** Limit on the size of unacknowledged messages. */
   readonly bufferBytesMax: number;
   readonly partitioner: Partitioner | undefined;
-  /** Topics are looked up again after so long, for partitions that have come. */
+  /** Interval for refreshing topic metadata to discover new partitions. */
   readonly metadataMaxAgeMs: number;
-  /** So long and so often they are looked for while no broker answers. */
+  /** Time and attempt limits for a metadata lookup while no broker responds. */
   readonly retryWithinMs: number;
   readonly attemptsMax: number;
-  /** Hears how each part has ended; its answer counts as the part's failure. */
+  /** Called whenever `count` messages have succeeded or failed. */
   readonly settled?: ((failure: ClientError | undefined, count: number) => void) | undefined;
 };
 
-/** What is known of a topic that is written to. */
+/** Routing state of a topic. */
 type Target = { readonly queues: PartitionQueue[]; sticky: number; lookedUpMs: number };
-/** Messages of one topic of one `send`, from `at` on. */
+/** The messages of one `send` for one topic. Those before index `at` are already written. */
 type Load = TopicMessages & {
   readonly ticket: SendTicket;
   readonly bytes: number;
   at: number;
   shares: PartitionShare[];
-  /** A partition that a message names and the topic didn't have; -1: none. */
+  /** A partition that a message specifies but the metadata lacks, or -1. */
   wanted: number;
-  /** The topic has been looked up for it, in vain. */
+  /** True if refreshing the metadata didn't find that partition either. */
   isLookedUp: boolean;
 };
 
 const TOPIC_ATTEMPTS_MAX = 8;
-/** Brokers learn of a new partition one after the other, within this many attempts. */
+/** Lookups to try for a new partition, since brokers don't all learn of it at the same time. */
 const PARTITION_ATTEMPTS_MAX = 4;
 
 export class MessageSender implements TicketOwner {
@@ -58,14 +60,14 @@ export class MessageSender implements TicketOwner {
   readonly #options: SenderOptions;
   readonly #targets = new Map<string, Target>();
   readonly #open = new Set<SendTicket>();
-  /** For room, in order. */
+  /** Loads waiting for buffer space, in order. */
   #waiting: Load[] = [];
-  /** By topic, until it is known. */
+  /** Loads waiting for metadata, by topic. */
   readonly #unplaced = new Map<string, Load[]>();
-  /** Of both. */
+  /** Size of all waiting loads, of both kinds. */
   #waitingBytes = 0;
   #isGoingOn = false;
-  /** How many wait for everything to be settled: nothing lingers meanwhile. */
+  /** Number of `flush` calls in progress. Batches don't linger while it's above zero. */
   #flushes = 0;
 
   constructor(cluster: Cluster, producer: Producer, options: SenderOptions) {
@@ -81,7 +83,7 @@ export class MessageSender implements TicketOwner {
     return this.sendExpected(topics, () => undefined);
   }
 
-  /** `expect` hears how many messages there are, and may say why they must not be sent. */
+  /** Calls `expect` with the message count first. If it returns an error, nothing is sent. */
   sendExpected(
     topics: readonly TopicMessages[],
     expect: (count: number) => ClientError | undefined,
@@ -106,7 +108,7 @@ export class MessageSender implements TicketOwner {
     return ticket.promise;
   }
 
-  /** Until everything sent so far is settled, well or not. */
+  /** Resolves once all messages sent so far have succeeded or failed. */
   async flush(): Promise<void> {
     this.#flushes += 1;
     this.#producer.flush();
@@ -114,7 +116,7 @@ export class MessageSender implements TicketOwner {
     this.#flushes -= 1;
   }
 
-  /** Nothing more will come of what waits. */
+  /** Fails all messages that haven't been sent yet. */
   abandon(code: string, about: string): void {
     const waiting = [this.#waiting, ...this.#unplaced.values()].flat();
     this.#waiting = [];
@@ -123,7 +125,7 @@ export class MessageSender implements TicketOwner {
     this.#producer.abandon(code);
   }
 
-  // ------------------------------------------------------------ what tickets tell
+  // ------------------------------------------------------------ ticket callbacks
 
   settled(delivery: DeliveryReport, share: PartitionShare, count: number): ClientError | undefined {
     const failure =
@@ -138,9 +140,9 @@ export class MessageSender implements TicketOwner {
     this.#open.delete(ticket);
   }
 
-  // ------------------------------------------------------------ into batches
+  // ------------------------------------------------------------ writing batches
 
-  /** False: not all of it, because there is no room or the topic has to be looked up. */
+  /** Returns false if messages remain, because the buffer is full or metadata is missing. */
   #write(load: Load): boolean {
     const { topic, messages, ticket, shares } = load;
     const target = this.#targetOf(topic);
@@ -188,7 +190,7 @@ export class MessageSender implements TicketOwner {
       }
     }
     if (key !== undefined && key !== null) return partitionOfKey(key, count);
-    // All of a batch to one partition and the next batch to another (KIP-480).
+    // Sticky partitioning: fill one batch, then move to the next partition (KIP-480).
     if (!this.#producer.isOpen(target.queues[target.sticky]!)) {
       target.sticky = nextPartition(target.sticky, count, (at) =>
         this.#cluster.hasLeader(topic, at),
@@ -217,7 +219,7 @@ export class MessageSender implements TicketOwner {
       this.#targets.set(topic, target);
     }
     const { queues } = target;
-    // Deleted, and made anew with fewer.
+    // The topic was deleted and recreated with fewer partitions.
     if (queues.length > known.partitions.size) {
       queues.length = known.partitions.size;
       target.sticky = 0;
@@ -264,7 +266,7 @@ export class MessageSender implements TicketOwner {
     });
   }
 
-  // ------------------------------------------------------------ what waits
+  // ------------------------------------------------------------ waiting loads
 
   #wait(load: Load): void {
     const bytes = sizeOf(load);
@@ -274,7 +276,7 @@ export class MessageSender implements TicketOwner {
       return this.#refuse(load, new ClientError("refused", "BUFFER_FULL", about));
     }
     this.#waitingBytes += bytes;
-    // The caller may use its array again.
+    // Copy the array, because the caller may reuse it.
     const placed = { ...load, bytes, messages: load.messages.slice(load.at), at: 0 };
     const unplaced = this.#unplaced.get(load.topic);
     if (unplaced !== undefined) return void unplaced.push(placed);
@@ -283,7 +285,7 @@ export class MessageSender implements TicketOwner {
   }
 
   #goOn(): void {
-    // Writing may settle earlier records, which calls this again: the load is half written then.
+    // Writing can settle earlier records, which reenters this method while a load is half written.
     if (this.#isGoingOn) return;
     this.#isGoingOn = true;
     for (let load = this.#waiting[0]; load !== undefined; load = this.#waiting[0]) {
@@ -300,7 +302,7 @@ export class MessageSender implements TicketOwner {
     this.#isGoingOn = false;
   }
 
-  /** All of the topic, so that it stays in order. */
+  /** Sets aside all of the topic's loads, to keep them in order. */
   #setAside(topic: string): void {
     const [aside, others] = [[] as Load[], [] as Load[]];
     for (const load of this.#waiting) (load.topic === topic ? aside : others).push(load);

@@ -1,41 +1,49 @@
-// Messages as programs write them, in the shapes of kafkajs, and what becomes of them on the wire.
+// Outgoing messages in kafkajs's format: types, validation and conversion to records.
 
 import { codecNames } from "../../../../protocol/src/codec/compression.ts";
 import type { OutgoingRecord } from "../producer-batch.ts";
 import { anArray, anything, aPartition, checkEntry, needed, slipOf } from "./given-options.ts";
 import type { ProducerOptions } from "./producer-options.ts";
 
-/** Texts are sent as UTF-8. */
+/** Bytes, or a string to encode as UTF-8. */
 export type Content = string | Uint8Array;
 
+/** A message to send. */
 export type Message = {
-  /** Messages of one key go to one partition, in order. */
+  /** Message key. Messages with the same key go to the same partition, in order. Default: null. */
   readonly key?: Content | null | undefined;
-  /** `null` deletes the key in a compacted topic. */
+  /** Message value. `null` is a tombstone, which deletes the key in a compacted topic. */
   readonly value: Content | null;
-  /** Left out: chosen by the key, or one after the other. */
+  /**
+   * Partition number. Default: chosen by the key; without a key, each batch goes to the next
+   * partition.
+   */
   readonly partition?: number | undefined;
+  /** Headers by name. Default: none. */
   readonly headers?: MessageHeaders | undefined;
-  /** Milliseconds since 1970; left out: now. */
+  /** Milliseconds since 1970. Default: now. */
   readonly timestamp?: number | string | undefined;
 };
 
-/** An array is a header that comes several times. */
+/** Header values by name. An array repeats the header for each value. */
 export type MessageHeaders = Readonly<
   Record<string, Content | readonly Content[] | null | undefined>
 >;
 
+/** Messages to send to one topic. */
 export type TopicMessages = { readonly topic: string; readonly messages: readonly Message[] };
 
-/** Where the messages of one `send` have come to in one partition. */
+/** Result of a `send` for one partition. */
 export type RecordMetadata = {
+  /** Topic name. */
   readonly topicName: string;
+  /** Partition number. */
   readonly partition: number;
-  /** Of the first of them; -1 with `acks: 0`, where nobody tells. */
+  /** Offset of the first message. -1 if unknown, as with `acks: 0`. */
   readonly baseOffset: number;
 };
 
-/** `checkMessages` has faster checks of the values. */
+/** Names only: `checkMessages` has faster checks for the values. */
 const recordNames = { topic: anything, messages: anything };
 const messageNames = {
   key: anything,
@@ -46,7 +54,10 @@ const messageNames = {
 };
 const batchRules = { topicMessages: needed(anArray) };
 
-/** The topics in the argument of `send` or `sendBatch`. Throws a `TypeError` for options that would be ignored. */
+/**
+ * Extracts the topics from the argument of `send` or `sendBatch`. Throws a `TypeError` for options
+ * that would be ignored.
+ */
 export function topicsOf(
   method: "send" | "sendBatch",
   given: object,
@@ -55,7 +66,7 @@ export function topicsOf(
   if (typeof given !== "object" || given === null) {
     throw new TypeError(`${method} needs an object with the messages`);
   }
-  // kafkajs takes these with each call, and has numbers for codecs.
+  // kafkajs accepts these per call, and identifies codecs by number.
   const { acks, compression } = given as { acks?: unknown; compression?: unknown };
   const codec = typeof compression === "number" ? codecNames[compression] : compression;
   checkMoved(method, "acks", acks, producer.acks ?? -1);
@@ -73,7 +84,7 @@ function checkMoved(method: string, name: string, given: unknown, actual: unknow
   );
 }
 
-/** Rejects misspelt names, and properties of a message that stand beside `messages`. */
+/** Rejects misspelled names, and message properties placed next to `messages`. */
 function checkRecordNames(record: TopicMessages): void {
   for (const name in record) {
     if (name === "topic" || name === "messages") continue;
@@ -86,7 +97,7 @@ function checkRecordNames(record: TopicMessages): void {
   }
 }
 
-/** Throws a `TypeError` for what cannot be sent, before anything of it has been. */
+/** Throws a `TypeError` for an invalid message. Runs before any of the messages is sent. */
 export function checkMessages(record: TopicMessages): void {
   checkRecordNames(record);
   const { topic, messages } = record;
@@ -108,7 +119,7 @@ export function checkMessages(record: TopicMessages): void {
         `messages[${at}] for ${topic}: its partition has to be ${aPartition.wanted}`,
       );
     }
-    // Consumed messages from before Kafka 0.10 have -1.
+    // Consumed messages from before Kafka 0.10 have timestamp -1.
     const timestamp = timestampOf(message?.timestamp ?? 0);
     if (!(timestamp >= 0 && timestamp < Infinity) && timestamp !== -1) {
       throw new TypeError(
@@ -127,7 +138,7 @@ export function checkMessages(record: TopicMessages): void {
   }
 }
 
-/** Called for each property of each message: comparisons are faster than a look-up. */
+/** Called for every property of every message, where comparisons are faster than a lookup. */
 function isMessageName(name: string): name is keyof Message {
   return (
     name === "value" ||
@@ -173,7 +184,9 @@ export function headersOf(headers: MessageHeaders): OutgoingRecord["headers"] {
   return list;
 }
 
-/** NaN: it is none. An empty text would be 1970, and the message deleted as old. */
+/**
+ * Returns NaN if invalid. An empty string must not become 0, or retention would delete the message.
+ */
 export function timestampOf(given: number | string): number {
   if (typeof given === "number") return given;
   return given === "" ? Number.NaN : Number(given);

@@ -1,4 +1,4 @@
-// What a producer can be told.
+// Options for `kafka.producer()`: types, validation and defaults.
 
 import type { ProducerOptions as CoreOptions } from "../producer.ts";
 import type { ClientSettings } from "./client-settings.ts";
@@ -16,30 +16,50 @@ import {
 import type { RetryOptions } from "./kafka-options.ts";
 import type { Partitioner, SenderOptions } from "./message-sender.ts";
 
+/** Options for `kafka.producer()`. */
 export type ProducerOptions = {
-  /** Nothing is there twice, and everything in order, whatever has to be sent again. `true` when left out. */
+  /**
+   * Prevents retries from duplicating or reordering messages. Requires `acks: -1`. Default: `true`
+   * if `acks` is -1.
+   */
   readonly idempotent?: boolean;
-  /** Who has to have a message before it counts: -1 all replicas in sync, 1 the leader, 0 nobody. */
+  /**
+   * Acknowledgements to wait for: `-1` all in-sync replicas, `1` the leader, `0` none. Default: -1.
+   */
   readonly acks?: -1 | 0 | 1;
+  /** Compression codec. All codecs are built in. Default: `none`. */
   readonly compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd";
-  /** So long a message waits for others to join it. 0 when left out: those of one moment leave together. */
+  /**
+   * Time to wait for more messages before sending a batch, in milliseconds. Default: 0, which still
+   * batches messages sent in the same event loop turn.
+   */
   readonly linger?: number;
-  /** Bytes of a batch before it is compressed. 1,000,000 when left out. */
+  /** Maximum batch size in bytes, before compression. Default: 1,000,000. */
   readonly batchSize?: number;
-  /** Bytes of messages that nobody has acknowledged yet; `send` waits for room. 32 MiB when left out. */
+  /**
+   * Maximum size of unacknowledged messages in bytes. When it's reached, `send` waits; once as many
+   * bytes again are waiting, it rejects with `BUFFER_FULL`. Default: 32 MiB.
+   */
   readonly bufferMemory?: number;
-  /** Batches of a partition that are on their way at once; 5 when left out, which is the most with `idempotent`. */
+  /**
+   * Maximum number of unacknowledged batches per partition; at most 5 with `idempotent`. Default:
+   * 5.
+   */
   readonly maxInFlightRequests?: number;
-  /** Left out: as Java's clients and kafkajs choose, by murmur2 of the key. */
+  /** Creates a custom partitioner. Default: the murmur2 hash of the key, as in Java and kafkajs. */
   readonly createPartitioner?: () => Partitioner;
-  /** Whether brokers are to make topics that are written to. `true` when left out; the brokers may not want to. */
+  /** Asks brokers to create missing topics, if their configuration allows it. Default: `true`. */
   readonly allowAutoTopicCreation?: boolean;
-  /** After so long new partitions are looked for. 300,000 when left out. */
+  /** Interval for discovering new partitions, in milliseconds. Default: 300,000. */
   readonly metadataMaxAge?: number;
-  /** Makes `transaction` work. The same after a restart, and of no other producer that runs. */
+  /**
+   * Enables `transaction()`. Must be unique among running producers and stay the same across
+   * restarts.
+   */
   readonly transactionalId?: string;
-  /** The cluster aborts transactions that take longer. 60,000 when left out. */
+  /** Time after which the cluster aborts an open transaction, in milliseconds. Default: 60,000. */
   readonly transactionTimeout?: number;
+  /** Retry settings for this producer. Default: the `retry` option of `new Kafka()`. */
   readonly retry?: RetryOptions;
 };
 

@@ -1,6 +1,6 @@
-// Messages as programs get them, out of batches as they lie in the log.
+// Decodes fetched record batches into the messages that applications receive.
 //
-// Hot: one object for each message, and a view for its key and its value.
+// Hot path: allocates one object per message, plus views for its key and value.
 
 import { VarintReader } from "../../../../protocol/src/base/varint.ts";
 import {
@@ -15,17 +15,27 @@ import {
 import { readableBatches } from "../fetched-records.ts";
 import type { HandedBatches } from "../group/assigned-partition.ts";
 
-/** A header that came several times is an array. */
+/** Header values by name. A repeated header has an array of values. */
 export type ReceivedHeaders = Record<string, Buffer | null | (Buffer | null)[]>;
 
+/** A message read from a topic. */
 export class ReceivedMessage {
+  /** Topic name. */
   readonly topic: string;
+  /** Partition number. */
   readonly partition: number;
+  /** Position in the partition. */
   readonly offset: number;
-  /** Milliseconds since 1970, by the producer or by the broker, as the topic has it. */
+  /**
+   * Milliseconds since 1970. Set by the producer or the broker, depending on the topic's
+   * `message.timestamp.type`.
+   */
   readonly timestamp: number;
+  /** Key, or null if the message has none. */
   readonly key: Buffer | null;
+  /** Value, or null for a tombstone. */
   readonly value: Buffer | null;
+  /** Headers by name. */
   readonly headers: ReceivedHeaders;
 
   /** @internal */
@@ -48,7 +58,7 @@ export class ReceivedMessage {
   }
 }
 
-/** undefined: some of it are no records. */
+/** Returns undefined if a batch is corrupt. */
 export function messagesOf(handed: HandedBatches): ReceivedMessage[] | undefined {
   const messages: ReceivedMessage[] = [];
   for (const { batches, aborted } of handed.parts) {
@@ -128,7 +138,7 @@ function readHeaders(
 function addHeader(headers: ReceivedHeaders, name: string, value: Buffer | null): void {
   const before = Object.hasOwn(headers, name) ? headers[name] : undefined;
   const now = before === undefined ? value : [before, value].flat();
-  // An assignment would change what the object inherits from.
+  // Assigning to `__proto__` would change the object's prototype.
   if (name !== "__proto__") headers[name] = now;
   else Object.defineProperty(headers, name, { value: now, enumerable: true, configurable: true });
 }

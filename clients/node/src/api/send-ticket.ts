@@ -1,15 +1,15 @@
-// What one `send` waits for: the messages of it, in however many partitions and batches they are.
+// Tracks the messages of one `send` across partitions and batches, and settles its promise.
 //
-// Hot: one for each `send`, and one `PartitionShare` for each partition that it writes to.
+// Hot path: allocates one ticket per `send`, and one `PartitionShare` per partition it writes to.
 
 import type { ClientError } from "../client-error.ts";
 import type { DeliveryReport, Heard } from "../producer-batch.ts";
 import type { RecordMetadata } from "./messages-to-send.ts";
 
 export type TicketOwner = {
-  /** Of each part that has been settled. */
+  /** Called whenever `count` messages have succeeded or failed. Returns the error for a failure. */
   settled(delivery: DeliveryReport, share: PartitionShare, count: number): ClientError | undefined;
-  /** The last one was. */
+  /** Called once all messages are settled. */
   ended(ticket: SendTicket): void;
 };
 
@@ -43,7 +43,7 @@ export class SendTicket {
     this.#count(count);
   }
 
-  /** So many will not be tried. */
+  /** Fails `count` messages without sending them. */
   refuse(failure: ClientError, count: number): void {
     this.#failure ??= failure;
     this.#count(count);

@@ -1,5 +1,5 @@
-// The connections of one producer, consumer or admin: opened by `connect` or by the first call that needs them, and
-// closed with it.
+// The connections of one producer, consumer or admin client. `connect` or the first request opens
+// them, and `disconnect` closes them.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { SocketAddress } from "../../../../protocol/src/ports.ts";
@@ -16,9 +16,9 @@ export class Session {
   #opening: Promise<Cluster> | undefined;
   #cluster: Cluster | undefined;
   #isClosed = false;
-  /** Ends the wait for an answer of a cluster that is being looked for. */
+  /** Cancels the connection attempt in progress. */
   #giveUp: (() => void) | undefined;
-  /** Hears of each request that was answered, or not in time. */
+  /** Called for each request that completes or times out. */
   reported: ((request: RequestReport) => void) | undefined;
 
   constructor(settings: ClientSettings, options: Partial<ClientOptions> = {}) {
@@ -26,12 +26,14 @@ export class Session {
     this.#options = options;
   }
 
-  /** Undefined: not connected yet, or not any more. */
+  /** Undefined before connecting and after closing. */
   get cluster(): Cluster | undefined {
     return this.#isClosed ? undefined : this.#cluster;
   }
 
-  /** Rejects with a `ClientError` that says what to look at; may be tried again then. */
+  /**
+   * Rejects with a `ClientError` that suggests what to check. Can be called again after a failure.
+   */
   open(): Promise<Cluster> {
     this.#isClosed = false;
     this.#opening ??= this.#connect().catch((error: unknown) => {
@@ -76,7 +78,7 @@ export class Session {
     }
   }
 
-  /** Asks each of them in turn for who there is. */
+  /** Requests metadata from each bootstrap broker in turn, until one responds. */
   async #reaches(
     cluster: Cluster,
     bootstrap: readonly SocketAddress[],

@@ -1,4 +1,4 @@
-// What a consumer has subscribed to, over several calls, as one choice of the group's member.
+// Combines a consumer's `subscribe` calls into one group subscription.
 
 import type { SubscriptionChoice } from "../group/subscription.ts";
 import type { PartitionOfTopic } from "./consumer-options.ts";
@@ -7,16 +7,23 @@ import { aFlag, checkEntry, leftOut, namesOf, slipFor } from "./given-options.ts
 import type { OffsetInput } from "./kafka-transaction.ts";
 import { offsetOf } from "./kafka-transaction.ts";
 
+/** Options for `consumer.subscribe()`. */
 export type SubscribeOptions = {
-  /** Names, or patterns that names have to match. */
+  /** Topic names, or regular expressions that match them. */
   readonly topics?: readonly (string | RegExp)[];
-  /** The same for one. */
+  /** A single topic name or regular expression. */
   readonly topic?: string | RegExp;
-  /** Where the group has committed nothing yet, from the first message on, and not from now on. */
+  /**
+   * Starts at the earliest message if the group has no committed offset. Applies to all of the
+   * consumer's topics. Default: `false`.
+   */
   readonly fromBeginning?: boolean;
 };
 
-/** Left out: where the group has committed, else where `offsetReset` says. */
+/**
+ * A partition for `consumer.assign()`. `offset` defaults to the group's committed offset, then to
+ * `offsetReset`.
+ */
 export type Assignment = PartitionOfTopic & { readonly offset?: OffsetInput };
 
 const aTopic: Rule = {
@@ -30,12 +37,12 @@ const subscribeRules: Rules = {
   fromBeginning: aFlag,
   offsetReset: slipFor("fromBeginning"),
   partition: byAssign,
-  // A number is the partition count in the description of a topic.
+  // Allow a number: that's the partition count in a topic description.
   partitions: { ...byAssign, fits: (value) => !Array.isArray(value) },
 };
 
 export class Subscriptions {
-  /** Partitions in place of a share of topics. */
+  /** Set by `assign`, which replaces subscriptions. */
   assigned: readonly Assignment[] | undefined;
   readonly #names = new Set<string>();
   readonly #patterns: RegExp[] = [];
@@ -73,7 +80,7 @@ export class Subscriptions {
 
   get choice(): SubscriptionChoice {
     if (this.#patterns.length === 0) return this.names;
-    // Of a pattern with the flag g, each test would begin where the last one ended.
+    // Use `search`: with the g flag, `test` would resume where the last match ended.
     const matches = (name: string): boolean =>
       this.#names.has(name) || this.#patterns.some((pattern) => name.search(pattern) >= 0);
     return { matches };

@@ -1,4 +1,4 @@
-// How far a consumer has worked through its partitions, and commits of that.
+// Tracks the offsets that a consumer has processed, and commits them.
 
 import type { ClientError } from "../client-error.ts";
 import type { GroupConsumer } from "../group/group-consumer.ts";
@@ -10,7 +10,9 @@ type Worked = TopicPartition & { offset: number; committed: number };
 
 export type CommitPlan = {
   readonly isAutomatic: boolean;
-  /** Left out, and the next one too: as soon as a batch is done and the last commit is answered. */
+  /**
+   * If neither this nor `messages` is set, commits after each batch unless a commit is in flight.
+   */
   readonly intervalMs: number | undefined;
   readonly messages: number | undefined;
 };
@@ -41,7 +43,7 @@ export class WorkedOffsets {
     this.#plan = plan;
   }
 
-  /** `offset` is the next one to be worked on. */
+  /** `offset` is the next offset to process. */
   workedTo({ topic, partition }: TopicPartition, key: string, offset: number, count = 1): void {
     const worked = this.#partitions.get(key);
     if (worked === undefined)
@@ -54,7 +56,7 @@ export class WorkedOffsets {
     return this.#partitions.get(keyOf(partition))?.offset;
   }
 
-  /** They are others', or read from elsewhere. */
+  /** Drops the offsets of partitions that were revoked or repositioned. */
   forget(partitions: readonly TopicPartition[]): void {
     for (const partition of partitions) this.#partitions.delete(keyOf(partition));
   }
@@ -64,13 +66,13 @@ export class WorkedOffsets {
     return open.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
   }
 
-  /** `isBatchDone`: otherwise only a plan that says when is followed. */
+  /** Commits at the interval or threshold if one is set, and otherwise when `isBatchDone`. */
   commitIfDue(isBatchDone: boolean): void {
     const { isAutomatic, intervalMs, messages } = this.#plan;
     if (!isAutomatic || this.#isCommitting) return;
     const isPlanned = intervalMs !== undefined || messages !== undefined;
     const isDue = isPlanned ? this.#isLimitReached() : isBatchDone;
-    // What fails is part of the next commit.
+    // The next commit includes the offsets of a failed one.
     if (isDue) void this.commit(false).catch(() => {});
   }
 
@@ -88,19 +90,19 @@ export class WorkedOffsets {
     );
   }
 
-  /** Now and then, whether or not there are messages: what is due does not wait for the next one. */
+  /** Called after every poll, so that a due or failed commit doesn't wait for the next message. */
   commitLeft(): void {
     const isAgain = this.#hasFailed && this.#plan.isAutomatic && !this.#isCommitting;
     if (isAgain) void this.commit(false).catch(() => {});
     else this.commitIfDue(false);
   }
 
-  /** Before partitions are given up, if the plan is to commit at all. */
+  /** Commits before partitions are revoked, if auto-commit is on. */
   async commitLast(): Promise<void> {
     if (this.#plan.isAutomatic) await this.commit(false);
   }
 
-  /** `persistent`: tried again where that may help. Rejects with a `ClientError`. */
+  /** Rejects with a `ClientError`. With `persistent`, retries retriable errors first. */
   commit(
     persistent: boolean,
     offsets: readonly OffsetToCommit[] = this.uncommitted(),

@@ -1,52 +1,61 @@
-// A partition that a group consumer owns: where it stands, and what has been fetched of it and not yet handed out.
+// A partition that a group consumer owns: its position and its prefetched batches.
 
 import type { ConsumedRecord } from "../consumer.ts";
 import type { AbortedTransaction } from "../fetched-records.ts";
 import type { TopicPartition } from "./topic-partition.ts";
 
-/** What one fetch brought, as it lies in the log. */
+/** The encoded batches from one fetch. */
 export type Chunk = {
   readonly batches: Uint8Array;
-  /** Batches may begin before it. */
+  /** The first batch may start before this offset. */
   readonly fetchOffset: number;
   readonly aborted: readonly AbortedTransaction[];
   readonly highWatermark: number;
   readonly endOffset: number;
-  /** Where to go on when all of it has been handed out. */
+  /** Position after the whole chunk has been delivered. */
   readonly nextOffset: number;
   readonly leaderEpoch: number;
-  /** Read when the first of them is handed out. */
+  /** Decoded lazily, when the first record is delivered. */
   records: readonly ConsumedRecord[] | undefined;
   given: number;
 };
 
-/** What fetches in a row have brought of a partition. */
+/** The batches from consecutive fetches of one partition. */
 export type HandedBatches = TopicPartition &
   Pick<Chunk, "fetchOffset" | "highWatermark" | "endOffset" | "nextOffset"> & {
     readonly parts: readonly Pick<Chunk, "batches" | "aborted">[];
   };
 
-/** Whose batches are taken, and of how many partitions. */
+/** Selects which partitions a poll returns batches for, and how many. */
 export type BatchChoice = {
   readonly partitionsMax: () => number;
   readonly takes: (partition: TopicPartition) => boolean;
 };
 
-/** While it is owned without a break this is one object: whoever holds an older one has lost it. */
+/**
+ * Each assignment creates a new instance, so a reference to an older one means ownership was
+ * interrupted.
+ */
 export class AssignedPartition implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
-  /** Of the next record to hand out; undefined: not known yet. */
+  /** Offset of the next record to deliver, or undefined if not known yet. */
   position: number | undefined;
-  /** Of the record before it, so that a log that was cut meanwhile shows (KIP-320); -1: not known. */
+  /**
+   * Leader epoch of the last delivered record, or -1 if unknown. Used to detect truncation
+   * (KIP-320).
+   */
   leaderEpoch = -1;
-  /** Up to this leader, logs are known to have what was read. */
+  /** Latest leader epoch whose log is known to contain the records read. */
   agreedEpoch = -1;
-  /** What was last committed by this consumer, so that nothing is committed twice for nothing. */
+  /** Offset that this consumer last committed. Avoids redundant commits. */
   committed: number | undefined;
   isPaused = false;
   readonly chunks: Chunk[] = [];
-  /** Where to fetch from when there is room again; undefined: the fetcher has it. */
+  /**
+   * Offset to resume fetching at once the buffer has room. Undefined unless the partition is held
+   * back.
+   */
   heldBackAt: number | undefined;
 
   constructor({ topic, partition }: TopicPartition) {
@@ -54,7 +63,7 @@ export class AssignedPartition implements TopicPartition {
     this.partition = partition;
   }
 
-  /** Of the last record that was fetched. */
+  /** Leader epoch of the last fetched record. */
   get lastEpoch(): number {
     return this.chunks.findLast((chunk) => chunk.leaderEpoch >= 0)?.leaderEpoch ?? this.leaderEpoch;
   }

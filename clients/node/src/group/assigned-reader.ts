@@ -1,5 +1,5 @@
-// Reads the partitions that a group consumer owns: where each stands, what has been fetched and not yet
-// handed out, which are paused. Fetches run ahead up to a bound in bytes.
+// Reads the partitions that a group consumer owns, and tracks their positions, buffered batches and
+// pause state. Prefetches up to a byte limit.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ClientError } from "../client-error.ts";
@@ -18,17 +18,20 @@ import { keyOf } from "./topic-partition.ts";
 export type { HandedBatches } from "./assigned-partition.ts";
 
 export type ReaderEvents = {
-  /** There is something to hand out. */
+  /** Records are ready to deliver. */
   available(): void;
   failed(failure: ClientError): void;
-  /** The position is not, or not any more, one that the log has. */
+  /** The position is outside the partition's log. */
   outOfRange(partition: AssignedPartition): void;
-  /** A new leader lacks records that were handed out: its log leaves them at `end`; undefined: nobody knows where. */
+  /**
+   * A new leader lacks records that were already delivered. `end` is where its log diverges, if
+   * known.
+   */
   cut(partition: AssignedPartition, end: LogEnd | undefined): void;
 };
 
 const BUFFERED_BYTES_MAX = 32 * 1024 * 1024;
-/** More than one fetch has brought is handed out together up to this. */
+/** Size limit for combining several fetches into one delivery. */
 const TOGETHER_BYTES_MAX = 1024 * 1024;
 
 export class AssignedReader {
@@ -37,7 +40,7 @@ export class AssignedReader {
   private readonly soon: (run: () => void) => void;
   private readonly fetcher: Fetcher;
   private bufferedBytes = 0;
-  /** Keys in the order in which they take turns. */
+  /** Partition keys in round-robin order. */
   private turns: string[] = [];
 
   constructor(cluster: Cluster, options: FetcherOptions, events: ReaderEvents) {
@@ -49,7 +52,7 @@ export class AssignedReader {
     });
   }
 
-  /** Nothing is read before it is told where to start. */
+  /** Fetching starts only after `seek`. */
   add(partition: TopicPartition): AssignedPartition {
     const added = new AssignedPartition(partition);
     this.partitions.set(keyOf(partition), added);
@@ -67,7 +70,7 @@ export class AssignedReader {
     return this.partitions.get(keyOf(partition)) === partition;
   }
 
-  /** Goes on from this offset, whatever was fetched before. */
+  /** Discards buffered batches and continues at this offset. */
   seek(partition: AssignedPartition, offset: number, leaderEpoch = -1): void {
     this.stop(partition);
     partition.position = offset;
@@ -86,7 +89,7 @@ export class AssignedReader {
     if (partition.position !== undefined) this.fetchFrom(partition, partition.position);
   }
 
-  /** Up to `max` records; partitions take turns. */
+  /** Returns up to `max` records, rotating through the partitions. */
   hand(max: number): ConsumedRecord[] {
     const handed: ConsumedRecord[] = [];
     while (handed.length < max) {
@@ -99,7 +102,7 @@ export class AssignedReader {
         continue;
       }
       if (this.handFrom(partition, chunk, max, handed)) continue;
-      // Who is given the records before it hears of it with the next poll.
+      // Deliver the records before the corrupt batch, and fail the next poll.
       this.stop(partition);
       this.soon(() => this.fail("CORRUPT_MESSAGE", partition, chunk.fetchOffset));
     }
@@ -115,7 +118,10 @@ export class AssignedReader {
     });
   }
 
-  /** What there is of each of them, so that a slow reader has fewer and larger batches; partitions take turns. */
+  /**
+   * Returns each partition's buffered batches together, so a slow reader gets fewer and larger
+   * ones. Rotates through the partitions.
+   */
   handBatches({ partitionsMax, takes }: BatchChoice): HandedBatches[] {
     const handed: HandedBatches[] = [];
     const most = partitionsMax();
@@ -152,7 +158,7 @@ export class AssignedReader {
     return { topic, partition: index, fetchOffset, highWatermark, endOffset, nextOffset, parts };
   }
 
-  /** Where they stand, as far as that is not committed. */
+  /** Returns the positions that differ from the last commit. */
   uncommitted(): OffsetToCommit[] {
     return [...this.partitions.values()].flatMap((each) => {
       const { topic, partition, position, leaderEpoch, committed } = each;
@@ -169,7 +175,7 @@ export class AssignedReader {
     this.fetcher.close();
   }
 
-  /** False: its bytes hold no records. */
+  /** Returns false if the chunk is corrupt. */
   private handFrom(
     partition: AssignedPartition,
     chunk: Chunk,
@@ -219,12 +225,15 @@ export class AssignedReader {
     if (partition?.position === undefined) return;
     const { position, leaderEpoch } = partition;
     this.stop(partition);
-    // What was fetched ahead is fetched again: nobody has seen it.
+    // Only prefetched records were lost, and the application never saw them. Fetch again.
     if (end !== undefined && position <= end.offset) this.seek(partition, position, leaderEpoch);
     else this.events.cut(partition, end);
   }
 
-  /** A partition of which nothing is left need not wait until others are read, which may take long. */
+  /**
+   * Resumes held-back partitions. One with an empty buffer doesn't wait for slow partitions to free
+   * up room.
+   */
   private maybeFetchMore(): void {
     const hasRoom = this.bufferedBytes < BUFFERED_BYTES_MAX / 2;
     for (const partition of this.partitions.values()) {
@@ -235,7 +244,7 @@ export class AssignedReader {
     }
   }
 
-  /** Where to go on; `undefined`: not now. */
+  /** Returns the next offset to fetch, or undefined to stop fetching the partition for now. */
   private take(fetched: Fetched): number | undefined {
     const { topic, index, fetchOffset, errorCode } = fetched;
     const partition = this.partitionOf(topic, index);
@@ -252,16 +261,16 @@ export class AssignedReader {
     if (!this.turns.includes(key)) this.turns.push(key);
     const isFull = this.bufferedBytes >= BUFFERED_BYTES_MAX;
     if (isFull) partition.heldBackAt = nextOffset;
-    // Whoever hears of it may take it at once, or seek.
+    // This callback may consume the chunk or seek right away.
     this.events.available();
     return isFull ? undefined : nextOffset;
   }
 
-  /** The fetcher asks again after what is retriable. */
+  /** The fetcher retries retriable errors. */
   private takeError(partition: AssignedPartition, fetched: Fetched): number | undefined {
     const { errorCode, fetchOffset } = fetched;
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // What was fetched before it is good, and comes first.
+      // Deliver the buffered records before resetting the offset.
       if (partition.chunks.length > 0) return fetchOffset;
       this.events.outOfRange(partition);
       return undefined;
@@ -275,7 +284,7 @@ export class AssignedReader {
   }
 }
 
-/** undefined: some of it are no records. */
+/** Returns undefined if a batch is corrupt. */
 function recordsOfChunk(
   { topic, partition }: TopicPartition,
   { batches, fetchOffset, aborted }: Chunk,

@@ -1,5 +1,5 @@
-// The heartbeats of a member of a classic group: one after the other, as long as it is in a generation
-// and does not wait in a join, where the coordinator waits for others and not for it.
+// Sends the heartbeats of a classic group member, one at a time. They run while the member is in a
+// generation, and stop during a join, when the coordinator doesn't expect them.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -12,7 +12,7 @@ import type { Cluster } from "../cluster.ts";
 import type { CoordinatorLink } from "./coordinator-link.ts";
 import type { Identity } from "./membership.ts";
 
-/** What the coordinator answers to those that it counts among the members. */
+/** Heartbeat results that confirm membership. */
 const ofMembers: ReadonlySet<number> = new Set([ErrorCode.NONE, ErrorCode.REBALANCE_IN_PROGRESS]);
 const heartbeatApi = { request: HeartbeatRequest, response: HeartbeatResponse };
 
@@ -34,7 +34,7 @@ export class ClassicHeart {
   private readonly options: HeartOptions;
   private readonly owner: Owner;
   private timer: TimerHandle | undefined;
-  /** Answers to heartbeats of an earlier one are of no interest. */
+  /** Incremented on every stop, so that responses to earlier heartbeats are ignored. */
   private life = 0;
   private failures = 0;
 
@@ -62,7 +62,7 @@ export class ClassicHeart {
     this.timer = this.cluster.ports.clock.startTimer(heartbeatIntervalMs, () => this.beat());
   }
 
-  /** Sooner than the next one would be due, however often it has failed: the session goes on. */
+  /** Retries with backoff, capped at the heartbeat interval so that the session doesn't expire. */
   private again(): void {
     const { retryBackoffMs } = this.cluster.options;
     const { heartbeatIntervalMs } = this.options;
@@ -86,7 +86,10 @@ export class ClassicHeart {
     });
   }
 
-  /** One beside the others, in a join, too: the owner hears only if the member is in the group. */
+  /**
+   * Sends an extra heartbeat, even during a join. Notifies the owner only if the member is still in
+   * the group.
+   */
   confirm(): void {
     const identity = this.owner.identity();
     this.ask((outcome, askedAtMs) => {
@@ -100,7 +103,7 @@ export class ClassicHeart {
     const askedAtMs = this.cluster.ports.clock.monotonicMs();
     const body = { groupId, ...this.owner.identity() };
     const { requestTimeoutMs } = this.cluster.options;
-    // One that is answered later than this is of no use.
+    // A response after the session timeout would be useless.
     const timeoutMs = Math.min(requestTimeoutMs, sessionTimeoutMs);
     this.link.call(heartbeatApi, body, (outcome) => hear(outcome, askedAtMs), { timeoutMs });
   }

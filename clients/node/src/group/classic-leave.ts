@@ -1,5 +1,5 @@
-// A member of a classic group says good-bye, so that nobody has to wait for its session to be over. A
-// static member does not: its place is kept for it (KIP-345).
+// Leaves a classic group, so that the other members don't have to wait for the session to time out.
+// Static members don't leave, because the group keeps their place (KIP-345).
 
 import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
 import {
@@ -12,7 +12,7 @@ import type { Identity } from "./membership.ts";
 const leaveApi = { request: LeaveGroupRequest, response: LeaveGroupResponse };
 const SEVERAL_FROM_VERSION = 3;
 
-/** `done` when it is answered, well or not: more cannot be done. */
+/** Best effort: calls `done` whether or not the request succeeds. */
 export function leaveClassicGroup(
   link: CoordinatorLink,
   groupId: string,

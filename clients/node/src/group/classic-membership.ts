@@ -1,12 +1,12 @@
-// A member of a group by the classic protocol (KIP-62; Kafka's AbstractCoordinator and
-// ConsumerCoordinator): it joins, the leader among the members shares partitions out, each fetches its
-// share, and heartbeats tell when to join again.
+// Group membership under the classic protocol (KIP-62; Kafka's AbstractCoordinator and
+// ConsumerCoordinator). Members join, the group leader assigns partitions, each member syncs to get
+// its assignment, and heartbeats signal when to rejoin.
 //
-//   what must be given up is given up -> join -> (the leader: assign) -> sync -> take over -> heartbeats
+//   revoke -> join -> assign (leader only) -> sync -> take over -> heartbeats
 //
-// Eager members give up everything before they join. Cooperative ones keep what they own and give up,
-// after the sync, what was taken from them; then they join once more so that it can go to others
-// (KIP-429). One step is under way at a time; what comes up meanwhile is noted and comes next.
+// Eager members revoke all partitions before joining. Cooperative members keep theirs, revoke only
+// those that moved after the sync, and then rejoin so that those can be reassigned (KIP-429). Only
+// one step runs at a time. Events during a step are recorded and handled after it.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -52,7 +52,7 @@ export type ClassicOptions = {
 const joinApi = { request: JoinGroupRequest, response: JoinGroupResponse };
 const syncApi = { request: SyncGroupRequest, response: SyncGroupResponse };
 
-/** Beyond the rebalance itself, which a join waits for. */
+/** Added to the rebalance timeout to get the JoinGroup request timeout. */
 const ANSWER_WITHIN_MS = 5_000;
 const nothing: LastAssignment = { partitions: [], generationId: NOT_IN_GROUP };
 
@@ -60,16 +60,16 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   private readonly heart: ClassicHeart;
   private readonly leader: GroupLeader;
   private readonly isCooperative: boolean;
-  /** Of the last generation that was completed; it outlives what is owned. */
+  /** Assignment of the last completed generation. Kept after its partitions are revoked. */
   private last: LastAssignment | undefined;
-  /** From the last sync, still to be taken over. */
+  /** Assignment from the last sync, not yet applied. */
   private assigned: ReadonlyMap<string, TopicPartition> | undefined;
   private rejoinReason: string | undefined;
-  /** On whom the step waits that is under way. */
+  /** The party that the current step is waiting for. */
   private waitsFor: "application" | "coordinator" | undefined;
   private joinedTopics: readonly string[] = [];
   private attempts = 0;
-  /** Answers of earlier turns are of no interest. */
+  /** Incremented to invalidate responses to earlier attempts. */
   private turn = 0;
 
   constructor(around: MemberSurroundings, options: ClassicOptions) {
@@ -106,7 +106,8 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   }
 
   commitRefused(errorCode: number, by: Identity): void {
-    // While it joins, the answer to that tells more, and this one may be about the generation before.
+    // Ignore this during a join: it may refer to the previous generation, and the join response
+    // supersedes it.
     const isCurrent = by.generationId === this.identity.generationId;
     if (!isCurrent || this.waitsFor === "coordinator" || this.isOver) return;
     if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group rebalances");
@@ -139,7 +140,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     this.identity = { ...this.identity, generationId: NOT_IN_GROUP };
   }
 
-  // ------------------------------------------------------------ one step after another
+  // ------------------------------------------------------------ state machine
 
   rejoin(reason: string): void {
     this.rejoinReason ??= reason;
@@ -175,7 +176,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   private takeOver(assigned: ReadonlyMap<string, TopicPartition>): void {
     const taken = [...this.owned].filter(([key]) => !assigned.has(key));
     if (taken.length > 0) {
-      // Nobody gets them before we have joined again without them.
+      // These partitions can't be reassigned until we rejoin without them.
       this.rejoinReason ??= "partitions were given up";
       return this.release(
         taken.map(([, partition]) => partition),
@@ -217,7 +218,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
       })),
       reason,
     };
-    // The others of the group have so long to come.
+    // The coordinator waits up to the rebalance timeout for the other members.
     const withinMs = rebalanceTimeoutMs + ANSWER_WITHIN_MS;
     this.ask(joinApi, body, { turn, withinMs }, (answer) => {
       const { errorCode, memberId } = answer;
@@ -315,9 +316,9 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     this.link.call(api, body, done, { timeoutMs, parked: true });
   }
 
-  // ------------------------------------------------------------ what goes wrong
+  // ------------------------------------------------------------ errors
 
-  /** A join or a sync. */
+  /** Handles an error response to JoinGroup or SyncGroup. */
   private refused(errorCode: number): void {
     if (coordinatorMoved.has(errorCode)) this.link.forget();
     if (isPassing(errorCode)) return this.retryLater();
@@ -338,7 +339,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     else this.memberRefused(errorCode);
   }
 
-  /** The group has gone on without us: what we owned may be others' already. */
+  /** Handles removal from the group. Other members may already own our partitions. */
   private expel(reason: string, memberId: string): void {
     this.heart.stop();
     this.leader.resign();

@@ -1,4 +1,4 @@
-// Commits of a group consumer: how far it has read, in whose name that is said, and what it remembers of it.
+// A group consumer's commits: chooses the offsets and the member identity, and records the result.
 
 import type { ClientError } from "../client-error.ts";
 import type { AssignedPartition } from "./assigned-partition.ts";
@@ -16,7 +16,7 @@ type Surroundings = {
   readonly reader: AssignedReader;
   readonly offsets: GroupOffsets;
   readonly membership: Membership;
-  /** Asked before each commit; what it answers hears what came of it. */
+  /** Called before each commit. The returned callback receives the result. */
   committing(offsets: readonly OffsetToCommit[]): CommitDone | undefined;
 };
 
@@ -29,7 +29,7 @@ export class ConsumerCommits {
     this.#around = around;
   }
 
-  /** These offsets, or where all owned partitions stand. */
+  /** Commits the given offsets, or by default the positions of all owned partitions. */
   commit(
     offsets: readonly OffsetToCommit[] | undefined,
     persistent: boolean,
@@ -60,7 +60,7 @@ export class ConsumerCommits {
     return offsetsInTransaction(this.#groupId, chosen, identity, this.#around.reader);
   }
 
-  /** Whoever goes on there is to notice if the log was cut: with the epoch of the record before, where it is known. */
+  /** Adds the leader epoch where it's known, so that the next reader can detect log truncation. */
   #chosen(offsets: readonly OffsetToCommit[] | undefined): readonly OffsetToCommit[] {
     return (
       offsets?.map((each) => {
@@ -72,8 +72,8 @@ export class ConsumerCommits {
   }
 
   /**
-   * In whose name offsets of these partitions are committed, whenever that is tried: of a later generation only as
-   * long as they have been ours without a break.
+   * Returns the identity to use for each commit attempt. A newer generation is used only if we have
+   * owned these partitions without interruption.
    */
   #identityFor(partitions: readonly TopicPartition[]): () => Identity {
     const { membership, reader } = this.#around;

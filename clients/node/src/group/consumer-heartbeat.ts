@@ -1,5 +1,5 @@
-// What a ConsumerGroupHeartbeat says: everything at first and after a failure, later only what has
-// changed (KIP-848; Kafka's HeartbeatState).
+// Builds ConsumerGroupHeartbeat requests. The first request, and the first after a failure, carries
+// all fields; the others carry only changes (KIP-848; Kafka's HeartbeatState).
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import {
@@ -25,17 +25,17 @@ type BodyOptions = {
   readonly rackId: string | null;
 };
 
-/** As texts, to be compared. */
+/** Request fields, serialized for comparison. */
 type Said = { readonly topics: string; readonly pattern: string; readonly owned: string };
 const nothing: Said = { topics: "", pattern: "", owned: "" };
 
-/** Topics by name, or those whose names match, as the coordinator reads patterns (RE2/J). */
+/** Topic names, or a pattern for the coordinator to match (RE2/J syntax). */
 export type Wanted = { readonly topics: readonly string[]; readonly pattern: string | null };
 
 export class HeartbeatBody {
   private readonly cluster: Cluster;
   private readonly options: BodyOptions;
-  /** What the coordinator has answered to; undefined: it may know nothing. */
+  /** Fields that the coordinator has acknowledged, or undefined if its state is unknown. */
   private known: Said | undefined;
   private sent: Said = nothing;
   private hasHadPattern = false;
@@ -57,7 +57,7 @@ export class HeartbeatBody {
     );
   }
 
-  /** The last one that was sent has been answered well. */
+  /** Records that the last request succeeded. */
   answered(): void {
     this.known = this.sent;
   }
@@ -71,7 +71,7 @@ export class HeartbeatBody {
     const { known } = this;
     this.sent = saying(wanted, owned);
     const { topics, pattern } = this.sent;
-    // Who has never had a pattern says nothing of it: coordinators of the first version know none.
+    // Omit the pattern unless we ever had one, because version 0 doesn't support the field.
     this.hasHadPattern ||= pattern !== "";
     const isPatternNews = known === undefined ? this.hasHadPattern : pattern !== known.pattern;
     const always = { groupId, memberId, memberEpoch: generationId };
@@ -81,7 +81,7 @@ export class HeartbeatBody {
       ...(isPatternNews ? { subscribedTopicRegex: pattern } : {}),
       ...(known?.owned === this.sent.owned ? {} : { topicPartitions: this.byId(owned) }),
     };
-    // A static member gives its name whenever it speaks.
+    // A static member sends its instance id with every heartbeat.
     const named = { ...partial, instanceId: groupInstanceId };
     return known === undefined ? { ...named, rebalanceTimeoutMs, serverAssignor, rackId } : named;
   }

@@ -1,11 +1,12 @@
-// A member of a group by the consumer protocol (KIP-848; Kafka's ConsumerMembershipManager): heartbeats
-// are all there is. They bring what the member is to own; it gives up what it must, tells so, and gets
-// the rest when others have given that up.
+// Group membership under the consumer protocol (KIP-848; Kafka's ConsumerMembershipManager), which
+// uses only heartbeats. Responses carry the target assignment. The member revokes partitions that
+// aren't in it and acknowledges that, and receives new partitions once their owners have revoked
+// them.
 //
-//   heartbeat -> target -> give up what is not in it -> take over what is new -> heartbeat: owned now
+//   heartbeat -> target -> revoke removed partitions -> take over new ones -> heartbeat to acknowledge
 //
-// A heartbeat names only what has changed since the last that was answered. After one without an answer
-// everything is told again: the coordinator may know less than we think.
+// A heartbeat carries only the changes since the last acknowledged one. After a failure it carries
+// everything again, because the coordinator may have missed an update.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -26,7 +27,7 @@ export type ConsumerOptions = {
   readonly groupId: string;
   readonly groupInstanceId: string | null;
   readonly memberId: string;
-  /** null: the coordinator chooses. */
+  /** Null lets the coordinator choose. */
   readonly serverAssignor: string | null;
   readonly rebalanceTimeoutMs: number;
   readonly rackId: string | null;
@@ -34,7 +35,7 @@ export type ConsumerOptions = {
 
 const JOIN_EPOCH = 0;
 const LEAVE_EPOCH = -1;
-/** A static member that will be back: nobody else gets its partitions meanwhile. */
+/** Leave epoch of a static member. The group reserves its partitions until it returns. */
 const STATIC_LEAVE_EPOCH = -2;
 
 export class ConsumerMembership extends MemberBase<ConsumerOptions> implements Membership {
@@ -44,11 +45,11 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
   private waitsForApplication = false;
   private heartbeatIntervalMs = 0;
   private timer: TimerHandle | undefined;
-  /** A heartbeat is under way; `wantsBeat`: another is to follow at once. */
+  /** True while a heartbeat is in flight. `wantsBeat` requests another right after it. */
   private isBeating = false;
   private wantsBeat = false;
   private failures = 0;
-  /** Answers of earlier lives in the group are of no interest. */
+  /** Incremented on leaving the group, so that responses to earlier heartbeats are ignored. */
   private life = 0;
 
   constructor(around: MemberSurroundings, options: ConsumerOptions) {
@@ -95,7 +96,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.identity = { ...this.identity, generationId: NOT_IN_GROUP };
   }
 
-  // ------------------------------------------------------------ what is owned
+  // ------------------------------------------------------------ reconciliation
 
   private advance(): void {
     if (this.isOver || this.waitsForApplication || this.isSuspended) return;
@@ -141,7 +142,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.advance();
   }
 
-  /** Something that the coordinator has not been told. */
+  /** True if the subscription or owned partitions changed since the last acknowledged heartbeat. */
   private isNewsOpen(): boolean {
     return this.body.hasNews(this.wanted(), [...this.owned.values()]);
   }
@@ -169,7 +170,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.wantsBeat = false;
     const { life } = this;
     const askedAtMs = this.cluster.ports.clock.monotonicMs();
-    // What is waiting to be given up is still ours, and what is new to us is so only when we say so.
+    // Report partitions as owned until they're revoked, and new ones only after taking them over.
     const body = this.body.next(this.identity, this.wanted(), [...this.owned.values()]);
     this.link.call(heartbeatApi, body, (outcome) => {
       if (life !== this.life) return;
@@ -223,7 +224,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
   private retryLater(): void {
     this.failures += 1;
     this.body.tellEverything();
-    // Sooner than the next one would be due, however often it has failed: the session goes on.
+    // Cap the backoff at the heartbeat interval, so that the session doesn't expire.
     const { retryBackoffMs } = this.cluster.options;
     const longestMs = this.heartbeatIntervalMs === 0 ? Infinity : this.heartbeatIntervalMs;
     const delayMs = Math.min(retryBackoffMs * 2 ** (this.failures - 1), longestMs, 1_000);
@@ -239,7 +240,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.link.call(heartbeatApi, body, () => done());
   }
 
-  // ------------------------------------------------------------ the end of it
+  // ------------------------------------------------------------ leaving the group
 
   private expel(): void {
     this.stopBeating();

@@ -1,6 +1,6 @@
-// What consumers of a classic group tell one another by way of the coordinator: subscriptions and
-// assignments, each with a version in front (Kafka's ConsumerProtocol). Of a newer version one reads
-// what one knows.
+// Encodes and decodes the subscriptions and assignments that classic group members exchange through
+// the coordinator (Kafka's ConsumerProtocol). Each has a version prefix. For a newer version, only
+// the known fields are read.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../protocol/src/base/outcome.ts";
@@ -64,7 +64,7 @@ export function assignmentBytes(
   return writer.finish();
 }
 
-/** Whom the leader has forgotten gets no bytes at all, which is an empty assignment. */
+/** A member that the leader omitted receives zero bytes, which decode as an empty assignment. */
 export function readAssignment(bytes: Uint8Array): Outcome<{
   readonly partitions: readonly TopicPartition[];
   readonly userData: Uint8Array | null;

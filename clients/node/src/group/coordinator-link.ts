@@ -1,6 +1,6 @@
-// The way to the coordinator of a group, or of a transactional id: who that is, asked for when it is not known, and calls to it in
-// connections of their own. A join is parked for as long as a rebalance takes and answers come in order, so
-// joins have one connection and everything else has another.
+// Finds the coordinator of a group or transactional id, and sends requests to it on dedicated
+// connections. A join blocks for the whole rebalance and responses arrive in order, so joins use
+// one connection and all other requests use another.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../protocol/src/base/outcome.ts";
@@ -14,7 +14,7 @@ import type { SocketAddress } from "../../../../protocol/src/ports.ts";
 import type { Cluster, ConnectionSlot } from "../cluster.ts";
 import type { ApiPair } from "../connection.ts";
 
-/** What FindCoordinator numbers them by. */
+/** FindCoordinator key types. */
 export const CoordinatorType = { GROUP: 0, TRANSACTION: 1 } as const;
 const BATCHED_FROM_VERSION = 4;
 
@@ -31,7 +31,7 @@ export class CoordinatorLink {
   private readonly parkingSlot: ConnectionSlot;
   private nodeId: number | undefined;
   private waiting: Found[] = [];
-  /** The broker that was asked last and could not tell: it may be cut off from the others. */
+  /** The broker whose last lookup failed or went stale. It may be cut off from the cluster. */
   private inVain: SocketAddress | undefined;
   private asked: SocketAddress | undefined;
 
@@ -43,7 +43,10 @@ export class CoordinatorLink {
     this.parkingSlot = cluster.openSlot();
   }
 
-  /** Asks the coordinator. Whoever does not reach it may try again later, perhaps at another broker. */
+  /**
+   * Sends a request to the coordinator. After a connection failure, the next call looks the
+   * coordinator up again.
+   */
   call<Q extends Shape, R extends Shape>(
     api: ApiPair<Q, R>,
     body: Draft<Message<Q>> | ((version: number) => Draft<Message<Q>>),
@@ -54,7 +57,7 @@ export class CoordinatorLink {
       if (!found.ok) return done(found);
       const slot = parked ? this.parkingSlot : this.slot;
       const hear = (outcome: Outcome<Infer<Message<R>>>): void => {
-        // What the broker does not serve it will not serve the next time either.
+        // An unsupported request doesn't mean that the coordinator moved.
         const isRefusal = !outcome.ok && outcome.fault === "refused";
         if (!outcome.ok && !isRefusal && this.nodeId === found.value) this.forget();
         done(outcome);
@@ -67,7 +70,10 @@ export class CoordinatorLink {
     return this.nodeId !== undefined;
   }
 
-  /** The coordinator has moved. The broker that named it may not know that, so another one is asked next. */
+  /**
+   * Forgets a coordinator that moved. The next lookup uses another broker, since the last one may
+   * have stale metadata.
+   */
   forget(): void {
     if (this.nodeId !== undefined) this.inVain = this.asked;
     this.nodeId = undefined;
@@ -90,7 +96,7 @@ export class CoordinatorLink {
       this.inVain = answer.ok ? undefined : this.asked;
       for (const found of this.waiting.splice(0)) found(answer);
     };
-    // Where nobody can be asked any more it is heard at once.
+    // A closed client calls back synchronously.
     this.asked = this.cluster.callAny(findApi, body, hear, { notAt: this.inVain });
   }
 

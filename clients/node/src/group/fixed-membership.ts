@@ -1,5 +1,5 @@
-// Partitions that a program has chosen itself: nobody shares them out, and nobody takes them away. Offsets are committed as
-// from outside of the group, which is taken while the group has no members.
+// Membership for manually assigned partitions, which are never rebalanced. Offsets are committed
+// from outside the group, which the coordinator accepts only while the group has no members.
 
 import type { Identity, Membership, MembershipEvents } from "./membership.ts";
 import type { TopicPartition } from "./topic-partition.ts";

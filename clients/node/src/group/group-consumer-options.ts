@@ -1,4 +1,4 @@
-// What a group consumer can be told, with Kafka's defaults, and which membership that makes.
+// Options of a group consumer, with Kafka's defaults, and the membership type they select.
 
 import { uuidText } from "../../../../protocol/src/base/uuid.ts";
 import type { FetcherOptions } from "../fetcher.ts";
@@ -15,29 +15,38 @@ import type { TopicPartition } from "./topic-partition.ts";
 
 export type GroupConsumerOptions = FetcherOptions & {
   readonly groupId: string;
-  /** The consumer reads these, and is no member of the group. */
+  /** Reads these partitions without joining the group. */
   readonly fixedPartitions?: readonly TopicPartition[];
-  /** A static member: its place is kept while it is away (KIP-345). */
+  /** Makes this a static member, which keeps its partitions across a restart (KIP-345). */
   readonly groupInstanceId?: string;
-  /** Where it is; partitions with a replica there are preferred (KIP-881), and read there (KIP-392). */
+  /**
+   * The consumer's rack, for rack-aware assignment (KIP-881) and fetching from followers (KIP-392).
+   */
   readonly rackId?: string;
-  /** `consumer`: the coordinator shares out, and nobody stops for a rebalance (KIP-848). */
+  /**
+   * With `consumer`, the coordinator assigns partitions and rebalances are incremental (KIP-848).
+   */
   readonly protocol?: "classic" | "consumer";
-  /** Of the consumer protocol; left out, the coordinator chooses. */
+  /** Consumer protocol only. Default: the coordinator chooses. */
   readonly serverAssignor?: string;
-  /** Of the classic protocol. In order of preference; the group agrees on one that all members have. */
+  /**
+   * Classic protocol only, in order of preference. The group picks one that all members support.
+   */
   readonly assignors?: readonly (AssignorName | ClientAssignor)[];
-  /** This and the next are the coordinator's to say in the consumer protocol. */
+  /**
+   * Classic protocol only, like `heartbeatIntervalMs`. In the consumer protocol, the coordinator
+   * sets both.
+   */
   readonly sessionTimeoutMs?: number;
   readonly heartbeatIntervalMs?: number;
-  /** Who does not poll for so long is out of the group, and holds up a rebalance no longer. */
+  /** Maximum time between polls before the member leaves the group. Also the rebalance timeout. */
   readonly maxPollIntervalMs?: number;
   readonly maxPollRecords?: number;
   readonly autoCommit?: boolean;
   readonly autoCommitIntervalMs?: number;
-  /** Where to begin without a committed offset. */
+  /** Start position if there's no committed offset. */
   readonly offsetReset?: OffsetReset | OffsetResetOf;
-  /** How often topics are looked up again. */
+  /** Interval for refreshing topic metadata. */
   readonly metadataMaxAgeMs?: number;
 };
 

@@ -1,17 +1,17 @@
-// A consumer that shares topics with the other members of its group. Callbacks and no promises, so that
-// the simulator alone decides what happens when; promising-group-consumer.ts is the face for people.
+// A consumer that shares topics with the other members of its group. Uses callbacks instead of
+// promises so that the simulator controls all scheduling; promising-group-consumer.ts wraps it.
 //
-//   subscription.ts       which topics
-//   membership.ts         the group: what is ours
-//   start-positions.ts    where to begin in it
-//   assigned-reader.ts    what has been fetched of it
-//   consumer-commits.ts   how far it has been read,
-//   group-offsets.ts      and what the group knows of that
-//   poll-desk.ts          polls, and what waits for one
+//   subscription.ts       topics to read
+//   membership.ts         group membership and owned partitions
+//   start-positions.ts    start offsets
+//   assigned-reader.ts    fetching and buffering
+//   consumer-commits.ts   offsets to commit
+//   group-offsets.ts      commit and offset fetch requests
+//   poll-scheduler.ts     polls, and work that waits for one
 //
-// The application works on what a poll gave it until it polls again. So partitions are given up, taken
-// over and told to the listener only while it is in a poll: nobody else reads a partition, nor commits
-// for it, while the application still works on its records.
+// The application processes the records from one poll until it polls again. Partitions therefore
+// change hands, and the listener is called, only during a poll. This keeps other members from
+// reading or committing a partition while the application is still processing its records.
 
 import type { ClientError } from "../client-error.ts";
 import type { Cluster } from "../cluster.ts";
@@ -36,22 +36,25 @@ import type { SubscriptionChoice } from "./subscription.ts";
 import type { TopicPartition } from "./topic-partition.ts";
 import { keyOf } from "./topic-partition.ts";
 
-/** Each is called within a poll, which goes on when `done` is. */
+/** Each callback runs during a poll, which continues once `done` is called. */
 export type RebalanceListener = {
-  /** They came to what was owned before. */
+  /** Receives the newly added partitions. */
   assigned?(partitions: readonly TopicPartition[], done: () => void): void;
-  /** They are still ours: the last moment to commit for them. */
+  /** The partitions are still ours. This is the last chance to commit them. */
   revoked?(partitions: readonly TopicPartition[], done: () => void): void;
-  /** They may be others' already. */
+  /** Other members may already own the partitions. */
   lost?(partitions: readonly TopicPartition[], done: () => void): void;
 };
 
-/** For those who watch. `committing`: asked before each commit; what it answers hears what came of it. */
+/**
+ * Hooks for monitoring. `committing` runs before each commit, and the callback it returns receives
+ * the result.
+ */
 export type ConsumerObserver = MembershipObserver & {
   committing?(offsets: readonly OffsetToCommit[]): CommitDone;
   /**
-   * A new leader lacks records that were handed out: from `endOffset` on others come, or as `offsetReset` says where nobody
-   * knows that.
+   * A new leader lacks records that were already delivered. Reading continues at `endOffset`, or
+   * according to `offsetReset` if that is unknown.
    */
   cut?(partition: TopicPartition, endOffset: number | undefined): void;
 };
@@ -131,9 +134,9 @@ export class GroupConsumer {
     });
   }
 
-  // ------------------------------------------------------------ the application's side
+  // ------------------------------------------------------------ application interface
 
-  /** Takes the place of an earlier one. The group is entered with the next poll. */
+  /** Replaces the subscription. The consumer joins the group on the next poll. */
   subscribe(choice: SubscriptionChoice): void {
     if ("serverPattern" in choice && this.options.protocol !== "consumer") {
       throw new RangeError(
@@ -144,35 +147,38 @@ export class GroupConsumer {
     this.membership.refreshed();
   }
 
-  /** Up to `maxPollRecords`, as soon as there are any; none when the time is up. One at a time. */
+  /**
+   * Returns up to `maxPollRecords` as soon as any are available, or none on timeout. Only one poll
+   * may run at a time.
+   */
   poll(maxWaitMs: number, done: Polled<ConsumedRecord>): void {
     const isThere = (): boolean => this.reader.hasRecords;
     const hand = () => this.reader.hand(this.options.maxPollRecords);
     this.enterPoll(maxWaitMs, { isThere, hand }, done);
   }
 
-  /** The same with whole batches, as they lie in the log, of partitions that `choice` takes. */
+  /** Like `poll`, but returns encoded batches from the partitions that `choice` accepts. */
   pollBatches(maxWaitMs: number, choice: BatchChoice, done: Polled<HandedBatches>): void {
     const isThere = (): boolean => this.reader.hasBatches(choice);
     this.enterPoll(maxWaitMs, { isThere, hand: () => this.reader.handBatches(choice) }, done);
   }
 
-  /** Has the group share out its partitions anew. */
+  /** Triggers a rebalance. */
   rejoin(reason: string): void {
     if (!this.isClosed) this.membership.rejoin?.(reason);
   }
 
-  /** Whether it is in the group still: then the observer hears `alive`. */
+  /** Checks that the member is still in the group. If it is, calls the observer's `alive`. */
   confirm(): void {
     this.membership.confirm?.();
   }
 
-  /** A poll that is under way ends with what there is. */
+  /** Ends the current poll with the records available now. */
   wake(): void {
     this.polls.wake();
   }
 
-  /** What a poll takes may have changed. */
+  /** Reevaluates the current poll after its `BatchChoice` has changed. */
   chooseAgain(): void {
     this.polls.maybeSettle();
   }
@@ -184,7 +190,10 @@ export class GroupConsumer {
     this.polls.enter(maxWaitMs, wanted, done);
   }
 
-  /** Waits for the topics of a pattern: a member without topics would get no partitions. */
+  /**
+   * Waits until a pattern has been matched, because a member without topics would get no
+   * partitions.
+   */
   private join(): void {
     this.wantsToJoin = !this.subscription.isKnown;
     if (!this.wantsToJoin) this.membership.resume();
@@ -194,7 +203,7 @@ export class GroupConsumer {
     return this.membership.identity;
   }
 
-  /** In the group, and every change of what is owned has been told. */
+  /** True if the member is in the group and the listener has seen every assignment change. */
   get isSettled(): boolean {
     return this.membership.isSettled && this.polls.isQuiet;
   }
@@ -218,21 +227,24 @@ export class GroupConsumer {
     return this.assignment().filter((each) => this.partition(each)?.isPaused === true);
   }
 
-  /** False when the partition is not ours. */
+  /** Returns false if the partition isn't assigned. */
   seek(partition: TopicPartition, offset: number): boolean {
     const held = this.partition(partition);
     if (held !== undefined) this.reader.seek(held, offset);
     return held !== undefined;
   }
 
-  /** Of the next record that a poll will give; undefined: not ours, or not known yet. */
+  /**
+   * Returns the offset of the next record to deliver, or undefined if it's unknown or the partition
+   * isn't assigned.
+   */
   position(partition: TopicPartition): number | undefined {
     return this.partition(partition)?.position;
   }
 
   /**
-   * Commits these offsets, or where all owned partitions stand. `persistent`: tried again where that
-   * may help. `done` hears why it was not done.
+   * Commits the given offsets, or by default the positions of all owned partitions. With
+   * `persistent`, retries retriable errors. Calls `done` with the error, if any.
    */
   commit(
     offsets: readonly OffsetToCommit[] | undefined,
@@ -242,7 +254,10 @@ export class GroupConsumer {
     this.commits.commit(offsets, persistent, done);
   }
 
-  /** What a producer needs to commit these offsets in its transaction, or where all owned partitions stand. */
+  /**
+   * Prepares offsets for a producer to commit in its transaction. Default: the positions of all
+   * owned partitions.
+   */
   forTransaction(offsets?: readonly OffsetToCommit[]): OffsetsInTransaction {
     if (this.options.autoCommit) {
       throw new RangeError(
@@ -252,7 +267,7 @@ export class GroupConsumer {
     return this.commits.forTransaction(offsets);
   }
 
-  /** What the group has committed, by the key of the partition. */
+  /** Fetches the group's committed offsets, by partition key. */
   committed(
     partitions: readonly TopicPartition[],
     done: Parameters<GroupOffsets["committed"]>[2],
@@ -260,7 +275,7 @@ export class GroupConsumer {
     this.offsets.committed(partitions, this.namedWhenFetching(), done);
   }
 
-  /** Gives everything up and leaves the group. What was read and not committed is, if that is wanted. */
+  /** Commits if auto-commit is on, revokes all partitions and leaves the group. */
   close(done: () => void): void {
     if (this.isClosed) return done();
     this.isClosed = true;
@@ -279,17 +294,17 @@ export class GroupConsumer {
     this.giveUp(partitions, isMember ? "revoked" : "lost", leave);
   }
 
-  // ------------------------------------------------------------ what the membership tells
+  // ------------------------------------------------------------ membership events
 
   private release(
     partitions: readonly TopicPartition[],
     kind: ReleaseKind,
     done: () => void,
   ): void {
-    // What is lost is not read any further, even before the application hears of it.
+    // Stop reading lost partitions now, even before the application is notified.
     if (kind === "lost") for (const partition of partitions) this.reader.remove(partition);
     this.polls.whenPolled((finished) => {
-      // The group may have gone on without us while the application took its time.
+      // The member may have been removed from the group while waiting for the poll.
       const isLost = !mayCommit(this.membership.identity);
       this.giveUp(partitions, isLost ? "lost" : kind, () => {
         for (const partition of partitions) this.reader.remove(partition);
@@ -316,7 +331,7 @@ export class GroupConsumer {
     this.polls.whenPolled((finished) => {
       const added = partitions.map((partition) => this.reader.add(partition));
       const begin = (): void => {
-        // The listener may have sought: what has a position keeps it.
+        // Partitions that the listener positioned with `seek` keep their position.
         this.starts.find(added);
         done();
         finished();

@@ -1,6 +1,6 @@
-// What the leader of a classic group does for all: it reads everybody's subscription, looks the topics
-// up, and lets the assignor that the group has agreed on share the partitions out. It goes on watching
-// how many partitions there are and where, because nobody else will.
+// The leader's duties in a classic group: decode all subscriptions, fetch the topics' metadata and
+// run the group's assignor. Afterward the leader watches partition counts and racks, because no
+// other member does.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../protocol/src/base/outcome.ts";
@@ -18,7 +18,10 @@ type EncodedAssignments = readonly {
 export class GroupLeader {
   private readonly cluster: Cluster;
   private readonly assignors: readonly ClientAssignor[];
-  /** What was last shared out; undefined: somebody else leads. */
+  /**
+   * Snapshot of the metadata used for the last assignment. Undefined unless this member is the
+   * leader.
+   */
   private sharedOut: string | undefined;
   private topics: readonly string[] = [];
 
@@ -32,17 +35,17 @@ export class GroupLeader {
     this.topics = [];
   }
 
-  /** Of the group, beyond what this member subscribes to itself. */
+  /** Topics that any member of the group subscribes to. */
   get watchedTopics(): readonly string[] {
     return this.topics;
   }
 
-  /** There are other numbers of partitions than were shared out, or their replicas have moved. */
+  /** True if partition counts or replica racks changed since the last assignment. */
   sawChange(): boolean {
     return this.sharedOut !== undefined && this.sharedOut !== this.picture();
   }
 
-  /** `refused`: it cannot be done at all. */
+  /** Computes the assignments. A `refused` failure is permanent. */
   lead(
     { protocolName, members, skipAssignment }: JoinGroupResponse,
     done: (outcome: Outcome<EncodedAssignments>) => void,
@@ -66,7 +69,7 @@ export class GroupLeader {
     this.cluster.refresh(this.topics, (refreshed) => {
       if (!refreshed.ok) return done(failure("timeout", refreshed.detail));
       this.sharedOut = this.picture();
-      // A leader that has only been away for a moment leaves everything as it is (KIP-814).
+      // A returning static leader keeps the existing assignment (KIP-814).
       if (skipAssignment) return done(success([]));
       const { counts, racks } = this.known();
       const assigned = assignor.assign(subscribed, counts, racks);
@@ -92,7 +95,7 @@ export class GroupLeader {
     return { counts, racks };
   }
 
-  /** To be compared. */
+  /** Serializes partition counts and racks for comparison. */
   private picture(): string {
     const { counts, racks } = this.known();
     const withRacks = [...racks].filter(([, { size }]) => size > 0);

@@ -1,5 +1,5 @@
-// A group's offsets: commits, one after the other so that none overtakes an earlier one, and what has
-// been committed.
+// Commits and fetches a group's offsets. Commits are sent one at a time so that they can't be
+// reordered.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../../protocol/src/base/outcome.ts";
@@ -24,19 +24,19 @@ import type { TopicPartition } from "./topic-partition.ts";
 import { byTopic, keyOf } from "./topic-partition.ts";
 
 export type OffsetToCommit = TopicPartition & {
-  /** Of the next record to be read. */
+  /** Offset of the next record to read. */
   readonly offset: number;
-  /** Of the leader that wrote the record before it; -1 or left out: not known. */
+  /** Leader epoch of the last record read. Omitted or -1 if unknown. */
   readonly leaderEpoch?: number;
   readonly metadata?: string;
 };
 
 export type CommitHow = {
-  /** Tried again, up to a bound, where that may help. */
+  /** Retries retriable errors, up to a time limit. */
   readonly persistent: boolean;
-  /** In whose name, now: it may change while the commit waits. */
+  /** Returns the member's current identity, which may change while the commit is queued. */
   readonly identity: () => Identity;
-  /** What the coordinator thinks of the member. */
+  /** Called when the coordinator rejects the commit, so that the membership can react. */
   readonly refused: (errorCode: number, by: Identity) => void;
 };
 
@@ -45,7 +45,7 @@ type Commit = CommitHow & {
   readonly done: (failure: ClientError | undefined) => void;
   readonly untilMs: number;
   attempts: number;
-  /** An attempt without an answer may have been carried out. */
+  /** True if an earlier attempt may have been applied. */
   maybeDone: boolean;
 };
 
@@ -55,11 +55,11 @@ const BATCHED_FROM_VERSION = 8;
 const IDS_FROM_VERSION = 10;
 const WAITING_MAX = 1_000;
 const GENERATION_ATTEMPTS_MAX = 4;
-/** As Kafka's `default.api.timeout.ms`. */
+/** Matches Kafka's `default.api.timeout.ms`. */
 const GIVE_UP_AFTER_MS = 60_000;
 
 const moved: ReadonlySet<number> = new Set([...coordinatorMoved, ErrorCode.REQUEST_TIMED_OUT]);
-/** The coordinator may have stored it all the same, or may yet. */
+/** Errors after which the coordinator may still have stored the offsets. */
 const leavesOpen: ReadonlySet<number> = new Set([
   ...moved,
   ErrorCode.UNKNOWN_SERVER_ERROR,
@@ -114,7 +114,7 @@ export class GroupOffsets {
     commit.attempts += 1;
     const identity = commit.identity();
     const { memberId, generationId, groupInstanceId } = identity;
-    // Without a generation it would count as a commit from outside of the group, and be taken.
+    // Without a generation, the coordinator would accept this as a commit from outside the group.
     if (!mayCommit(identity)) return this.settle(commit, "UNKNOWN_MEMBER_ID");
     const body = (version: number): Draft<typeof OffsetCommitRequest> => ({
       groupId: this.groupId,
@@ -182,11 +182,11 @@ export class GroupOffsets {
     return { name: "", topicId: this.cluster.topic(topic)?.topicId ?? ZERO_UUID };
   }
 
-  // ------------------------------------------------------------ what has been committed
+  // ------------------------------------------------------------ fetching offsets
 
   /**
-   * Per partition by its key; one that nobody has committed is missing. Members of the classic
-   * protocol are not named here: their generation counts for nothing.
+   * Returns offsets by partition key, omitting partitions without a commit. Classic members pass no
+   * identity, because OffsetFetch doesn't check their generation.
    */
   committed(
     partitions: readonly TopicPartition[],
@@ -239,15 +239,15 @@ export class GroupOffsets {
 }
 
 /**
- * The group shares out its partitions, and a member that keeps some works on: it may commit for them when that is done, or
- * as soon as it has heard of the new generation.
+ * True if the error stems from a rebalance. A member that keeps its partitions can retry the commit
+ * once it has the new generation.
  */
 function isRegrouping(errorCode: number, attempts: number): boolean {
   if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) return true;
   return errorCode === ErrorCode.ILLEGAL_GENERATION && attempts < GENERATION_ATTEMPTS_MAX;
 }
 
-/** As requests have them. */
+/** Converts offsets to the request format. */
 export function toCommitByTopic(offsets: readonly OffsetToCommit[]) {
   const byKey = new Map(offsets.map((each) => [keyOf(each), each]));
   return byTopic(offsets).map(({ topic, partitions }) => ({
@@ -268,7 +268,7 @@ function ofMember({ memberId, generationId }: Identity) {
   return { memberId, memberEpoch: generationId };
 }
 
-/** An error that nothing mends counts more than one that passes. */
+/** Prefers a permanent error over a transient one. */
 function worstOf({ topics }: OffsetCommitResponse): number {
   const codes = topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
   const errors = codes.filter((code) => code !== ErrorCode.NONE);

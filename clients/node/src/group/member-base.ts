@@ -1,4 +1,4 @@
-// What a member has and does whichever protocol it speaks.
+// State and behavior shared by both group protocols.
 
 import { ClientError } from "../client-error.ts";
 import type { Cluster } from "../cluster.ts";
@@ -10,7 +10,7 @@ export type MemberSurroundings = {
   readonly cluster: Cluster;
   readonly link: CoordinatorLink;
   readonly subscription: () => readonly string[];
-  /** For the coordinator to match, in the consumer protocol. */
+  /** Pattern for the coordinator to match. Consumer protocol only. */
   readonly pattern: () => string | null;
   readonly events: MembershipEvents;
   readonly observer: MembershipObserver;
@@ -48,7 +48,7 @@ export abstract class MemberBase<Options extends Named> {
 
   protected abstract end(): void;
 
-  /** Nothing mends it. */
+  /** Ends the membership with a fatal error. */
   protected fail(code: string, about: string): void {
     this.end();
     this.identity = { ...this.identity, generationId: NOT_IN_GROUP };

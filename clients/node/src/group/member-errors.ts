@@ -1,15 +1,15 @@
-// What the errors of a coordinator come to for a member.
+// Classifies the errors that a group coordinator returns.
 
 import type { Fault } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 
-/** The coordinator is another one by now, or will be. */
+/** The coordinator has moved or is about to. */
 export const coordinatorMoved: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
 ]);
 
-/** Asking again later may help. */
+/** A later retry may succeed. */
 export const coordinatorBusy: ReadonlySet<number> = new Set([
   ...coordinatorMoved,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -17,7 +17,7 @@ export const coordinatorBusy: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SERVER_ERROR,
 ]);
 
-/** The group has gone on without this member: what it owned may be others' already. */
+/** The member was removed from the group. Other members may already own its partitions. */
 export const memberExpelled: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.ILLEGAL_GENERATION,
@@ -30,12 +30,12 @@ const forbidden: ReadonlySet<string> = new Set([
   "INVALID_GROUP_ID",
 ] satisfies (keyof typeof ErrorCode)[]);
 
-/** Whoever asked for the coordinator, or for offsets, will be refused the next time, too. */
+/** True if a coordinator or offset lookup failed in a way that would only repeat. */
 export function isForbidden({ fault, detail }: Fault): boolean {
   return fault === "refused" && forbidden.has(detail);
 }
 
-/** The broker doesn't serve the request, or not with these values. It would refuse it again. */
+/** True if the broker doesn't support the request or its values, so retrying can't help. */
 export function isUnsupported({ fault, detail }: Fault): boolean {
   return fault === "refused" && !(detail in ErrorCode);
 }

@@ -1,18 +1,18 @@
-// What a group consumer knows of its membership, whichever protocol it speaks, and what it hears of it.
+// The interface between a group consumer and its membership, for either protocol.
 //
 //   classic-membership.ts    join, sync, heartbeat, leave (KIP-62)
-//   consumer-membership.ts   heartbeats alone (KIP-848)
+//   consumer-membership.ts   heartbeats only (KIP-848)
 
 import type { ClientError } from "../client-error.ts";
 import type { TopicPartition } from "./topic-partition.ts";
 
-/** By what a member proves to the coordinator that it may commit. */
+/** The ids that entitle a member to commit. */
 export type Identity = {
   readonly memberId: string;
-  /** The member epoch in the consumer protocol. -1: not in the group. */
+  /** Generation, or member epoch in the consumer protocol. -1 if not in the group. */
   readonly generationId: number;
   readonly groupInstanceId: string | null;
-  /** Of no member: the group has none, and takes commits all the same. */
+  /** Set for commits from outside the group, which are accepted while it has no members. */
   readonly isOutsider?: true;
 };
 
@@ -20,51 +20,56 @@ export function mayCommit({ generationId, isOutsider }: Identity): boolean {
   return generationId >= 0 || isOutsider === true;
 }
 
-/** `revoked`: still ours until we say so. `lost`: others may have them already. */
+/**
+ * `revoked` partitions are ours until we confirm. `lost` partitions may already have a new owner.
+ */
 export type ReleaseKind = "revoked" | "lost";
 
 export type MembershipEvents = {
-  /** They are given up as soon as `done` is called, and not before. */
+  /** The member keeps the partitions until `done` is called. */
   release(partitions: readonly TopicPartition[], kind: ReleaseKind, done: () => void): void;
-  /** What has come to what was owned before; it may be nothing. */
+  /** Reports the newly added partitions. The list may be empty. */
   granted(partitions: readonly TopicPartition[], done: () => void): void;
-  /** Nothing mends it; the membership is over. */
+  /** A fatal error ended the membership. */
   failed(failure: ClientError): void;
 };
 
-/** For those who watch a group: what the coordinator has told, as it is told. */
+/** Hooks for monitoring, called as coordinator responses arrive. */
 export type MembershipObserver = {
-  /** `owned` until now, `assigned` from now on; decided some time after it was asked for. */
+  /** The assignment changed from `owned` to `assigned`, at some time after `askedAtMs`. */
   decided?(
     identity: Identity,
     owned: readonly TopicPartition[],
     assigned: readonly TopicPartition[],
     askedAtMs: number,
   ): void;
-  /** The coordinator counted it among the members, some time after it was asked. */
+  /** The coordinator confirmed the membership, at some time after `askedAtMs`. */
   alive?(identity: Identity, askedAtMs: number): void;
-  /** It is out of the group, or has never been in it. */
+  /** The member was removed from the group, or never got in. */
   expelled?(): void;
 };
 
 export interface Membership {
   readonly identity: Identity;
-  /** In the group, with everything taken over and given up that was to be. */
+  /** True if the member is in the group and has fully applied its assignment. */
   readonly isSettled: boolean;
-  /** Topics beyond its own subscription that it must know of. */
+  /** Topics outside its own subscription whose metadata the member needs. */
   readonly watchedTopics: readonly string[];
-  /** Has all members share out anew, where members do that. */
+  /** Triggers a rebalance. Classic protocol only. */
   rejoin?(reason: string): void;
-  /** Asks the coordinator whether it is in the group still: then the observer hears `alive`. */
+  /** Checks that the member is still in the group. If it is, calls the observer's `alive`. */
   confirm?(): void;
-  /** The subscription or the picture of the topics may have changed. */
+  /** Called when the subscription or topic metadata may have changed. */
   refreshed(): void;
-  /** A commit in this name was refused with this error. */
+  /** Called when the coordinator rejects a commit made under the identity `by`. */
   commitRefused(errorCode: number, by: Identity): void;
-  /** Out of the group for now, because the application does not ask for records any more. */
+  /** Leaves the group temporarily, because the application stopped polling. */
   suspend(): void;
-  /** Back into the group. */
+  /** Joins or rejoins the group. */
   resume(): void;
-  /** What it owns has been given up. `done` when the coordinator knows, or cannot be told. */
+  /**
+   * Leaves the group after all partitions are revoked. Calls `done` whether or not the request
+   * succeeds.
+   */
   leave(done: () => void): void;
 }

@@ -9,9 +9,12 @@ import { keyOf } from "./topic-partition.ts";
 export type OffsetsInTransaction = {
   readonly groupId: string;
   readonly offsets: readonly OffsetToCommit[];
-  /** In whose name, whenever it is tried. Undefined: they are others' by now. */
+  /**
+   * Returns the identity for each commit attempt, or undefined if the member is no longer in the
+   * group.
+   */
   readonly identity: () => Identity | undefined;
-  /** The transaction has been committed. */
+  /** Called once the transaction has committed. */
   readonly committed: () => void;
 };
 
@@ -23,7 +26,7 @@ export function offsetsInTransaction(
 ): OffsetsInTransaction {
   const identity = (): Identity | undefined => {
     const now = identityNow();
-    // Without a generation it would count as a commit from outside of the group, and be taken.
+    // Without a generation, the coordinator would accept this as a commit from outside the group.
     return mayCommit(now) ? now : undefined;
   };
   const committed = (): void => {

@@ -1,26 +1,29 @@
-// The polls of a group consumer, one at a time, and what has to wait for one: the application works on what a poll
-// gave it until it polls again, and partitions change hands only while it waits.
+// Runs a group consumer's polls one at a time, and defers rebalance work until a poll is in
+// progress. Between polls the application is processing records, so partitions must not change
+// hands.
 
 import type { Clock, TimerHandle } from "../../../../protocol/src/ports.ts";
 import type { ClientError } from "../client-error.ts";
 
 export type Polled<T> = (handed: readonly T[], failure: ClientError | undefined) => void;
 
-/** What a poll is for. */
+/** The source of a poll's results. */
 export type Wanted<T> = { readonly isThere: () => boolean; readonly hand: () => readonly T[] };
 
 type Pending = {
   readonly isServed: () => boolean;
-  /** Takes what there is, or nothing; to be called is what tells the application. */
+  /**
+   * Takes the available results (none unless `isAll`), and returns a function that delivers them.
+   */
   readonly take: (isAll: boolean) => () => void;
   timer: TimerHandle | undefined;
   isLate: boolean;
 };
 
 export type PollOwner = {
-  /** Nothing is handed out any more. */
+  /** Returns the fatal error, if any. Polls return no records after one. */
   failure(): ClientError | undefined;
-  /** Nobody has polled for `maxPollIntervalMs`. */
+  /** Called when the application hasn't polled for `maxPollIntervalMs`. */
   overdue(): void;
 };
 
@@ -29,7 +32,7 @@ export class PollDesk {
   readonly #maxPollIntervalMs: number;
   readonly #owner: PollOwner;
   #pending: Pending | undefined;
-  /** What waits for the application to be in a poll. */
+  /** Work that is waiting for the next poll. */
   readonly #gated: ((finished: () => void) => void)[] = [];
   #listenerWorks = false;
   #due: TimerHandle | undefined;
@@ -41,12 +44,12 @@ export class PollDesk {
     this.#owner = owner;
   }
 
-  /** Nothing waits for a poll, and no listener works. */
+  /** True if no work is waiting for a poll and no listener is running. */
   get isQuiet(): boolean {
     return this.#gated.length === 0 && !this.#listenerWorks;
   }
 
-  /** Is called before `enter`: throws when there is a poll already. */
+  /** Must be called before `enter`. Throws if a poll is already in progress. */
   arrive(): void {
     if (this.#pending !== undefined)
       throw new RangeError("the consumer is being polled already: wait for that poll first");
@@ -76,7 +79,7 @@ export class PollDesk {
     this.#runGated();
   }
 
-  /** True when the poll that is under way has been answered. */
+  /** Completes the current poll if it's ready. Returns true if it did. */
   maybeSettle(): boolean {
     const pending = this.#pending;
     if (pending === undefined || !this.isQuiet) return false;
@@ -86,13 +89,13 @@ export class PollDesk {
     return true;
   }
 
-  /** Whoever polls is given what there is, at once. */
+  /** Completes the current poll with the results available now. */
   wake(): void {
     if (this.#pending !== undefined) this.#pending.isLate = true;
     this.maybeSettle();
   }
 
-  /** Whoever polls is given nothing, now and from now on. */
+  /** Completes the current poll with no results. Later polls don't wait. */
   close(): void {
     this.#isClosed = true;
     if (this.#due !== undefined) this.#clock.stopTimer(this.#due);
@@ -120,7 +123,7 @@ export class PollDesk {
     if (!this.#isClosed) {
       this.#due = this.#clock.startTimer(this.#maxPollIntervalMs, () => this.#owner.overdue());
     }
-    // Not within the call, or an application that polls again at once would never come back.
+    // Deliver asynchronously, or an application that polls again right away would recurse forever.
     this.#clock.soon(pending.take(isAll));
   }
 }

@@ -1,4 +1,4 @@
-// The group consumer with promises, for people, tests and tools.
+// Promise wrapper around the group consumer, for tests and tools.
 //
 //   const consumer = client.groupConsumer({ groupId: "readers", offsetReset: "earliest" });
 //   consumer.subscribe(["words"]);
@@ -18,7 +18,7 @@ import type { TopicPartition } from "./topic-partition.ts";
 
 type Told = (partitions: readonly TopicPartition[]) => Promise<void> | void;
 
-/** Each is called within a poll, which waits for it. One that throws makes the poll reject. */
+/** Each callback runs during a poll, which awaits it. If a callback throws, the poll rejects. */
 export type PromisingListener = {
   readonly assigned?: Told;
   readonly revoked?: Told;
@@ -33,7 +33,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
   private broken: { readonly reason: unknown } | undefined;
   private isClosed = false;
 
-  /** `closed` hears when it is. */
+  /** Calls `closed` when the consumer has closed. */
   constructor(
     cluster: Cluster,
     options: GroupConsumerOptions,
@@ -49,12 +49,12 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     this.core = new GroupConsumer(cluster, options, core);
   }
 
-  /** Topics by name, or all whose names match. The group is entered with the next poll. */
+  /** Subscribes by name or pattern. The consumer joins the group on the next poll. */
   subscribe(choice: SubscriptionChoice): void {
     this.core.subscribe(choice);
   }
 
-  /** The next records, as soon as there are any; none when the time is up. */
+  /** Returns records as soon as any are available, or none on timeout. */
   async poll(maxWaitMs: number): Promise<readonly ConsumedRecord[]> {
     const records = await new Promise<readonly ConsumedRecord[]>((resolve, reject) => {
       this.core.poll(maxWaitMs, (polled, failure) => {
@@ -68,12 +68,12 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     return records;
   }
 
-  /** A record counts as read when the next one is asked for. Ends when the consumer is closed. */
+  /** Polls again only after the previous records are consumed. Ends when the consumer is closed. */
   async *[Symbol.asyncIterator](): AsyncGenerator<ConsumedRecord> {
     while (!this.isClosed) yield* await this.poll(ITERATOR_POLL_MS);
   }
 
-  /** Of the member, for those who commit elsewhere. */
+  /** The member's identity, for committing through another client. */
   get identity(): Identity {
     return this.core.identity;
   }
@@ -94,7 +94,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     return this.core.paused();
   }
 
-  /** False when the partition is not ours. */
+  /** Returns false if the partition isn't assigned. */
   seekIfAssigned(partition: TopicPartition, offset: number): boolean {
     return this.core.seek(partition, offset);
   }
@@ -113,7 +113,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     return this.core.position(partition);
   }
 
-  /** Resolves when the offsets are stored; tried again where that may help. */
+  /** Resolves once the offsets are stored. Retries retriable errors. */
   commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
     return new Promise((resolve, reject) => {
       this.core.commit(offsets, { persistent: true }, (failure) => {
@@ -123,7 +123,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     });
   }
 
-  /** One attempt, not waited for. */
+  /** Commits in the background, without retries. */
   commitSoon(
     offsets?: readonly OffsetToCommit[],
     done: (failure: ClientError | undefined) => void = () => {},
@@ -136,7 +136,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     return this.core.forTransaction(offsets);
   }
 
-  /** What the group has committed, by `topic-partition`. */
+  /** Fetches the group's committed offsets, keyed by `topic-partition`. */
   committed(partitions: readonly TopicPartition[]): Promise<ReadonlyMap<string, OffsetToCommit>> {
     return new Promise((resolve, reject) => {
       this.core.committed(partitions, (outcome) => {
@@ -146,7 +146,7 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     });
   }
 
-  /** Commits if that is wanted, gives everything up, and leaves the group. */
+  /** Commits if auto-commit is on, revokes all partitions and leaves the group. */
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;

@@ -1,5 +1,5 @@
-// Where a group consumer begins in the partitions it gets: at what the group has committed, else where
-// `auto.offset.reset` says.
+// Finds the start offset of newly assigned partitions: the group's committed offset, or else the
+// position that `auto.offset.reset` specifies.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { Admin } from "../admin.ts";
@@ -13,19 +13,22 @@ import type { Identity } from "./membership.ts";
 import { isForbidden, isUnsupported } from "./member-errors.ts";
 import { keyOf } from "./topic-partition.ts";
 
-/** `by_duration`: the first record of so long ago, in ISO 8601, or the end (KIP-1106). */
+/**
+ * `by_duration` starts at the first record within an ISO 8601 duration before now, or at the end
+ * (KIP-1106).
+ */
 export type OffsetReset = "earliest" | "latest" | "none" | `by_duration:${string}`;
 export type OffsetResetOf = (topic: string) => OffsetReset;
 
 const EARLIEST = -2;
 const LATEST = -1;
-/** Of ListOffsets: there is no such record. */
+/** ListOffsets returns this if no record matches. */
 const NO_OFFSET = -1;
 const BY_DURATION = "by_duration:";
-/** As Java reads a duration that is not negative (`java.time.Duration.parse`). */
+/** Matches the non-negative durations that `java.time.Duration.parse` accepts. */
 const DURATION = /^P(?=.)(?:(\d+)D)?(?:T(?=.)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:[.,]\d{0,9})?)S)?)?$/i;
 
-/** Undefined: not a duration. */
+/** Returns undefined for an invalid duration. */
 export function durationMs(text: string): number | undefined {
   const match = DURATION.exec(text);
   if (match === null) return undefined;
@@ -35,7 +38,7 @@ export function durationMs(text: string): number | undefined {
   return Math.floor((((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1_000);
 }
 
-/** What a reset leads to, as ListOffsets knows it; undefined: nowhere. */
+/** Returns the ListOffsets timestamp for a reset. */
 type ResetTo = (nowMs: number) => number;
 
 function resetTo(offsetReset: OffsetReset): ResetTo | undefined {
@@ -52,7 +55,7 @@ function resetTo(offsetReset: OffsetReset): ResetTo | undefined {
 }
 
 type Owner = {
-  /** The end is then where the first open transaction begins. */
+  /** If true, `latest` is the last stable offset. */
   readonly readCommitted: boolean;
   identity(): Identity | undefined;
   failed(failure: ClientError): void;
@@ -82,7 +85,7 @@ export class StartPositions {
     this.owner = owner;
   }
 
-  /** Asked for until they are known, or the partitions are gone, or the application has sought. */
+  /** Retries until each partition has a position or is no longer assigned. */
   find(partitions: readonly AssignedPartition[], attempt = 1): void {
     const open = partitions.filter((partition) => this.isOpen(partition));
     if (open.length === 0 || this.cluster.isClosed) return;
@@ -105,7 +108,7 @@ export class StartPositions {
     });
   }
 
-  /** A new leader's log leaves what was read at `end`; undefined: nobody knows where. */
+  /** Handles log truncation. `end` is where the new leader's log diverges, if known. */
   goBack(partition: AssignedPartition, end: LogEnd | undefined): void {
     const { position, topic } = partition;
     const about = `a new leader of ${keyOf(partition)} lacks records that were read up to offset ${position}`;
@@ -120,7 +123,7 @@ export class StartPositions {
     this.reader.seek(partition, end.offset, end.leaderEpoch);
   }
 
-  /** There is nothing at the position, or no position. `found` hears where it goes on. */
+  /** Resets a missing or out-of-range position. Calls `found` with the new offset. */
   reset(partition: AssignedPartition, found?: (offset: number) => void): void {
     const { position, topic } = partition;
     const to = this.resetOf(topic);
@@ -128,7 +131,7 @@ export class StartPositions {
       const about = `${keyOf(partition)} at ${position ?? "no offset"}`;
       return this.owner.failed(new ClientError("refused", "NO_OFFSET", about));
     }
-    // Of one moment, however often it is tried: nothing slips past meanwhile.
+    // Compute the timestamp once, so that retries don't skip records.
     this.seekTo(to(this.cluster.ports.clock.wallMs()), partition, 1, found);
   }
 

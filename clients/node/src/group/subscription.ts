@@ -1,19 +1,19 @@
-// What a group consumer wants to read: topics by name, or all whose names match a pattern, looked up
-// again and again because topics come and go; or a pattern that the coordinator is to match.
+// A group consumer's subscription: topic names, a pattern that the client matches against
+// periodically refreshed metadata, or a pattern that the coordinator matches.
 
 import type { TimerHandle } from "../../../../protocol/src/ports.ts";
 import type { Cluster } from "../cluster.ts";
 
-/** A pattern for the coordinator to match is in the syntax of RE2/J (KIP-848). */
+/** `serverPattern` uses RE2/J syntax (KIP-848). */
 export type SubscriptionChoice =
   | readonly string[]
   | RegExp
   | { readonly matches: (name: string) => boolean }
   | { readonly serverPattern: string };
 
-/** As often as this, while a topic is wanted that there is not. */
+/** Refresh interval while a subscribed topic doesn't exist. */
 const MISSING_AGAIN_MS = 1_000;
-/** Kafka's own topics are no pattern's business (`exclude.internal.topics`). */
+/** Patterns never match internal topics (`exclude.internal.topics`). */
 const internalTopics: ReadonlySet<string> = new Set(["__consumer_offsets", "__transaction_state"]);
 
 export class Subscription {
@@ -28,7 +28,7 @@ export class Subscription {
   private timer: TimerHandle | undefined;
   private turn = 0;
 
-  /** `refreshed` hears whenever the topics have been looked up. */
+  /** Calls `refreshed` after each metadata refresh. */
   constructor(
     cluster: Cluster,
     maxAgeMs: number,
@@ -41,12 +41,12 @@ export class Subscription {
     this.refreshed = refreshed;
   }
 
-  /** In order; each once. */
+  /** Sorted, without duplicates. */
   get topics(): readonly string[] {
     return this.names;
   }
 
-  /** null: it is none for the coordinator. */
+  /** Null unless the coordinator matches the pattern. */
   get serverPattern(): string | null {
     return "serverPattern" in this.choice ? this.choice.serverPattern : null;
   }
@@ -98,9 +98,9 @@ export class Subscription {
   }
 }
 
-/** undefined: topics are chosen by name, or by the coordinator. */
+/** Returns undefined for topic names and server-side patterns. */
 function matcherOf(choice: SubscriptionChoice): ((name: string) => boolean) | undefined {
-  // Of a pattern with the flag g, each test would begin where the last one ended.
+  // Use `search`: with the g flag, `test` would resume where the last match ended.
   if (choice instanceof RegExp) return (name) => name.search(choice) >= 0;
   return "matches" in choice ? choice.matches : undefined;
 }

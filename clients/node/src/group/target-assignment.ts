@@ -1,5 +1,5 @@
-// What a member of the consumer protocol is to own, as the coordinator last said: topics by id, whose
-// names may have to be asked for first.
+// The latest target assignment of a member under the consumer protocol. The coordinator identifies
+// topics by id, so their names may have to be looked up first.
 
 import type { Cluster } from "../cluster.ts";
 import type { TopicPartition } from "./topic-partition.ts";
@@ -16,13 +16,13 @@ export class TargetAssignment {
   private isTaken = true;
   private isAsking = false;
 
-  /** `learnt` hears when names of topics have become known. */
+  /** Calls `learnt` after each lookup of topic names. */
   constructor(cluster: Cluster, learnt: () => void) {
     this.cluster = cluster;
     this.learnt = learnt;
   }
 
-  /** It has not been taken, or not as a whole. */
+  /** True if the target hasn't been fully applied. */
   get isOpen(): boolean {
     return !this.isTaken;
   }
@@ -37,7 +37,7 @@ export class TargetAssignment {
     this.isTaken = true;
   }
 
-  /** All of it that has a name by now; undefined when there is nothing new. */
+  /** Returns the new target once all its topic names are known, otherwise undefined. */
   take(): readonly TopicPartition[] | undefined {
     if (this.isTaken) return undefined;
     const isWhole = this.told.every(({ topicId }) => this.nameOf(topicId) !== undefined);
@@ -46,7 +46,7 @@ export class TargetAssignment {
     return isWhole ? this.known() : undefined;
   }
 
-  /** It was taken and has yet to be carried out. */
+  /** Marks the target as still pending after `take`. */
   putBack(): void {
     this.isTaken = false;
   }

@@ -1,20 +1,20 @@
-// A partition by the names that users know it by.
+// Helpers for topic-partition pairs.
 
 export type TopicPartition = { readonly topic: string; readonly partition: number };
 
-/** Names a partition in maps. A topic's name may hold dashes: the last one counts. */
+/** Map key of a partition. Topic names may contain dashes; the last dash is the separator. */
 export function keyOf({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
-/** By topic, then by number. */
+/** Sorts by topic, then by partition number. */
 export function comparePartitions(a: TopicPartition, b: TopicPartition): number {
   return a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.partition - b.partition;
 }
 
 export type PartitionsOfTopic = { readonly topic: string; readonly partitions: readonly number[] };
 
-/** As messages have them: one entry per topic, in order. */
+/** Groups partitions by topic, sorted, as requests require. */
 export function byTopic(partitions: Iterable<TopicPartition>): PartitionsOfTopic[] {
   const topics = new Map<string, number[]>();
   for (const { topic, partition } of [...partitions].sort(comparePartitions)) {

@@ -1,5 +1,5 @@
-// Asks until there is an answer that would be the same the next time. Requests of a transaction may be sent
-// again: each end of one, and each commit of offsets, is carried out once.
+// Retries a transaction request until it gets a definitive response. These requests are safe to
+// resend, because ending a transaction and committing offsets are idempotent.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -7,7 +7,7 @@ import { ClientError } from "../client-error.ts";
 import type { Cluster } from "../cluster.ts";
 import type { CoordinatorLink } from "../group/coordinator-link.ts";
 
-/** As Kafka's `max.block.ms`. */
+/** Matches Kafka's `max.block.ms`. */
 const GIVE_UP_AFTER_MS = 60_000;
 
 const moved: ReadonlySet<number> = new Set([
@@ -16,10 +16,10 @@ const moved: ReadonlySet<number> = new Set([
   ErrorCode.REQUEST_TIMED_OUT,
 ]);
 
-/** Kafka's code of what came of an attempt; undefined: nobody knows. */
+/** Receives an attempt's Kafka error code, or undefined if the outcome is unknown. */
 export type Heard = (code: number | undefined) => void;
 
-/** `refused`: it did not happen. `unknown`: the last attempts had no answer. */
+/** Fails with `refused` after a permanent error, or with `unknown` when the retries run out. */
 export function insist(
   cluster: Cluster,
   link: CoordinatorLink,
@@ -41,10 +41,14 @@ export function insist(
   attempt(1);
 }
 
-/** Of an answer with one code, or of what kept it from coming. */
+/**
+ * Returns the error code of a response or of a failed request, or undefined if the outcome is
+ * unknown.
+ */
 export function codeOf<T>(outcome: Outcome<T>, of: (answer: T) => number | undefined) {
   if (outcome.ok) return of(outcome.value);
-  // Whoever was asked for the coordinator has said why there is none.
+  // A `refused` fault carries the error name from the coordinator lookup, or means an unsupported
+  // request.
   if (outcome.fault !== "refused") return undefined;
   const codes: Readonly<Record<string, number>> = ErrorCode;
   return codes[outcome.detail] ?? ErrorCode.UNSUPPORTED_VERSION;

@@ -1,6 +1,6 @@
-// Reads records, and writes what comes of them, exactly once each: the records that were written and how far the group has
-// read are one transaction (consume-transform-produce, KIP-98 and KIP-447). Whatever fails on the way, the next
-// attempt, here or at another member of the group, begins where the last commit has ended.
+// An exactly-once consume-transform-produce loop (KIP-98, KIP-447). The output records and the
+// group's offsets are committed in one transaction. After any failure, the next attempt starts from
+// the last commit, whether on this member or another.
 //
 //   const processor = client.processor(
 //     { groupId: "shouters", topics: ["words"], transactionalId: "shouter-1" },
@@ -29,7 +29,9 @@ export type ProcessorOptions = TransactionalOptions &
     readonly topics: SubscriptionChoice;
   };
 
-/** Called for one record after the other. What it does elsewhere may happen again when the transaction is repeated. */
+/**
+ * Called for each record in order. Side effects outside the transaction may repeat if it's retried.
+ */
 export type Process = (record: ConsumedRecord, transaction: Transaction) => Promise<void> | void;
 
 const POLL_MS = 500;
@@ -55,8 +57,8 @@ export class Processor {
   }
 
   /**
-   * Resolves when it has been closed. Rejects with what `process` throws, and when it is fenced: it has left the group then,
-   * and nothing of the transaction counts.
+   * Resolves once the processor is closed. Rejects if `process` throws or the producer is fenced.
+   * By then it has left the group, and the open transaction isn't committed.
    */
   run(): Promise<void> {
     this.running ??= this.loop();
@@ -78,7 +80,7 @@ export class Processor {
     }
   }
 
-  /** False: it was aborted, or may have been. */
+  /** Returns false if the transaction was aborted or its outcome is unknown. */
   private async commit(records: readonly ConsumedRecord[]): Promise<boolean> {
     try {
       await this.producer.transaction(async (transaction) => {
@@ -92,7 +94,7 @@ export class Processor {
     }
   }
 
-  /** To where the group's last commit has ended, as far as the partitions are still ours. */
+  /** Rewinds the partitions that we still own to their committed offsets. */
   private async goBack(records: readonly ConsumedRecord[], failures: number): Promise<void> {
     const firsts = new Map<string, TopicPartition & { readonly offset: number }>();
     for (const { topic, partition, offset } of records) {
@@ -102,10 +104,10 @@ export class Processor {
     for (let attempt = failures; !this.isClosing; attempt++) {
       await new Promise<void>((resolve) => this.cluster.backOff(attempt, resolve));
       const held = this.consumer.assignment().filter((each) => firsts.has(keyOf(each)));
-      // Those that are not will begin at what is committed, here or elsewhere.
+      // Revoked partitions restart from their committed offsets anyway.
       if (held.length === 0) return;
       try {
-        // Ends what may still be open, so that nothing is undecided.
+        // An empty transaction forces the previous one to complete or abort.
         await this.producer.transaction(() => {});
         const committed = await this.consumer.committed(held);
         for (const each of held) {
@@ -119,7 +121,7 @@ export class Processor {
     }
   }
 
-  /** After the transaction that is under way. */
+  /** Waits for the current transaction, then closes. */
   async close(): Promise<void> {
     this.isClosing = true;
     if (this.running === undefined) {

@@ -1,4 +1,4 @@
-// The transactional producer with promises, for people, tests and tools.
+// Promise wrapper around the transactional producer, for tests and tools.
 //
 //   const producer = client.transactionalProducer({ transactionalId: "transfers" });
 //   await producer.transaction((transaction) => {
@@ -18,7 +18,7 @@ import { TransactionalProducer } from "./transactional-producer.ts";
 
 type Done = (failure: ClientError | undefined) => void;
 
-/** What it takes part in counts when it commits: for readers of what is committed, and for groups. */
+/** An open transaction. Its records and offsets become visible when it commits. */
 export class Transaction {
   private readonly cluster: Cluster;
   private readonly core: TransactionalProducer;
@@ -28,7 +28,7 @@ export class Transaction {
     this.core = core;
   }
 
-  /** Need not be waited for: the commit does, and fails when this has. */
+  /** Awaiting this is optional: the commit waits for all sends, and fails if one failed. */
   send(topic: string, input: RecordInput): Promise<Sent> {
     const record = recordOf(input, this.cluster.ports.clock);
     return deliveryOf(topic, (delivered) => {
@@ -37,8 +37,8 @@ export class Transaction {
   }
 
   /**
-   * How far a group has read. Without offsets: all that the consumer has handed out. It must not commit by itself, and
-   * hands out what others have committed with `readCommitted` alone.
+   * Commits a consumer's offsets in this transaction. Default: its current positions. The consumer
+   * must have auto-commit off, and needs `readCommitted` to skip aborted input.
    */
   commitOffsets(
     consumer: PromisingGroupConsumer,
@@ -47,7 +47,10 @@ export class Transaction {
     return this.commit(consumer.forTransaction(offsets));
   }
 
-  /** For a group without members, such as one that a program keeps for itself. */
+  /**
+   * Commits offsets for a group without members, which an application uses only to store its
+   * position.
+   */
   commitOffsetsOf(groupId: string, offsets: readonly OffsetToCommit[]): Promise<void> {
     const outsider = { memberId: "", generationId: -1, groupInstanceId: null };
     return this.commit({ groupId, offsets, identity: () => outsider, committed: () => {} });
@@ -69,15 +72,18 @@ export class PromisingTransactionalProducer {
     this.core = new TransactionalProducer(cluster, options);
   }
 
-  /** A later producer of the same transactional id has taken its place, or a transaction took too long. */
+  /**
+   * True once a newer producer with the same transactional id has taken over, or a transaction has
+   * timed out.
+   */
   get isFenced(): boolean {
     return this.core.isFenced;
   }
 
   /**
-   * Commits when `work` has returned, and aborts when it throws, which is thrown on. A `ClientError` of the kind `refused`
-   * says that the transaction was aborted, one of the kind `unknown` that it may have been committed; with the code
-   * PRODUCER_FENCED there will be no other. One transaction at a time.
+   * Commits if `work` succeeds; aborts and rethrows if it throws. A `ClientError` of kind `refused`
+   * means the transaction was aborted, and `unknown` that it may have committed. After
+   * PRODUCER_FENCED, no further transaction can start. Only one can be open at a time.
    */
   async transaction<T>(work: (transaction: Transaction) => Promise<T> | T): Promise<T> {
     await promised((done) => this.core.begin(done));
@@ -92,7 +98,7 @@ export class PromisingTransactionalProducer {
     return result;
   }
 
-  /** That it is fenced explains what else has failed. */
+  /** Fencing replaces an earlier `ClientError`, because it's the root cause. */
   private async abort(reason: unknown): Promise<void> {
     try {
       await promised((done) => this.core.end(false, done));
@@ -101,7 +107,7 @@ export class PromisingTransactionalProducer {
     }
   }
 
-  /** Not within a transaction. */
+  /** Must not be called during a transaction. */
   close(): void {
     this.core.close();
   }

@@ -1,6 +1,6 @@
-// The requests of transactions. From `transaction.version` 2 on (KIP-890) the epoch of a producer is bumped at
-// the end of each transaction, and what is written to becomes part of it by itself. Versions of requests that mean so
-// are for clusters on that level only.
+// The request versions for each transaction protocol. With `transaction.version` 2 (KIP-890), the
+// producer epoch is bumped after every transaction and partitions are added implicitly. The request
+// versions that imply this may only be sent to clusters at that level.
 
 import {
   ProduceRequest,
@@ -49,7 +49,7 @@ export const firstApis: typeof bumpingApis = {
 
 export const initProducerId = { request: InitProducerIdRequest, response: InitProducerIdResponse };
 export const addOffsets = { request: AddOffsetsToTxnRequest, response: AddOffsetsToTxnResponse };
-/** Later versions are for brokers. */
+/** Later versions are only for requests between brokers. */
 export const addPartitions = upTo(
   { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnResponse },
   3,

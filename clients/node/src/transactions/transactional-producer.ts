@@ -1,12 +1,12 @@
-// A producer whose records and offsets count together or not at all. Callbacks and no promises, so that the simulator
-// alone decides what happens when; promising-transactional-producer.ts is the face for people.
+// A producer that commits records and offsets atomically. Uses callbacks instead of promises so
+// that the simulator controls all scheduling; promising-transactional-producer.ts wraps it.
 //
-//   transaction-apis.ts   what is asked, by which protocol
-//   insistence.ts         asked again where that may help
-//   ../producer.ts        the records' way to their partitions
+//   transaction-apis.ts   request versions for each protocol
+//   insistence.ts         retries
+//   ../producer.ts        batching and sending records
 //
-// Whatever fails makes the transaction fail: its end is an abort then, and says why. A producer of the same
-// transactional id that has begun later fences this one, for good.
+// Any failure dooms the transaction: ending it then aborts it and reports the cause. A newer
+// producer with the same transactional id fences this one permanently.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
@@ -27,9 +27,9 @@ import { codeOf, insist } from "./insistence.ts";
 import * as apis from "./transaction-apis.ts";
 
 export type TransactionalOptions = Omit<ProducerOptions, "acks" | "idempotent"> & {
-  /** The same after a restart, and of no other producer that runs. */
+  /** Must be unique among running producers and stay the same across restarts. */
   readonly transactionalId: string;
-  /** The cluster aborts a transaction that takes longer, and the producer is fenced. */
+  /** After this time, the cluster aborts an open transaction and fences the producer. */
   readonly transactionTimeoutMs?: number;
 };
 
@@ -49,29 +49,31 @@ export class TransactionalProducer {
   private readonly cluster: Cluster;
   private readonly timeoutMs: number;
   private readonly link: CoordinatorLink;
-  /** For those who write to it themselves, between `expect` and `settle`. */
+  /** Callers may write to it directly, between `expect` and `settle`. */
   readonly producer: Producer;
   private readonly router: RecordRouter;
   private readonly groupLinks = new Map<string, CoordinatorLink>();
   private identity: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
-  /** The coordinator has to be asked for an epoch before the next transaction. */
+  /** True if the next transaction needs a new epoch from the coordinator. */
   private mustRenew = true;
-  /** The coordinator takes the producer's identity when it's asked for the next one (KIP-360, Kafka 2.5). */
+  /** True if InitProducerId accepts the current producer id and epoch (KIP-360, Kafka 2.5). */
   private isNamed = true;
   private fence: ClientError | undefined;
-  /** `busy`: between two transactions. */
+  /** `busy` means that a transaction is starting or ending. */
   private state: "idle" | "busy" | "open" = "idle";
-  /** Why the transaction can only be aborted. */
+  /** The first failure in this transaction. Once it's set, the transaction can only abort. */
   private failure: ClientError | undefined;
-  /** Its epochs last for one transaction, and nothing has to be added to one (KIP-890). */
+  /** True if each transaction has its own epoch and partitions are added implicitly (KIP-890). */
   private isBumping = false;
-  /** The coordinator may know of the transaction. */
+  /** True once the coordinator may know about the transaction. */
   private isBegun = false;
-  /** Partitions and groups; those that are not part of the transaction yet are being added. */
+  /**
+   * Partitions and groups in the transaction. The value is false while one is still being added.
+   */
   private readonly added = new Map<string, boolean>();
   private toAdd: TopicPartition[] = [];
   private readonly read: OffsetsInTransaction[] = [];
-  /** Records and commits of offsets that nobody knows the end of. */
+  /** Number of records and offset commits not yet settled. */
   private underWay = 0;
   private whenIdle: (() => void) | undefined;
 
@@ -93,12 +95,15 @@ export class TransactionalProducer {
     return this.isBumping ? apis.bumpingApis : apis.firstApis;
   }
 
-  /** Another one has taken its place: it will never begin again. */
+  /** True once another producer has taken over. No further transaction can start. */
   get isFenced(): boolean {
     return this.fence !== undefined;
   }
 
-  /** What producers of this id have left open is ended before. One transaction at a time. */
+  /**
+   * Starts a transaction, first ending any that an earlier producer with this id left open. Only
+   * one can be open at a time.
+   */
   begin(done: Done): void {
     if (this.fence !== undefined) return done(this.fence);
     if (this.state !== "idle") {
@@ -119,8 +124,9 @@ export class TransactionalProducer {
       this.producer.become(this.identity);
       done(undefined);
     };
-    // Markers of the last transaction may be on their way, and would end one of the same epoch that its coordinator
-    // has not heard of yet.
+    // Switching protocols needs a new epoch. Markers of the last transaction may still be in
+    // flight, and would end a new one with the same epoch that the coordinator doesn't know about
+    // yet.
     if (this.mustRenew || (this.mayBump && !this.isBumping)) this.renew(begun);
     else begun(undefined);
   }
@@ -150,7 +156,7 @@ export class TransactionalProducer {
     this.identity = { producerId, producerEpoch };
   }
 
-  /** `partition` left out: chosen by the key, or in turn. */
+  /** Without `partition`, chooses one by key or by sticky partitioning. */
   send(
     topic: string,
     partition: number | undefined,
@@ -171,7 +177,7 @@ export class TransactionalProducer {
     this.router.send(topic, record, hear, partition);
   }
 
-  /** So many records are about to be written; gives why they must not be. */
+  /** Registers `count` records about to be written. Returns an error if they must not be. */
   expect(count: number): ClientError | undefined {
     const { refusal } = this;
     if (refusal !== undefined) return new ClientError("refused", refusal, this.transactionalId);
@@ -179,7 +185,7 @@ export class TransactionalProducer {
     return undefined;
   }
 
-  /** So many of them have come to their end. */
+  /** Records that `count` expected records have succeeded or failed. */
   settle(failure: ClientError | undefined, count: number): void {
     if (failure !== undefined) this.fail(failure);
     this.underWay -= count;
@@ -198,7 +204,7 @@ export class TransactionalProducer {
     if (isAdded !== undefined) return isAdded;
     this.added.set(key, false);
     this.toAdd.push(partition);
-    // With others that are written to at the same moment.
+    // Defer, so that partitions written to in the same turn share one request.
     if (this.toAdd.length === 1) this.cluster.ports.clock.soon(() => this.addPartitions());
     return false;
   }
@@ -236,7 +242,7 @@ export class TransactionalProducer {
     );
   }
 
-  /** The group has read up to there when the transaction commits. */
+  /** Adds a group's offsets to the transaction. */
   commitOffsets(read: OffsetsInTransaction, done: Done): void {
     const refusal = this.refusal;
     if (refusal !== undefined) {
@@ -296,7 +302,7 @@ export class TransactionalProducer {
             answer.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
           ),
         );
-        // The group has gone on meanwhile, and the member with it: asked again.
+        // Retry if the member has joined a newer generation in the meantime.
         const isOld = identity()?.generationId !== by.generationId;
         heard(code === ErrorCode.ILLEGAL_GENERATION && isOld ? undefined : code);
       });
@@ -305,8 +311,8 @@ export class TransactionalProducer {
   }
 
   /**
-   * Commits, or aborts; it is over then in any case. A commit is told as failed when it was not one: `refused` when the
-   * transaction is aborted, `unknown` when nobody can tell.
+   * Commits or aborts, which ends the transaction either way. A failed commit reports `refused` if
+   * the transaction was aborted, or `unknown` if the outcome isn't known.
    */
   end(isCommit: boolean, done: Done): void {
     if (this.state !== "open") throw new RangeError("there is no open transaction to end");
@@ -332,15 +338,15 @@ export class TransactionalProducer {
         this.link.call(protocol.end, body, (outcome) => {
           if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) {
             if (this.isBumping) this.become(outcome.value);
-            // Batches that were given up may have left gaps in the sequences. A coordinator that isn't told who asks
-            // would fence a later producer of the id, so it's asked only if there are some.
+            // Abandoned batches may have left sequence gaps. Without KIP-360, renewing would fence
+            // a newer producer with this id, so renew only if there really are gaps.
             else this.mustRenew = !isCommit && (this.isNamed || this.producer.hasGaps);
           }
           heard(codeOf(outcome, ({ errorCode }) => errorCode));
         }),
       (failure, code) => {
         if (failure === undefined) return over(undefined);
-        // The next transaction begins by having this one ended.
+        // Renewing the epoch makes the coordinator end this transaction before the next one.
         this.mustRenew = true;
         if (isCommit && code === ErrorCode.TRANSACTION_ABORTABLE) {
           this.failure = failure;
@@ -376,7 +382,10 @@ export class TransactionalProducer {
     run();
   }
 
-  /** What is open is ended by the coordinator, in its time or when the next one of this id begins. */
+  /**
+   * The coordinator ends an open transaction when it times out or the next producer with this id
+   * starts.
+   */
   close(): void {
     this.link.close();
     for (const link of this.groupLinks.values()) link.close();
@@ -388,7 +397,7 @@ const NAMED_FROM_VERSION = 3;
 
 function worstOf(codes: readonly number[]): number {
   const errors = codes.filter((code) => code !== ErrorCode.NONE);
-  // Of others it says only that they were not tried because of it.
+  // OPERATION_NOT_ATTEMPTED only means that another partition failed.
   return (
     errors.find((code) => code !== ErrorCode.OPERATION_NOT_ATTEMPTED) ?? errors[0] ?? ErrorCode.NONE
   );

@@ -1,52 +1,57 @@
-// What an assignor is given and what it answers. In the classic protocol one member, the leader, shares
-// the partitions out among all (KIP-429 for what "cooperative" means).
+// The assignor interface and shared helpers. In the classic protocol, the group leader assigns
+// partitions to all members. See KIP-429 for cooperative assignors.
 
 import type { TopicPartition } from "../topic-partition.ts";
 import { flattened } from "../topic-partition.ts";
 import type { PartitionRacks } from "./racks.ts";
 
-/** A member as its subscription tells of it. */
+/** A member, as described by its subscription. */
 export type GroupMember = {
   readonly memberId: string;
-  /** Static members (KIP-345) have one. */
+  /** Set for static members (KIP-345). */
   readonly instanceId: string | null;
   readonly topics: readonly string[];
-  /** What it has not given up, and in which generation it got that; -1: nobody knows. */
+  /**
+   * Partitions that the member still owns. `generationId` is when it got them, or -1 if unknown.
+   */
   readonly owned: readonly TopicPartition[];
   readonly generationId: number;
   readonly userData: Uint8Array | null;
   readonly rackId: string | null;
 };
 
-/** What a member was last assigned. */
+/** A member's previous assignment. */
 export type LastAssignment = {
   readonly partitions: readonly TopicPartition[];
   readonly generationId: number;
 };
 
-/** Member id -> what it gets; every member has an entry. */
+/** Partitions by member id. Every member has an entry. */
 export type Assignments = ReadonlyMap<string, readonly TopicPartition[]>;
 
 export interface ClientAssignor {
-  /** The same in all clients, whatever they are written in. */
+  /** Protocol name, which is the same in every client library. */
   readonly name: string;
-  /** Members keep what they own through a rebalance and give up what they are told to. */
+  /** True if members keep their partitions during a rebalance, and give up only those that move. */
   readonly isCooperative: boolean;
-  /** What it wants to know of a member when it next assigns. */
+  /** Returns the user data to put in this member's subscription. */
   userDataFor?(last: LastAssignment | undefined): Uint8Array | null;
-  /** `partitionCounts` lacks topics that there are not. Same input, same answer. */
+  /** Must be deterministic. `partitionCounts` omits topics that don't exist. */
   assign(
     members: readonly GroupMember[],
     partitionCounts: ReadonlyMap<string, number>,
     racks?: PartitionRacks,
   ): Assignments;
-  /** What a member is told beside its partitions. Asked after `assign`. */
+  /** Returns the user data to put in a member's assignment. Called after `assign`. */
   userDataTo?(memberId: string): Uint8Array | null;
-  /** This member was told so. */
+  /** Receives the user data in this member's assignment. */
   told?(userData: Uint8Array | null): void;
 }
 
-/** Static members first, by instance id, so that they keep their places under another member id. */
+/**
+ * Sorts static members first, by instance id, so that they keep their place when their member id
+ * changes.
+ */
 export function compareMembers(a: GroupMember, b: GroupMember): number {
   if (a.instanceId !== null && b.instanceId !== null) {
     return compareText(a.instanceId, b.instanceId);
@@ -56,12 +61,12 @@ export function compareMembers(a: GroupMember, b: GroupMember): number {
   return compareText(a.memberId, b.memberId);
 }
 
-/** In Java's order of strings, which is by UTF-16 units, as JavaScript's is. */
+/** Compares by UTF-16 code units, like Java. */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Topics that somebody subscribes to and that there are, in order. */
+/** Returns the subscribed topics that exist, sorted. */
 export function topicsToAssign(
   members: readonly GroupMember[],
   partitionCounts: ReadonlyMap<string, number>,

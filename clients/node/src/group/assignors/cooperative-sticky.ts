@@ -1,6 +1,6 @@
-// The cooperative sticky assignor: members keep what they own while a rebalance goes on. What is to
-// move is first taken from its owner and given to nobody; the owner gives it up and joins again, and in
-// that second rebalance it is free (KIP-429; Kafka's CooperativeStickyAssignor).
+// The cooperative sticky assignor (KIP-429; Kafka's CooperativeStickyAssignor). Members keep their
+// partitions during a rebalance. A partition that has to move is first left unassigned. Its owner
+// then revokes it and rejoins, and the second rebalance assigns it to its new owner.
 
 import { keyOf } from "../topic-partition.ts";
 import type { ClientAssignor, GroupMember } from "./assignor.ts";
@@ -38,7 +38,7 @@ export const cooperativeStickyAssignor: ClientAssignor = {
   },
 };
 
-/** Older clients have no field of their own for it. */
+/** Older clients send the generation only in the user data. */
 function generationOf({ generationId, userData }: GroupMember): number {
   return generationId >= 0 ? generationId : readCooperativeUserData(userData);
 }

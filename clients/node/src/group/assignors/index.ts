@@ -1,4 +1,4 @@
-// The assignors by the names that groups know them by.
+// The built-in assignors, by protocol name.
 
 import type { ClientAssignor } from "./assignor.ts";
 import { cooperativeStickyAssignor } from "./cooperative-sticky.ts";
@@ -6,7 +6,7 @@ import { rangeAssignor } from "./range.ts";
 import { roundRobinAssignor } from "./round-robin.ts";
 import { stickyAssignor } from "./sticky.ts";
 
-/** Spelled out: programs see it, and nothing of the assignors. */
+/** Spelled out so that the public types don't depend on the assignors' internals. */
 export type AssignorName = "range" | "roundrobin" | "sticky" | "cooperative-sticky";
 
 export const clientAssignors = {

@@ -1,14 +1,19 @@
-// Racks: a member is better off with partitions that have a replica in its own (KIP-881). Assignors heed
-// that as far as balance allows, and only where it makes a difference.
+// Rack-aware assignment: members prefer partitions with a replica in their own rack (KIP-881).
+// Assignors honor this only as far as balance allows.
 
 import type { TopicPartition } from "../topic-partition.ts";
 import { keyOf } from "../topic-partition.ts";
 import type { GroupMember } from "./assignor.ts";
 
-/** By the key of the partition: where its replicas are. Empty, or without an entry: nobody knows. */
+/**
+ * Racks of each partition's replicas, by partition key. An empty or missing entry means unknown.
+ */
 export type PartitionRacks = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** Whether a member may as well have that partition; one without a rack may have any. */
+/**
+ * Tests whether a partition has a replica in the member's rack. A member without a rack matches
+ * all.
+ */
 export type RackMatch = (member: GroupMember, partition: TopicPartition) => boolean;
 
 export const unknownRacks: PartitionRacks = new Map();
@@ -22,7 +27,7 @@ export function rackMatch(racks: PartitionRacks): RackMatch {
   return ({ rackId }, partition) => rackId === null || racksOf(racks, partition).has(rackId);
 }
 
-/** Whether somebody is better off with one than with another (`useRackAwareAssignment` of Kafka). */
+/** True if racks could affect the assignment (Kafka's `useRackAwareAssignment`). */
 export function doRacksMatter(
   members: readonly GroupMember[],
   partitions: readonly TopicPartition[],

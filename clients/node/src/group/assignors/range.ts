@@ -1,7 +1,8 @@
-// The range assignor: of each topic every subscriber gets one run of neighbouring partitions, so that
-// topics with as many partitions are shared out alike and can be joined. The first get one more where
-// it does not come out even. Where racks make a difference, each first takes what is in its rack, and of
-// topics that can be joined the same numbers (Kafka's RangeAssignor).
+// The range assignor (Kafka's RangeAssignor). Each subscriber gets a contiguous range of each
+// topic's partitions, so topics with equal partition counts are co-partitioned and can be joined.
+// If the partitions don't divide evenly, the first members get one extra. When racks matter,
+// members first take partitions in their own rack, with the same numbers across co-partitioned
+// topics.
 
 import type { TopicPartition } from "../topic-partition.ts";
 import { comparePartitions } from "../topic-partition.ts";
@@ -31,7 +32,7 @@ export const rangeAssignor: ClientAssignor = {
   },
 };
 
-/** One topic while it is shared out. */
+/** The assignment of one topic, in progress. */
 class TopicShares {
   readonly subscribers: readonly GroupMember[];
   readonly match: RackMatch;
@@ -39,7 +40,7 @@ class TopicShares {
   readonly given: ReadonlyMap<GroupMember, TopicPartition[]>;
   readonly count: number;
   private readonly least: number;
-  /** Members that may still have one more than the least. */
+  /** Number of members that can still get one partition above the minimum. */
   private extras: number;
   private free: readonly TopicPartition[];
 
@@ -62,7 +63,7 @@ class TopicShares {
     return this.least + (this.extras > 0 ? 1 : 0) - this.given.get(member)!.length;
   }
 
-  /** To each in turn what it may have of what is free, as much as there is room for. */
+  /** Fills each member's quota in turn with the unassigned partitions that match. */
   share(may: RackMatch): void {
     for (const member of this.subscribers) {
       const room = Math.max(0, this.roomOf(member));
@@ -100,7 +101,7 @@ function shareByRack(topics: readonly TopicShares[]): void {
   }
 }
 
-/** Topics with the same subscribers and as many partitions. */
+/** Groups topics that have the same subscribers and partition count. */
 function joinable(topics: readonly TopicShares[]): TopicShares[][] {
   const groups = new Map<string, TopicShares[]>();
   for (const topic of topics) {
@@ -113,7 +114,7 @@ function joinable(topics: readonly TopicShares[]): TopicShares[][] {
   return [...groups.values()];
 }
 
-/** A number goes to the first for whom it is in the rack in all of the topics. */
+/** Assigns each partition number to the first member whose rack matches in all of the topics. */
 function shareAlike(topics: readonly TopicShares[]): void {
   const { count, subscribers } = topics[0]!;
   for (let partition = 0; partition < count; partition++) {

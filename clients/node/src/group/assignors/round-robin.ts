@@ -1,5 +1,5 @@
-// The round-robin assignor: all partitions of all topics in order are dealt out to the members in
-// order, skipping those that are not subscribed (Kafka's RoundRobinAssignor).
+// The round-robin assignor (Kafka's RoundRobinAssignor). Deals out the sorted partitions of all
+// topics to the sorted members, skipping members that don't subscribe to the topic.
 
 import type { TopicPartition } from "../topic-partition.ts";
 import type { ClientAssignor } from "./assignor.ts";
@@ -16,7 +16,7 @@ export const roundRobinAssignor: ClientAssignor = {
     let next = 0;
     const topics = topicsToAssign(members, partitionCounts);
     for (const partition of partitionsOf(topics, partitionCounts)) {
-      // Somebody is subscribed to it, or it would not be here.
+      // This terminates, because every topic here has at least one subscriber.
       while (!subscriptions[next]!.has(partition.topic)) next = (next + 1) % ordered.length;
       assigned.get(ordered[next]!.memberId)!.push(partition);
       next = (next + 1) % ordered.length;

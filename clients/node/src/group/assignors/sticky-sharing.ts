@@ -1,8 +1,11 @@
-// How the sticky assignors share out: everybody keeps what they have as far as balance allows, what is
-// free goes to those with the least. Where all subscribe to the same topics the result is as even as
-// can be with as few moves as can be; where they do not, no single move would make it more even.
-// Where racks make a difference, what is free goes to members of its rack first; where all subscribe to
-// the same topics, what is out of its owner's rack moves to somebody in it who has room.
+// The algorithm behind both sticky assignors. Members keep their partitions as far as balance
+// allows, and unassigned partitions go to the least loaded members. With identical subscriptions,
+// the result is as even as possible with the fewest moves. Otherwise, no single move would make it
+// more even.
+//
+// When racks matter, unassigned partitions go to members in a matching rack first. With identical
+// subscriptions, a partition outside its owner's rack also moves to a matching member that has
+// room.
 
 import type { TopicPartition } from "../topic-partition.ts";
 import { keyOf } from "../topic-partition.ts";
@@ -11,7 +14,7 @@ import { compareMembers, partitionsOf, topicsToAssign } from "./assignor.ts";
 import type { PartitionRacks, RackMatch } from "./racks.ts";
 import { doRacksMatter, rackMatch } from "./racks.ts";
 
-/** What a member says it has. */
+/** The partitions that a member claims to own. */
 export type Claim = {
   readonly member: GroupMember;
   readonly owned: readonly TopicPartition[];
@@ -56,7 +59,7 @@ export function shareOut(
   return new Map(shares.map(({ memberId, partitions }) => [memberId, [...partitions.values()]]));
 }
 
-/** Of several claims that of the latest generation counts; of two in one generation, none. */
+/** Resolves conflicting claims: the latest generation wins, and a tie cancels both. */
 function ownersBy(claims: readonly Claim[]): ReadonlyMap<string, string> {
   const owners = new Map<string, { memberId: string; generationId: number; isSure: boolean }>();
   for (const { member, owned, generationId } of claims) {
@@ -74,7 +77,7 @@ function ownersBy(claims: readonly Claim[]): ReadonlyMap<string, string> {
   return new Map(sure.map(([partition, { memberId }]) => [partition, memberId]));
 }
 
-/** Any member may have any partition: the sizes are known beforehand, and so is who keeps how many. */
+/** Handles identical subscriptions, where each member's quota is known up front. */
 function shareEvenly(
   shares: readonly Share[],
   all: readonly TopicPartition[],
@@ -85,7 +88,7 @@ function shareEvenly(
   const least = Math.floor(all.length / shares.length);
   let extras = all.length % shares.length;
   const quotas = new Map<Share, number>();
-  // Whoever has enough for an extra one keeps it: that saves a move.
+  // Give the extra slots to members that already own enough partitions, which saves moves.
   for (const share of shares) {
     const hasExtra = extras > 0 && share.partitions.size > least;
     if (hasExtra) extras -= 1;
@@ -108,11 +111,11 @@ function shareEvenly(
     }
   }
   if (match !== undefined) {
-    // Those without a rack leave the choice to those who have one.
+    // Members with a rack choose first.
     const isInRack: MayHave = ({ member }, partition) =>
       member.rackId !== null && match(member, partition);
     fill(shares, all, quotas, isInRack);
-    // In nobody's rack: then it may as well stay where it was.
+    // A partition that matches no member's rack stays with its previous owner.
     fill(shares, all, quotas, (share, partition) => ownerOf(partition) === share);
   }
   fill(shares, all, quotas, () => true);
@@ -154,7 +157,7 @@ function shareAsPossible(
       );
     }
   }
-  // Those that few may have come first: the others can still even things out.
+  // Place partitions with the fewest candidates first, so that the rest can even out the load.
   const free = freeOf(shares, all).sort(
     (a, b) => candidates.get(a.topic)!.length - candidates.get(b.topic)!.length,
   );
@@ -162,11 +165,11 @@ function shareAsPossible(
     const to = leastLoaded(candidates.get(partition.topic)!, partition, match);
     to.partitions.set(keyOf(partition), partition);
   }
-  // Each move makes the sum of the squares of all loads smaller, so this ends.
+  // This terminates, because each move reduces the sum of the squared loads.
   while (shares.some((share) => giveAway(share, candidates, match)));
 }
 
-/** Of several the first for whom the partition is in the rack. */
+/** Breaks ties in favor of the first member in a matching rack. */
 function leastLoaded(
   shares: readonly Share[],
   partition: TopicPartition,
@@ -177,7 +180,10 @@ function leastLoaded(
   return those.find(({ member }) => match?.(member, partition) === true) ?? those[0]!;
 }
 
-/** One partition to somebody who has at least two less. */
+/**
+ * Moves one partition to a member that has at least two fewer. Returns false if there's no such
+ * move.
+ */
 function giveAway(
   from: Share,
   candidates: ReadonlyMap<string, readonly Share[]>,

@@ -1,6 +1,6 @@
-// What the sticky assignors write into a member's subscription, byte for byte as Kafka's do
-// (StickyAssignor, CooperativeStickyAssignor), so that members written in Java and ours share a group.
-// No version stands in front: whoever reads tries the newest first.
+// User data of the sticky assignors. It matches Kafka's StickyAssignor and
+// CooperativeStickyAssignor byte for byte, so that Java members can be in the same group. There's
+// no version prefix, so readers try the newest version first.
 
 import type { Message, Infer, Draft, Shape } from "../../../../../protocol/src/kafka/schema.ts";
 import { arrayOf, int32, message, string } from "../../../../../protocol/src/kafka/schema.ts";
@@ -9,7 +9,7 @@ import type { TopicPartition } from "../topic-partition.ts";
 import { byTopic, flattened } from "../topic-partition.ts";
 import type { LastAssignment } from "./assignor.ts";
 
-/** v1 the generation in which it was assigned. */
+/** Version 1 adds the generation of the assignment. */
 const StickyUserData = message(
   { name: "StickyUserData", apiKey: -1, versions: [0, 1], flexibleFrom: Infinity },
   {
@@ -47,7 +47,7 @@ export function stickyUserData({ partitions, generationId }: LastAssignment): Ui
   return bytesOf(StickyUserData, 1, { previousAssignment, generation: generationId });
 }
 
-/** Nothing where it cannot be read: the member is then one that had nothing. */
+/** Treats undecodable data as an empty previous assignment. */
 export function readStickyUserData(bytes: Uint8Array | null): {
   readonly owned: readonly TopicPartition[];
   readonly generationId: number;
@@ -62,7 +62,7 @@ export function cooperativeUserData(generationId: number): Uint8Array {
   return bytesOf(CooperativeStickyUserData, 0, { generation: generationId });
 }
 
-/** -1: not told. */
+/** Returns the generation, or -1 if it's missing. */
 export function readCooperativeUserData(bytes: Uint8Array | null): number {
   return bytes === null ? -1 : (read(CooperativeStickyUserData, 0, bytes)?.generation ?? -1);
 }

@@ -1,5 +1,5 @@
-// The sticky assignor: balanced, and as much as can be stays where it is. Members give everything up
-// for a rebalance and remember in their user data what they had (Kafka's StickyAssignor).
+// The sticky assignor (Kafka's StickyAssignor): balanced, with as few moves as possible. Members
+// revoke all partitions for a rebalance, and report their previous assignment in the user data.
 
 import type { ClientAssignor } from "./assignor.ts";
 import { unknownRacks } from "./racks.ts";
