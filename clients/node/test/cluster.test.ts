@@ -1,4 +1,4 @@
-// Which broker a client asks.
+// How the client chooses a broker, and handles stale metadata.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -9,7 +9,7 @@ import {
 } from "../../../protocol/src/kafka/messages/03-metadata.ts";
 import { Stage } from "./stage.ts";
 
-test("when the broker that it was given is gone, a client asks those that it has heard of", () => {
+test("uses a discovered broker when the bootstrap broker is gone", () => {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
   first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
@@ -27,7 +27,7 @@ test("when the broker that it was given is gone, a client asks those that it has
   assert.ok(second.heard.some(({ name }) => name === "Metadata"));
 });
 
-test("a client asks another broker while the one that it is connected to is silent", () => {
+test("uses another broker while the connected one doesn't respond", () => {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
   first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
@@ -37,7 +37,7 @@ test("a client asks another broker while the one that it is connected to is sile
   const refresh = (): void => cluster.refresh([], (outcome) => void outcomes.push(outcome));
   refresh();
   stage.until(() => outcomes.length === 1);
-  // As a paused process: its connections stay open, new ones too, and nothing is answered.
+  // Simulate a paused process: it accepts connections and keeps them open, but never responds.
   first.spoil = () => "silence";
   refresh();
   stage.pass(2_000);
@@ -48,7 +48,7 @@ test("a client asks another broker while the one that it is connected to is sile
   assert.ok(second.heard.some(({ name }) => name === "Metadata"));
 });
 
-test("who asks for topics while an answer is awaited shares the next question", () => {
+test("combines the refreshes requested while one is in flight", () => {
   const stage = new Stage();
   const broker = stage.broker();
   const cluster = stage.cluster(broker);
@@ -61,7 +61,7 @@ test("who asks for topics while an answer is awaited shares the next question", 
   assert.equal(asked.length, 2);
 });
 
-test("idle connections to a broker that was silent do not lead others to it", () => {
+test("doesn't reuse idle connections to a broker that timed out", () => {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
   first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
@@ -86,7 +86,7 @@ test("idle connections to a broker that was silent do not lead others to it", ()
   assert.equal(outcomes[6]!.ok, true);
 });
 
-test("an answer that is older than what is known changes no leader, unless the topic is another", () => {
+test("ignores a leader with an older epoch, unless the topic was recreated", () => {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
   first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
@@ -103,7 +103,7 @@ test("an answer that is older than what is known changes no leader, unless the t
     return { leaderId, leaderEpoch };
   };
   assert.deepEqual(leader(["t"]), { leaderId: 2, leaderEpoch: 5 });
-  // As a broker that has not heard yet, not even of the other one.
+  // Simulate a broker with stale metadata that doesn't even know the other broker.
   first.brokers = [{ nodeId: 1, ...first.address }];
   first.leaderOf = () => 1;
   first.epochOf = () => 4;
@@ -120,7 +120,7 @@ test("an answer that is older than what is known changes no leader, unless the t
   assert.deepEqual(leader(["t"]), { leaderId: 1, leaderEpoch: 4 });
 });
 
-test("a broker that denies a topic that others have told of is not asked again while another answers", () => {
+test("avoids a broker that denies a known topic, as long as another one responds", () => {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
   first.brokers = [1, 2].map((nodeId) => ({ nodeId, host: `broker${nodeId}`, port: 9092 }));
@@ -136,12 +136,12 @@ test("a broker that denies a topic that others have told of is not asked again w
       return cluster.topic("t") !== undefined;
     };
     assert.equal(isKnown(), true);
-    // As a broker that hears nothing from the controller any more, and still answers.
+    // Simulate a broker that is cut off from the controller but still responds.
     const partitions = first.topics.get("t")!;
     first.topics.delete("t");
     assert.deepEqual([isKnown(), isKnown(), isKnown()], [false, true, true]);
     first.topics.set("t", partitions);
-    // Better that one than none.
+    // A stale broker is better than none.
     second.spoil = () => "reset before";
     const before = first.heard.length;
     for (let attempt = 0; attempt < 3; attempt++) isKnown();
@@ -150,13 +150,13 @@ test("a broker that denies a topic that others have told of is not asked again w
   }
 });
 
-test("a client that begins at a broker that has never heard of a topic finds it at another", () => {
+test("finds a topic at another broker if the first one doesn't know it", () => {
   const stage = new Stage();
   const [cutOff, other] = [stage.broker(1), stage.broker(2)];
   const brokers = [cutOff, other].map(({ nodeId, address }) => ({ nodeId, ...address }));
   other.addTopic("new", 1);
   for (const isTold of [true, false]) {
-    // What the broker does not tell the client may have been given.
+    // If the broker doesn't list the other one, the bootstrap list does.
     cutOff.brokers = isTold ? brokers : brokers.slice(0, 1);
     other.brokers = brokers;
     const bootstrap = isTold ? [cutOff.address] : [cutOff.address, other.address];

@@ -1,5 +1,5 @@
-// A connection: versions settled, answers matched, deadlines, and what is told of requests that were
-// lost.
+// A broker connection: version negotiation, response matching, timeouts, and the outcomes of lost
+// requests.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -36,7 +36,7 @@ function connect(stage: Stage, address = stage.broker().address, changes = {}) {
   return { connection, closed, outcomes, ask };
 }
 
-test("the newest version that both sides know is used, and requests wait until it is settled", () => {
+test("holds requests until negotiation ends, then uses the newest common version", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.served.set(3, [0, 9]);
@@ -58,7 +58,7 @@ test("the newest version that both sides know is used, and requests wait until i
   assert.equal(outcomes.at(-1), "refused");
 });
 
-test("a broker that knows only older ApiVersions is asked again in what it knows", () => {
+test("retries ApiVersions with an older version if the broker requires it", () => {
   for (const newest of [0, 2, 3]) {
     const stage = new Stage();
     const broker = stage.broker();
@@ -73,7 +73,7 @@ test("a broker that knows only older ApiVersions is asked again in what it knows
   }
 });
 
-test("a request that nobody answers ends the connection: unknown for it and those behind it", () => {
+test("closes the connection on a timeout, leaving that request and later ones unknown", () => {
   const stage = new Stage();
   const broker = stage.broker();
   let count = 0;
@@ -87,7 +87,7 @@ test("a request that nobody answers ends the connection: unknown for it and thos
   assert.equal(outcomes.at(-1), "stopped");
 });
 
-test("a reset leaves open what was sent, and says of the rest that it never left", () => {
+test("after a reset, reports sent requests as unknown and queued ones as not sent", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.spoil = ({ name }) => (name === "Metadata" ? "reset before" : undefined);
@@ -97,7 +97,7 @@ test("a reset leaves open what was sent, and says of the rest that it never left
   assert.deepEqual(outcomes, ["ECONNRESET", "ECONNRESET", "stopped", "stopped"]);
 });
 
-test("no more requests are under way than allowed, and all are answered in order", () => {
+test("limits the requests in flight and completes them in order", () => {
   const stage = new Stage();
   const broker = stage.broker();
   const { outcomes, ask } = connect(stage, broker.address, { inFlightMax: 3 });
@@ -109,7 +109,7 @@ test("no more requests are under way than allowed, and all are answered in order
   assert.ok(outcomes.every((outcome) => outcome === "ok"));
 });
 
-test("where nobody listens, or nothing answers at all, every request is told that it never left", () => {
+test("reports every request as not sent if the broker refuses the connection or never responds", () => {
   const refused = new Stage();
   refused.broker();
   const first = connect(refused, { host: "broker1", port: 1 });
@@ -126,7 +126,7 @@ test("where nobody listens, or nothing answers at all, every request is told tha
   assert.deepEqual([second.outcomes, second.closed], [["stopped"], ["timeout"]]);
 });
 
-test("a connection that never opens is given up at the deadline", () => {
+test("times out if the connection never opens", () => {
   const stage = new Stage();
   const { sockets } = stage.ports;
   const deaf = { ...stage.ports, sockets: { listen: sockets.listen, connect: () => {} } };
@@ -137,7 +137,7 @@ test("a connection that never opens is given up at the deadline", () => {
   assert.deepEqual(outcomes, ["stopped"]);
 });
 
-test("a frame that is too long, or bytes that are no answer, end the connection", () => {
+test("closes the connection on an oversized frame or a malformed response", () => {
   for (const bytes of [
     [0x7f, 0xff, 0xff, 0xff],
     [0xff, 0xff, 0xff, 0xff],
@@ -175,7 +175,7 @@ test("a frame that is too long, or bytes that are no answer, end the connection"
   }
 });
 
-test("closed by ourselves: what was sent is open, the rest never left", () => {
+test("after close(), reports sent requests as unknown and queued ones as not sent", () => {
   const stage = new Stage();
   const broker = stage.broker();
   const { connection, outcomes, ask } = connect(stage, broker.address, { inFlightMax: 1 });
@@ -189,7 +189,7 @@ test("closed by ourselves: what was sent is open, the rest never left", () => {
   assert.deepEqual(outcomes, ["ok", "ECONNRESET", "stopped"]);
 });
 
-test("nothing is asked while the broker wants a pause, and what it was asked before has more time", () => {
+test("sends nothing while throttled, and extends the timeouts of pending requests", () => {
   const stage = new Stage();
   const broker = stage.broker();
   let count = 0;
@@ -205,7 +205,7 @@ test("nothing is asked while the broker wants a pause, and what it was asked bef
   assert.deepEqual(closed, []);
 });
 
-test("a broker of before Kafka 2.0 has made the pause itself", () => {
+test("doesn't pause for a broker before Kafka 2.0, which delays the response itself", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.served.set(0, [0, 5]);
@@ -218,7 +218,7 @@ test("a broker of before Kafka 2.0 has made the pause itself", () => {
   assert.deepEqual(outcomes, ["ok", "ok", "ok"]);
 });
 
-test("a request that can't be written fails alone, also when it has waited", () => {
+test("fails only the request that can't be encoded, even if it was queued", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.served.set(3, [0, 7]);

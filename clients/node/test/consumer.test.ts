@@ -1,4 +1,4 @@
-// A consumer without a group, and a new leader that lacks what it has read.
+// Log truncation as seen by a consumer without a group.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -30,7 +30,7 @@ function staged(until?: number) {
   return { partition, write, read };
 }
 
-test("who follows a log is given what has come in the place of what was read", async () => {
+test("continues with the replacement records when following a log", async () => {
   const { partition, write, read } = staged();
   write("a", "b", "c", "d");
   assert.equal(await read(4), "abcd");
@@ -39,7 +39,7 @@ test("who follows a log is given what has come in the place of what was read", a
   assert.equal(await read(3), "CDE");
 });
 
-test("who wants a part of a log is told that it is not there any more", async () => {
+test("fails with LOG_TRUNCATION when reading a fixed range", async () => {
   const { partition, write, read } = staged(5);
   write("a", "b", "c", "d");
   assert.equal(await read(4), "abcd");

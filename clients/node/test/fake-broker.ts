@@ -1,5 +1,5 @@
-// A broker of a few lines for tests of the client: topics in memory, sequences checked as Kafka checks
-// them, and a test that may spoil any answer. It lives on a simulated network.
+// A minimal broker on a simulated network, for the client's tests. It keeps topics in memory,
+// checks sequence numbers like Kafka, and lets a test inject a fault into any request.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
@@ -23,7 +23,9 @@ import { FakePartition } from "./fake-partition.ts";
 
 const uuid = (number: number) => String(number).padStart(21, "A") + "A";
 
-/** What a test may do to a request: nothing, lose it or its answer, never answer, or refuse it. */
+/**
+ * A fault to inject: none, a reset before or after handling the request, no response, or an error.
+ */
 export type Spoil =
   | undefined
   | "reset before"
@@ -35,27 +37,27 @@ export class FakeBroker {
   readonly address: SocketAddress;
   readonly nodeId: number;
   readonly topics = new Map<string, FakePartition[]>();
-  /** Every request that came, by name. */
+  /** Every request received, in order. */
   readonly heard: { readonly name: string; readonly version: number; readonly body: unknown }[] =
     [];
-  /** This and the next are what the broker knows, which may be old. */
+  /** This broker's view of leaders and epochs, which may be stale. */
   leaderOf = (_topic: string, _index: number) => this.nodeId;
   epochOf = (topic: string, index: number) => this.partition(topic, index).leaderEpoch;
-  /** To whom the leader sends readers of a rack (KIP-392). */
+  /** Returns the replica that consumers in a rack are redirected to (KIP-392). */
   nearestTo: (rackId: string) => number | undefined = () => undefined;
-  /** Consumers may read here what others lead. */
+  /** Lets consumers fetch partitions that this broker doesn't lead. */
   servesReaders = false;
   readonly fetches: FakeFetches;
   brokers: { nodeId: number; host: string; port: number }[];
   spoil: (api: Api, body: unknown) => Spoil = () => undefined;
-  /** For how long a client is to pause after the request; nothing of it is heard before. */
+  /** Throttle time for a request. The broker reads nothing from the connection during it. */
   throttledMs: (api: Api) => number = () => 0;
-  /** Versions told to clients, where they are not the declared ones. */
+  /** Overrides the advertised version ranges, by API key. */
   readonly served = new Map<number, readonly [number, number]>();
-  /** Answers to further requests, by their names. */
+  /** Handlers for additional APIs, by name. */
   readonly others = new Map<string, (body: never, errorCode: number, version: number) => object>();
   readonly features = new Map<string, number>();
-  /** The newest ApiVersions it understands. */
+  /** Newest supported version of ApiVersions. */
   apiVersionsMax = 4;
   connections = 0;
   private nextProducerId = 1000;
@@ -98,7 +100,7 @@ export class FakeBroker {
   private accept(connection: Connection) {
     this.connections += 1;
     const frames = new FrameReader(2 ** 30);
-    // Answers leave in the order of the requests, as everywhere in Kafka.
+    // Like Kafka, respond in request order.
     const answers: { ready: readonly Uint8Array[] | undefined }[] = [];
     const flush = () => {
       while (answers[0]?.ready !== undefined) connection.write(answers.shift()!.ready!);
@@ -112,7 +114,7 @@ export class FakeBroker {
         this.answer(unread.shift()!, connection, (ready, throttledMs) => {
           slot.ready = ready;
           flush();
-          // Old ones pause before they answer, and read on.
+          // Older brokers delay the response instead, and keep reading.
           if (throttledMs === 0 || (this.served.get(0)?.[1] ?? 6) < 6) return;
           isMuted = true;
           this.after(throttledMs, () => {
@@ -267,7 +269,9 @@ export class FakeBroker {
     return refusal === undefined ? partition.append(batch) : { ...refusal, baseOffset: -1 };
   }
 
-  /** Why it does not serve the partition to who knows this epoch, and who does instead (KIP-951). */
+  /**
+   * Returns the error for a client with this leader epoch, along with the current leader (KIP-951).
+   */
   refusalOf(topic: string, index: number, knownEpoch = -1) {
     const currentLeader = {
       leaderId: this.leaderOf(topic, index),

@@ -1,4 +1,4 @@
-// How a fake broker answers fetches: sessions, long polls, and readers that it sends to a nearer replica.
+// The fake broker's Fetch handling: sessions, long polling and redirects to a nearby replica.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
@@ -25,12 +25,12 @@ export class FakeFetches {
     this.after = after;
   }
 
-  /** As brokers do that were restarted, or have too many sessions. */
+  /** Simulates a restart or session eviction. */
   forgetSessions(): void {
     this.sessions.clear();
   }
 
-  /** Something was written. */
+  /** Completes waiting fetches after a write. */
   wake(): void {
     for (const finish of [...this.parked]) finish();
   }

@@ -1,4 +1,4 @@
-// The log of one partition, as a fake broker has it: brokers that share one are replicas that never lag.
+// A fake broker's partition log. Brokers that share one act as replicas that never lag.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import * as b from "../../../protocol/src/kafka/record-batch.ts";
@@ -11,16 +11,18 @@ const nothing = new Uint8Array(0);
 export class FakePartition {
   batches: Uint8Array[] = [];
   end = 0;
-  /** What is appended is of this leader. */
+  /** Epoch stamped on appended batches. */
   leaderEpoch = 0;
-  /** As brokers do with a producer that they do not know. */
+  /** Accepts any first sequence number from an unknown producer, as real brokers do. */
   takesAnyBeginning = false;
   start = 0;
-  /** `max.message.bytes` of the topic. */
+  /** The topic's `max.message.bytes`. */
   bytesMax = Infinity;
-  /** As brokers before Kafka 2.5 do with a producer whose records retention has deleted. */
+  /**
+   * Simulates brokers before Kafka 2.5, which forget a producer once retention deletes its records.
+   */
   private forgets = false;
-  /** By id and epoch: each begins anew. */
+  /** Keyed by producer id and epoch, since sequence numbers restart for each. */
   private readonly producers = new Map<string, Sequence[]>();
 
   append(batch: Uint8Array): {
@@ -58,7 +60,7 @@ export class FakePartition {
     return { errorCode: ErrorCode.NONE, baseOffset };
   }
 
-  /** From the batch on that has the offset. */
+  /** Reads from the batch that contains the offset. */
   read(offset: number): { errorCode: number; records: Uint8Array } {
     if (offset > this.end) return { errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, records: nothing };
     const first = this.batches.findIndex((batch) => b.lastOffsetOf(batch) >= offset);
@@ -67,7 +69,7 @@ export class FakePartition {
     return { errorCode: ErrorCode.NONE, records };
   }
 
-  /** Retention deletes all records. */
+  /** Simulates retention deleting all records. */
   expire(): void {
     this.batches = [];
     this.start = this.end;
@@ -75,7 +77,7 @@ export class FakePartition {
     this.producers.clear();
   }
 
-  /** A new leader lacks what lies from `offset` on. */
+  /** Simulates a new leader whose log ends at `offset`. */
   cutTo(offset: number): void {
     this.batches = this.batches.filter((batch) => b.nextOffsetOf(batch) <= offset);
     this.end = offset;
@@ -87,7 +89,7 @@ export class FakePartition {
     }
   }
 
-  /** Where the epoch ended, or the latest one before it that there is a record of. */
+  /** Returns the end offset of this epoch, or of the latest earlier one that has records. */
   endOf(epoch: number): { leaderEpoch: number; endOffset: number } {
     const later = this.batches.find((batch) => b.leaderEpochOf(batch) > epoch);
     const own = this.batches.findLast((batch) => b.leaderEpochOf(batch) <= epoch);

@@ -1,10 +1,13 @@
-// The transaction coordinator of a fake broker, for the transactional id "x".
+// The fake broker's transaction coordinator, for the transactional id "x".
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { EndTxnRequest } from "../../../protocol/src/kafka/messages/26-end-txn.ts";
 import type { FakeBroker } from "./fake-broker.ts";
 
-/** `level`: the cluster's `transaction.version`. Returns the ends that were carried out: true for a commit. */
+/**
+ * `level` is the cluster's `transaction.version`. Returns a live list of outcomes: true for a
+ * commit, false for an abort.
+ */
 export function coordinateTransactions(broker: FakeBroker, level: number): readonly boolean[] {
   broker.features.set("transaction.version", level);
   const ends: boolean[] = [];

@@ -1,4 +1,4 @@
-// From a fetch's bytes to records.
+// Decoding the bytes of a fetch response into records.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -16,11 +16,11 @@ const first = b.buildBatch(drafts("a", "b"), { baseOffset: 10 });
 const second = b.buildBatch(drafts("c"), { baseOffset: 12, compression: "lz4", leaderEpoch: 3 });
 const marker = b.buildBatch(drafts("commit"), { baseOffset: 13, control: true, producerId: 4 });
 
-test("records from the offset on, without markers, and where to go on", () => {
+test("returns the records from the fetch offset, without markers, and the next offset", () => {
   const read = readFetched(joined(first, second, marker), 11);
   assert.deepEqual(texts(read), ["b", "c"]);
   assert.deepEqual([read.nextOffset, read.damaged], [14, false]);
-  // A record has that of its batch; the whole has that of the last one, whatever that is.
+  // Each record has its batch's epoch. The result has the last batch's, even if that's a marker.
   const firstEpoch = b.leaderEpochOf(first);
   assert.deepEqual(
     read.records.map(({ leaderEpoch }) => leaderEpoch),
@@ -35,7 +35,7 @@ test("records from the offset on, without markers, and where to go on", () => {
   });
 });
 
-test("records of aborted transactions are left out, and of no others", () => {
+test("skips only the records of aborted transactions", () => {
   const batch = (baseOffset: number, producerId: number, text: string, more = {}) =>
     b.buildBatch(drafts(text), { baseOffset, producerId, transactional: true, ...more });
   const log = joined(
@@ -52,20 +52,20 @@ test("records of aborted transactions are left out, and of no others", () => {
     { producerId: 7, firstOffset: 0 },
   ];
   assert.deepEqual(texts(readFetched(log, 0, aborted)), ["committed", "plain", "next"]);
-  // Its beginning lies before what was asked for.
+  // The aborted transaction starts before the fetch offset.
   const later = log.subarray(b.batchSizeOf(log));
   assert.deepEqual(texts(readFetched(later, 1, aborted)), ["committed", "plain", "next"]);
   assert.equal(texts(readFetched(log, 0)).length, 5);
 });
 
-test("a batch that is cut off is left for the next fetch", () => {
+test("leaves a partial batch for the next fetch", () => {
   for (let cut = 1; cut < second.length; cut++) {
     const read = readFetched(joined(first, second.subarray(0, cut)), 10);
     assert.deepEqual([texts(read), read.nextOffset, read.damaged], [["a", "b"], 12, false]);
   }
 });
 
-test("damage is told, with everything before it", () => {
+test("reports corruption, and returns the records before it", () => {
   const flipped = second.slice();
   flipped[70]! ^= 1;
   const wrongMagic = second.slice();
@@ -82,7 +82,7 @@ test("damage is told, with everything before it", () => {
   }
 });
 
-test("offsets that compaction took away are passed over", () => {
+test("skips offsets removed by compaction", () => {
   const sparse = b.buildBatch(drafts("a"), { baseOffset: 0 });
   b.writeInt32(sparse, b.lastOffsetDeltaAt, 9);
   b.stampCrc(sparse);

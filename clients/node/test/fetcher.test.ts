@@ -1,4 +1,4 @@
-// The fetcher: every record once and in order, through sessions, faults and changes of mind.
+// The fetcher delivers every record once and in order, across sessions, faults and reassignments.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -50,7 +50,7 @@ const named = ({ topics }: FetchRequest) =>
   topics.flatMap(({ partitions }) => partitions.map(({ partition }) => partition));
 
 for (const sessions of [true, false]) {
-  test(`sessions ${sessions}: what is there and what comes later is read once, in order`, () => {
+  test(`sessions ${sessions}: reads existing and new records once, in order`, () => {
     const { stage, broker, fetcher, read } = stageWith({ sessions });
     broker.partition("t", 0).append(batchOf("a", "b"));
     fetcher.assign("t", 0, 0);
@@ -63,13 +63,13 @@ for (const sessions of [true, false]) {
     assert.deepEqual(read, [["a", "b", "c"], ["x"]]);
     const all = fetches(broker);
     assert.ok(all.every(({ sessionEpoch }) => sessionEpoch === -1) === !sessions);
-    // In a session what has not moved is not named again.
+    // A session omits partitions whose position hasn't changed.
     if (sessions) assert.deepEqual(named(all.at(-1)!), []);
     else assert.deepEqual(named(all.at(-1)!), [0, 1]);
   });
 }
 
-test("it begins inside a batch, and goes on behind the end of one", () => {
+test("starts in the middle of a batch and continues after its end", () => {
   const { stage, broker, fetcher, read } = stageWith();
   broker.partition("t", 0).append(batchOf("a", "b", "c"));
   fetcher.assign("t", 0, 2);
@@ -77,7 +77,7 @@ test("it begins inside a batch, and goes on behind the end of one", () => {
   assert.deepEqual(read[0], ["c"]);
 });
 
-test("an offset out of range is told, and the owner says where to go on", () => {
+test("reports an out-of-range offset, and continues at the offset that the owner returns", () => {
   const { stage, broker, fetcher, read, errors } = stageWith();
   broker.partition("t", 0).append(batchOf("a"));
   fetcher.assign("t", 0, 77);
@@ -85,7 +85,7 @@ test("an offset out of range is told, and the owner says where to go on", () => 
   assert.deepEqual([read[0], errors], [["a"], [ErrorCode.OFFSET_OUT_OF_RANGE]]);
 });
 
-test("a partition that is dropped, or assigned anew, is forgotten, or read from there", () => {
+test("stops reading an unassigned partition, and restarts a reassigned one at its new offset", () => {
   const { stage, broker, fetcher, read } = stageWith();
   broker.partition("t", 0).append(batchOf("a"));
   fetcher.assign("t", 0, 0);
@@ -104,7 +104,7 @@ test("a partition that is dropped, or assigned anew, is forgotten, or read from 
   assert.deepEqual(read[0], ["a", "a", "b"]);
 });
 
-test("a session that the broker has forgotten is opened anew", () => {
+test("opens a new session after losing one", () => {
   const { stage, broker, fetcher, read } = stageWith();
   let count = 0;
   broker.spoil = ({ name }) => (name === "Fetch" && ++count % 3 === 0 ? "reset after" : undefined);
@@ -120,7 +120,7 @@ test("a session that the broker has forgotten is opened anew", () => {
   );
 });
 
-test("a session that the broker has forgotten costs neither a pause nor a look at the metadata", () => {
+test("recreates a lost session without a backoff or metadata refresh", () => {
   const { stage, broker, fetcher, read } = stageWith({}, 1, 2, { retryBackoffMs: 1_000 });
   fetcher.assign("t", 0, 0);
   fetcher.assign("t", 1, 0);
@@ -141,7 +141,7 @@ test("a session that the broker has forgotten costs neither a pause nor a look a
   );
 });
 
-test("a leader that names its successor costs neither, and the others are read on", () => {
+test("follows a leader hint without a backoff or metadata refresh, and keeps reading other partitions", () => {
   const { stage, broker, fetcher, read } = stageWith({}, 1, 2, { retryBackoffMs: 1_000 });
   const second = stage.broker(2);
   second.topics.set("t", broker.topics.get("t")!);
@@ -159,22 +159,22 @@ test("a leader that names its successor costs neither, and the others are read o
   stage.pass(300);
   assert.deepEqual(named(fetches(second)[0]!), [0]);
   assert.deepEqual([count(broker, "Metadata"), count(second, "Metadata")], [before, 0]);
-  // The old leader is not asked for it any more.
+  // The partition is removed from the old leader's session.
   assert.ok(fetches(broker).some(({ forgottenTopicsData }) => forgottenTopicsData.length === 1));
 });
 
-test("a broker that knows of another leader epoch sends it to the metadata, or tells the new one", () => {
+test("recovers from a leader epoch mismatch through a hint or a metadata refresh", () => {
   const { stage, broker, cluster, fetcher, read } = stageWith();
   fetcher.assign("t", 0, 0);
   broker.partition("t", 0).append(batchOf("a"));
   stage.until(() => read[0]!.length === 1);
   assert.ok(fetches(broker)[0]!.topics[0]!.partitions[0]!.currentLeaderEpoch === 0);
-  // The same broker leads again.
+  // The same broker is reelected.
   broker.partition("t", 0).leaderEpoch = 3;
   broker.partition("t", 0).append(batchOf("b"));
   stage.until(() => read[0]!.length === 2);
   assert.equal(cluster.partition("t", 0)!.leaderEpoch, 3);
-  // It has not heard of its own election yet.
+  // The broker doesn't know about its own election yet.
   const before = count(broker, "Metadata");
   broker.epochOf = () => 2;
   broker.partition("t", 0).append(batchOf("c"));
@@ -185,7 +185,7 @@ test("a broker that knows of another leader epoch sends it to the metadata, or t
   stage.until(() => read[0]!.length === 3);
 });
 
-/** A reader that knows under which leader the last record was written. */
+/** Sets up a reader that tracks the leader epoch of its last record. */
 function rememberingStage(partitions: number) {
   const stage = new Stage();
   const [first, second] = [stage.broker(1), stage.broker(2)];
@@ -209,7 +209,7 @@ function rememberingStage(partitions: number) {
   return { stage, first, second, cluster, fetcher, epochs, read, cuts };
 }
 
-test("a new leader is asked about many partitions at once", () => {
+test("checks many partitions for truncation in one request", () => {
   const { stage, first, cluster, fetcher, epochs } = rememberingStage(50);
   for (let index = 0; index < 50; index++) {
     first.partition("t", index).leaderEpoch = 1;
@@ -223,14 +223,15 @@ test("a new leader is asked about many partitions at once", () => {
   assert.ok(count(first, "OffsetForLeaderEpoch") <= 2);
 });
 
-test("what a former leader still gave is compared with the log of the next one", () => {
+test("checks late records from a former leader against the new leader's log", () => {
   const { stage, first, second, cluster, fetcher, read, cuts } = rememberingStage(3);
   first.leaderOf = (_, index) => (index === 1 ? 2 : 1);
   second.leaderOf = () => 2;
   fetcher.assign("t", 0, 0);
   fetcher.assign("t", 1, 0);
   stage.until(() => fetches(first).length > 0 && fetches(second).length > 0);
-  // The second broker leads both, with a log of its own; the first has not heard of it, and takes a record.
+  // The second broker now leads both partitions, with its own log. The first doesn't know that yet,
+  // and accepts a record.
   const own = new FakePartition();
   own.leaderEpoch = 1;
   second.topics.get("t")![0] = own;
@@ -244,7 +245,7 @@ test("what a former leader still gave is compared with the log of the next one",
   assert.deepEqual([read, cuts], [["lost"], [{ index: 0, offset: 0, leaderEpoch: 0 }]]);
 });
 
-test("a leader that has moved is found, and a topic that comes later as well", () => {
+test("finds a leader that moved and a topic that is created later", () => {
   const { stage, broker, cluster, fetcher, read } = stageWith();
   const second = stage.broker(2);
   second.topics.set("t", broker.topics.get("t")!);
@@ -266,7 +267,7 @@ test("a leader that has moved is found, and a topic that comes later as well", (
   stage.until(() => read[0]!.includes("z"));
 });
 
-test("closed, it asks nothing more", () => {
+test("sends no requests after close()", () => {
   const { stage, broker, fetcher, read } = stageWith();
   fetcher.assign("t", 0, 0);
   stage.pass(50);
@@ -278,7 +279,7 @@ test("closed, it asks nothing more", () => {
   assert.deepEqual([read[0], broker.heard.length], [[], count]);
 });
 
-test("a waiting fetch holds up no other question", () => {
+test("doesn't block other requests during a long poll", () => {
   const { stage, cluster, fetcher } = stageWith({ maxWaitMs: 10_000 });
   fetcher.assign("t", 0, 0);
   stage.pass(100);
@@ -287,7 +288,7 @@ test("a waiting fetch holds up no other question", () => {
   stage.until(() => isAnswered, 20);
 });
 
-test("under every fault: all records, once, in order", () => {
+test("delivers all records once and in order under random faults", () => {
   for (let seed = 1; seed <= 40; seed++) {
     const { stage, broker, fetcher, read } = stageWith({ sessions: seed % 3 > 0 }, seed);
     const { prng } = stage;
@@ -315,7 +316,7 @@ test("under every fault: all records, once, in order", () => {
   }
 });
 
-test("an error of the broker's own is warned of once, and the partition asked for again", () => {
+test("warns once about a server error, and retries the partition", () => {
   const warnings: string[] = [];
   const warn = (sentence: string): void => void warnings.push(sentence);
   const { stage, broker, fetcher, read, errors } = stageWith({}, 1, 1, { warn });

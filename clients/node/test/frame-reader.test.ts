@@ -1,11 +1,11 @@
-// Frames come out whole, however the stream is cut.
+// The frame reader returns complete frames, regardless of chunk boundaries.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { FrameReader } from "../src/frame-reader.ts";
 
-test("any frames in any chunks", () => {
+test("reassembles arbitrary frames from arbitrary chunks", () => {
   const frames = fc.array(fc.uint8Array({ maxLength: 50 }), { maxLength: 20 });
   fc.assert(
     fc.property(
@@ -26,7 +26,7 @@ test("any frames in any chunks", () => {
   );
 });
 
-test("the same from a socket that puts the bytes where there is room for them", () => {
+test("reassembles frames when the socket reads directly into room()", () => {
   const frames = fc.array(fc.uint8Array({ maxLength: 40_000 }), { maxLength: 5 });
   const cuts = fc.array(fc.integer({ min: 1, max: 30_000 }), { minLength: 1 });
   fc.assert(
@@ -47,7 +47,7 @@ test("the same from a socket that puts the bytes where there is room for them", 
   );
 });
 
-test("a length that is negative or above the bound is an error at once", () => {
+test("throws immediately for a negative or oversized length", () => {
   for (const head of [
     [0xff, 0xff, 0xff, 0xff],
     [0, 0, 0, 51],

@@ -1,4 +1,5 @@
-// A reader that says where it is reads where the leader sends it, and loses nothing when that replica lags or fails.
+// A consumer with a rack reads from the replica that the leader chooses, and loses nothing if that
+// replica lags or fails.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -14,7 +15,7 @@ import { Stage } from "./stage.ts";
 const batchOf = (text: string) =>
   b.buildBatch([{ value: new TextEncoder().encode(text), timestampMs: 5 }]);
 
-/** The first broker leads, and sends readers of "east" to the second. */
+/** The first broker leads, and redirects consumers in "east" to the second. */
 function staged(rackId = "east") {
   const stage = new Stage();
   const [leader, follower] = [stage.broker(1), stage.broker(2)];
@@ -42,7 +43,7 @@ function staged(rackId = "east") {
 const fetches = (broker: FakeBroker) =>
   broker.heard.filter(({ name }) => name === "Fetch").map(({ body }) => body as FetchRequest);
 
-test("it reads from the replica of its rack, and asks the leader again after five minutes", () => {
+test("reads from the replica in its rack, and returns to the leader after five minutes", () => {
   const { stage, leader, follower, read, write } = staged();
   write("a");
   stage.until(() => read.length === 1);
@@ -58,21 +59,21 @@ test("it reads from the replica of its rack, and asks the leader again after fiv
   stage.until(() => read.length === 2);
 });
 
-test("without a rack it reads from the leader", () => {
+test("reads from the leader if it has no rack", () => {
   const { stage, follower, read, write } = staged("");
   write("a");
   stage.until(() => read.length === 1);
   assert.equal(fetches(follower).length, 0);
 });
 
-test("what a replica that lags has not got yet is read from the leader, and is no reset", () => {
+test("falls back to the leader without an offset reset when the replica lags", () => {
   const { stage, leader, follower, read, errors, write } = staged();
   const lagging = new FakePartition();
   follower.topics.set("t", [lagging]);
   write("a");
   lagging.append(batchOf("a"));
   stage.until(() => read.length === 1);
-  // It was restarted, and has to begin anew.
+  // The replica restarts with an empty log.
   lagging.cutTo(0);
   follower.epochOf = () => 0;
   write("b");
@@ -88,7 +89,7 @@ test("what a replica that lags has not got yet is read from the leader, and is n
 });
 
 for (const spoil of ["reset before", "silence"] as const) {
-  test(`when that replica fails (${spoil}), it goes back to the leader`, () => {
+  test(`falls back to the leader when the replica fails (${spoil})`, () => {
     const { stage, follower, read, errors, write } = staged();
     write("a");
     stage.until(() => read.length === 1);

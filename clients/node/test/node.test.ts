@@ -1,4 +1,4 @@
-// The client with promises against a whole node in this process.
+// The promise wrapper against an in-process node.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -46,7 +46,7 @@ for (const compression of codecNames) {
   });
 }
 
-test("topics are made, grown, configured, emptied and deleted", async () => {
+test("creates, grows, configures, empties and deletes topics", async () => {
   await client.createTopic({
     name: "admin",
     partitions: 1,
@@ -76,7 +76,7 @@ test("topics are made, grown, configured, emptied and deleted", async () => {
   await assert.rejects(client.deleteTopic("admin"), /UNKNOWN_TOPIC_OR_PARTITION/);
 });
 
-test("a record that the topic does not take is refused by name", async () => {
+test("rejects an invalid record with Kafka's error name", async () => {
   await client.createTopic({ name: "compacted", configs: { "cleanup.policy": "compact" } });
   const sending = client.producer().send("compacted", { value: "no key" });
   await assert.rejects(sending, (error: ClientError) => {

@@ -1,4 +1,4 @@
-// Where records go: as Java's clients send them.
+// Partitioning must match the Java client.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { murmur2, partitionOfKey, StickyPartitions } from "../src/partitioner.ts
 
 const utf8 = new TextEncoder();
 
-test("murmur2 gives the values that Kafka's own tests expect", () => {
+test("murmur2 returns the values that Kafka's own tests expect", () => {
   const expected: [string, number][] = [
     ["21", -973932308],
     ["foobar", -790332482],
@@ -18,7 +18,7 @@ test("murmur2 gives the values that Kafka's own tests expect", () => {
   for (const [text, hash] of expected) assert.equal(murmur2(utf8.encode(text)), hash, text);
 });
 
-test("a key always goes to one partition, in range", () => {
+test("a key always maps to the same valid partition", () => {
   for (let number = 0; number < 500; number++) {
     const index = partitionOfKey(utf8.encode(`key ${number}`), 7);
     assert.ok(index >= 0 && index < 7);
@@ -26,7 +26,7 @@ test("a key always goes to one partition, in range", () => {
   }
 });
 
-test("without a key: one partition until its batch has left, then the next one", () => {
+test("records without a key stay on one partition until its batch is sent", () => {
   const sticky = new StickyPartitions(5);
   let isOpen = false;
   const pick = () => sticky.pick("t", 3, () => isOpen);
@@ -39,7 +39,7 @@ test("without a key: one partition until its batch has left, then the next one",
     sticky.pick("other", 3, () => true),
     2,
   );
-  // Nobody could take it there.
+  // Partitions without a leader are skipped.
   const picked = Array.from({ length: 3 }, () =>
     sticky.pick(
       "half",
@@ -49,7 +49,7 @@ test("without a key: one partition until its batch has left, then the next one",
     ),
   );
   assert.deepEqual(picked, [1, 3, 1]);
-  // The topic may come back smaller.
+  // The topic may be recreated with fewer partitions.
   isOpen = true;
   sticky.pick("t", 3, () => false);
   assert.ok(sticky.pick("t", 1, () => true) === 0);

@@ -1,4 +1,4 @@
-// The producer: batches, order, and exactly once under every fault that a broker and a network have.
+// The producer core: batching, ordering, and exactly-once delivery under broker and network faults.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -43,7 +43,7 @@ const numbers = (count: number) => Array.from({ length: count }, (_, at) => Stri
 const offsets = (deliveries: DeliveryReport[]) =>
   deliveries.map((delivery) => (delivery.kind === "ok" ? delivery.offset : delivery.kind));
 
-test("records of one moment leave as one batch, in order, and hear their offsets", () => {
+test("sends records from the same turn as one ordered batch, and reports their offsets", () => {
   const { stage, broker, deliveries, send, done } = stageWith();
   for (let i = 0; i < 100; i++) send();
   stage.until(done);
@@ -52,13 +52,13 @@ test("records of one moment leave as one batch, in order, and hear their offsets
   assert.deepEqual(broker.partition("t", 0).texts(), numbers(100));
 });
 
-test("a batch is full before it is too large, and linger gathers", () => {
+test("keeps batches within the size limit, and collects records while lingering", () => {
   const { stage, broker, send, done } = stageWith({ batchBytesMax: 1000, lingerMs: 50 });
   for (let i = 0; i < 30; i++) send(0, "x".repeat(200));
   stage.until(done);
   const sizes = broker.partition("t", 0).batches.map((batch) => batch.length);
   assert.ok(sizes.length >= 7 && sizes.every((size) => size <= 1061), String(sizes));
-  // A record larger than the bound goes alone.
+  // A record above the limit gets its own batch.
   send(0, "y".repeat(5000));
   send(0, "z");
   stage.until(done);
@@ -72,7 +72,7 @@ test("a batch is full before it is too large, and linger gathers", () => {
   assert.equal(slow.broker.partition("t", 0).batches.length, 1);
 });
 
-test("acks 0: nobody answers, everything is sent, however much is queued", () => {
+test("acks 0: sends all queued records without waiting for responses", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ acks: 0, batchBytesMax: 1 });
   for (let i = 0; i < 3000; i++) send();
   stage.until(done);
@@ -82,7 +82,7 @@ test("acks 0: nobody answers, everything is sent, however much is queued", () =>
   assert.ok(produced(broker).every(({ acks }) => acks === 0));
 });
 
-test("an error that no retry mends is told, and what follows still goes through, in order", () => {
+test("reports a permanent error, and still delivers later records in order", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 1 });
   let count = 0;
   broker.spoil = ({ name }) =>
@@ -94,7 +94,7 @@ test("an error that no retry mends is told, and what follows still goes through,
   assert.deepEqual(broker.partition("t", 0).texts(), others);
 });
 
-test("an answer that may hide an append leaves the outcome open once retries are used up", () => {
+test("reports unknown if retries run out after an error that may hide an append", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ attemptsMax: 3 });
   broker.spoil = ({ name }) =>
     name === "Produce" ? { errorCode: ErrorCode.REQUEST_TIMED_OUT } : undefined;
@@ -109,7 +109,7 @@ test("an answer that may hide an append leaves the outcome open once retries are
   assert.deepEqual(deliveries[1], { kind: "refused", code: "3" });
 });
 
-test("what a leader may have taken before it stopped leading is not sent as something new", () => {
+test("doesn't resend under a new identity what a former leader may have written", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ attemptsMax: 3, batchBytesMax: 1 });
   broker.spoil = ({ name }) =>
     name === "Produce" ? { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } : undefined;
@@ -129,7 +129,7 @@ for (const [what, options] of [
   ["without retries", { attemptsMax: 1 }],
   ["without idempotence", { idempotent: false, inFlightMax: 1 }],
 ] as const) {
-  test(`batches that are too large for the topic are split, in order: ${what}`, () => {
+  test(`splits batches that are too large for the topic, keeping their order: ${what}`, () => {
     const limits = { ...options, batchBytesMax: 20_000 };
     const { stage, broker, producer, deliveries, send, done } = stageWith(limits);
     broker.partition("t", 0).bytesMax = 1_000;
@@ -139,7 +139,7 @@ for (const [what, options] of [
     assert.deepEqual(broker.partition("t", 0).texts(), texts);
     assert.deepEqual(offsets(deliveries), [...texts.keys()]);
     assert.equal(producer.bufferedBytes, 0);
-    // The size is remembered.
+    // The producer remembers the size limit.
     const before = produced(broker).length;
     send();
     stage.until(done);
@@ -147,7 +147,7 @@ for (const [what, options] of [
   });
 }
 
-test("a record that is too large for the topic is refused, and the others of its batch are taken", () => {
+test("rejects an oversized record, and delivers the rest of its batch", () => {
   const { stage, broker, deliveries, send, done } = stageWith();
   broker.partition("t", 0).bytesMax = 1_000;
   for (const length of [10, 20, 5_000, 30, 40]) send(0, "x".repeat(length));
@@ -161,7 +161,7 @@ test("a record that is too large for the topic is refused, and the others of its
   assert.deepEqual(lengths, [10, 20, 30, 40]);
 });
 
-test("a leader that has forgotten the producer after retention takes its next records", () => {
+test("continues after the leader forgets the producer because of retention", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 1 });
   send();
   send();
@@ -173,7 +173,7 @@ test("a leader that has forgotten the producer after retention takes its next re
   assert.deepEqual(broker.partition("t", 0).texts(), ["2", "3", "4", "5"]);
 });
 
-test("without retries, a change of leader settles each record once", () => {
+test("settles each record once on a leader change without retries", () => {
   const { stage, broker, cluster, producer, deliveries, send, done } = stageWith({
     attemptsMax: 1,
     batchBytesMax: 1,
@@ -193,7 +193,7 @@ test("without retries, a change of leader settles each record once", () => {
   assert.equal(producer.bufferedBytes, 0);
 });
 
-test("where one partition gives up, the others keep their identity and their order", () => {
+test("keeps other partitions' identity and order when one partition fails", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ attemptsMax: 2, batchBytesMax: 1 });
   const isFirst = (body: unknown) =>
     (body as ProduceRequest).topicData[0]?.partitionData[0]?.index === 0;
@@ -212,7 +212,7 @@ test("where one partition gives up, the others keep their identity and their ord
   assert.ok(deliveries.every(({ kind }, at) => (kind === "ok") === at % 3 > 0));
 });
 
-test("closing settles everything: what never left is refused, the rest is unknown", () => {
+test("on close, reports unsent records as refused and in-flight ones as unknown", () => {
   const { stage, broker, cluster, producer, deliveries, send, done } = stageWith({
     inFlightMax: 1,
     batchBytesMax: 1,
@@ -234,7 +234,7 @@ test("closing settles everything: what never left is refused, the rest is unknow
   assert.equal(deliveries.at(-1)!.kind, "refused");
 });
 
-test("with no broker there, no topic or no producer id, records are refused in the end", () => {
+test("eventually rejects records if there's no broker, topic or producer id", () => {
   const none = new Stage();
   none.broker();
   const cluster = none.cluster({ address: { host: "broker1", port: 1 } } as FakeBroker);
@@ -251,7 +251,7 @@ test("with no broker there, no topic or no producer id, records are refused in t
   assert.deepEqual(deliveries[0], { kind: "refused", code: "no leader" });
 });
 
-/** Every fault there is, at random, and then peace: what was told must be what is there. */
+/** Injects random faults, then stops, and checks the delivery reports against the log. */
 function rough(seed: number): void {
   const options = { batchBytesMax: 60, attemptsMax: 6, inFlightMax: 1 + (seed % 5) };
   const { stage, broker, deliveries, send, done } = stageWith(options, { retryBackoffMs: 5 }, seed);
@@ -291,11 +291,11 @@ function rough(seed: number): void {
   });
 }
 
-test("idempotent: never twice, never out of order, never lost once told, refused means absent", () => {
+test("idempotent: no duplicates, reordering or lost acknowledged records, and refused means absent", () => {
   for (let seed = 1; seed <= 60; seed++) rough(seed);
 });
 
-test("a broker that wants a pause gets one, and no record twice, however long it is", () => {
+test("honors throttling of any length without duplicating records", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 300 });
   broker.throttledMs = ({ name }) => (name === "Produce" ? 2000 : 0);
   for (let i = 0; i < 10; i++) send(0, "x".repeat(100));
@@ -305,7 +305,7 @@ test("a broker that wants a pause gets one, and no record twice, however long it
   assert.equal(produced(broker).length, broker.partition("t", 0).batches.length);
 });
 
-test("acks 0: what a broker does not take yet counts as buffered, and leaves when it does", () => {
+test("acks 0: counts records as buffered until the socket drains", () => {
   const { stage, broker, producer, deliveries, send, done } = stageWith({ acks: 0 });
   stage["network"].cut("client", "broker1");
   for (let i = 0; i < 8; i++) send(0, "x".repeat(1_000_000));
@@ -318,7 +318,7 @@ test("acks 0: what a broker does not take yet counts as buffered, and leaves whe
   assert.equal(producer.bufferedBytes, 0);
 });
 
-test("a batch that the broker has had, and whose place it has forgotten, was taken", () => {
+test("treats DUPLICATE_SEQUENCE_NUMBER as success", () => {
   const { stage, broker, deliveries, send, done } = stageWith();
   broker.spoil = ({ name }) =>
     name === "Produce" ? { errorCode: ErrorCode.DUPLICATE_SEQUENCE_NUMBER } : undefined;
@@ -327,7 +327,7 @@ test("a batch that the broker has had, and whose place it has forgotten, was tak
   assert.deepEqual(deliveries[0], { kind: "ok", offset: -1 });
 });
 
-test("a leader that names its successor costs neither a pause nor a look at the metadata", () => {
+test("follows a leader hint without a backoff or metadata refresh", () => {
   const { stage, broker, deliveries, send, done } = stageWith({}, { retryBackoffMs: 1_000 });
   send();
   stage.until(done);
@@ -345,7 +345,7 @@ test("a leader that names its successor costs neither a pause nor a look at the 
   assert.deepEqual([asked(), produced(second).length], [before, 1]);
 });
 
-test("brokers that send it to one another are asked no faster than others", () => {
+test("backs off when brokers keep redirecting to each other", () => {
   const { stage, broker, deliveries, send, done } = stageWith({ attemptsMax: 5 });
   const second = stage.broker(2);
   second.topics.set("t", broker.topics.get("t")!);
@@ -362,11 +362,11 @@ test("brokers that send it to one another are asked no faster than others", () =
 
 for (const isUnderWay of [false, true]) {
   const which = isUnderWay ? "those that were under way" : "the next ones";
-  test(`a log that has lost what it had acknowledged takes ${which}, once and in order`, () => {
+  test(`after the log loses acknowledged records, writes ${which} once and in order`, () => {
     const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 1 });
     for (let i = 0; i < 3; i++) send();
     stage.until(done);
-    // As after a power cut: what the disk did not have yet is gone.
+    // Simulate a power failure that loses the unflushed records.
     broker.spoil = ({ name }) => (isUnderWay && name === "Produce" ? "reset after" : undefined);
     for (let i = 0; i < 3; i++) send();
     if (isUnderWay) stage.until(() => broker.partition("t", 0).end > 3);
@@ -378,10 +378,10 @@ for (const isUnderWay of [false, true]) {
   });
 }
 
-test("what a former leader has not answered goes to the next one first", () => {
+test("sends batches pending at a former leader to the new leader first", () => {
   const { stage, broker, cluster, deliveries, send, done } = stageWith();
   const second = stage.broker(2);
-  // It has nothing of what the first one was sent.
+  // The new leader has none of the records sent to the first.
   second.addTopic("t", 3);
   second.partition("t", 0).takesAnyBeginning = true;
   broker.spoil = ({ name }) => (name === "Produce" ? "silence" : undefined);

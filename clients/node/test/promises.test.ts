@@ -1,4 +1,4 @@
-// The face with promises, over fake brokers; against a real node it is used by the node's own tests.
+// The promise wrapper against fake brokers. The node's own tests use it against a real node.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -30,7 +30,7 @@ test("a record with a partition doesn't overtake one that waits for metadata", a
   );
 });
 
-test("records by key come to one partition, and are read back with everything they had", async () => {
+test("sends records with the same key to one partition, and reads them back intact", async () => {
   const { stage, client } = stageWith();
   const producer = client.producer();
   const headers = { trace: "1", empty: null };
@@ -64,7 +64,7 @@ test("records by key come to one partition, and are read back with everything th
   assert.equal(await consumer.next(), undefined);
 });
 
-test("without a key records fill one partition after the other", async () => {
+test("fills one partition after another with records that have no key", async () => {
   const { stage, broker, client } = stageWith();
   const producer = client.producer();
   for (let round = 0; round < 6; round++) {
@@ -76,7 +76,7 @@ test("without a key records fill one partition after the other", async () => {
   }
 });
 
-test("a consumer is a stream of records that ends with its loop", async () => {
+test("iterates over records, and closes the consumer when the loop ends", async () => {
   const { stage, client } = stageWith(1);
   const producer = client.producer();
   for (let i = 0; i < 5; i++) void producer.send("words", { value: String(i), partition: 0 });
@@ -92,7 +92,7 @@ test("a consumer is a stream of records that ends with its loop", async () => {
   assert.deepEqual(read, [1, 2, 3, 4]);
 });
 
-test("a refusal and an open outcome are told apart", async () => {
+test("distinguishes refused from unknown outcomes", async () => {
   const { stage, broker, client } = stageWith();
   await stage.settled(client.partitionCount("words"));
   const kindOf = async (errorCode: number) => {
@@ -106,7 +106,7 @@ test("a refusal and an open outcome are told apart", async () => {
   assert.equal(await kindOf(ErrorCode.REQUEST_TIMED_OUT), "unknown REQUEST_TIMED_OUT");
 });
 
-test("offsets and partitions are asked for; what is not there is an error", async () => {
+test("looks up offsets and partition counts, and fails for missing ones", async () => {
   const { stage, client } = stageWith();
   const producer = client.producer();
   await stage.settled(producer.send("words", { value: "x", partition: 1 }));
@@ -119,7 +119,7 @@ test("offsets and partitions are asked for; what is not there is an error", asyn
   );
 });
 
-test("a consumer gives up on what no retry mends", async () => {
+test("a consumer fails on a permanent error", async () => {
   const { stage, broker, client } = stageWith(1);
   broker.spoil = ({ name }) =>
     name === "Fetch" ? { errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED } : undefined;
@@ -127,7 +127,7 @@ test("a consumer gives up on what no retry mends", async () => {
   await assert.rejects(stage.settled(consumer.next()), /TOPIC_AUTHORIZATION_FAILED/);
 });
 
-test("a closed client settles what is open", async () => {
+test("closing the client settles pending sends", async () => {
   const { stage, broker, client } = stageWith();
   broker.spoil = ({ name }) => (name === "Produce" ? "silence" : undefined);
   const sending = client.producer().send("words", { value: "x" });

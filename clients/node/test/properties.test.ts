@@ -1,4 +1,4 @@
-// Kafka's client properties as options of `new Kafka()`.
+// Converting Kafka client properties to options for `new Kafka()`.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -10,7 +10,7 @@ const oauth = (others: Readonly<Record<string, string>>) => ({
 });
 
 describe("client properties", () => {
-  it("become options", () => {
+  it("are converted to options", () => {
     const file = `
       # as an operator has saved them
       bootstrap.servers = a:9093,b:9093
@@ -33,7 +33,7 @@ describe("client properties", () => {
     });
   });
 
-  it("name a delegation token as Kafka's do", () => {
+  it("configure a delegation token the way Kafka's do", () => {
     const module = "org.apache.kafka.common.security.scram.ScramLoginModule";
     const { sasl } = kafkaOptionsFrom({
       "bootstrap.servers": "a:9093",
@@ -45,7 +45,7 @@ describe("client properties", () => {
     assert.deepEqual(sasl, { mechanism: "SCRAM-SHA-256", ...login });
   });
 
-  it("give way to what a program says itself", () => {
+  it("are overridden by explicit options", () => {
     const options = kafkaOptionsFrom({ "bootstrap.servers": "a:1" }, { brokers: "b:2" });
     assert.deepEqual(options, { brokers: "b:2" });
   });
@@ -71,7 +71,7 @@ describe("client properties", () => {
       /com\.example\.Ours is a class that only Java can run/,
     ],
   ] as const) {
-    it(`are refused with what to write: ${JSON.stringify(properties)}`, () => {
+    it(`are rejected with advice: ${JSON.stringify(properties)}`, () => {
       assert.throws(() => kafkaOptionsFrom({ ...properties }), problem);
     });
   }

@@ -46,7 +46,7 @@ export class Stage {
     return new Cluster(this.ports, { bootstrap: [broker.address], ...options });
   }
 
-  /** Fails when it does not come about within a minute of virtual time. */
+  /** Runs until the condition holds. Throws if that takes more than `withinMs` of virtual time. */
   until(condition: () => boolean, withinMs = 60_000): void {
     if (!this.scheduler.runUntil(condition, withinMs)) {
       throw new Error(`never: ${condition.toString()}`);
@@ -57,13 +57,13 @@ export class Stage {
     this.scheduler.runFor(ms);
   }
 
-  /** Lets virtual time go by until a promise is settled. */
+  /** Advances virtual time until the promise settles. */
   async settled<T>(promise: Promise<T>, withinMs = 60_000): Promise<T> {
     let isSettled = false;
     const mark = () => void (isSettled = true);
     promise.then(mark, mark);
     for (let passed = 0; !isSettled && passed < withinMs; passed += 1) {
-      // Continuations of promises run between two steps of the world.
+      // Let promise continuations run between simulation steps.
       await new Promise<void>((resolve) => setImmediate(resolve));
       if (!isSettled) this.pass(1);
     }

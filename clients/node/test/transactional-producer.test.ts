@@ -1,4 +1,4 @@
-// The transactional producer on a simulated network, where answers are lost, late and refused.
+// The transactional producer on a simulated network, with lost, late and error responses.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -13,7 +13,10 @@ import { Stage } from "./stage.ts";
 
 type Told = "committed" | { readonly kind: string; readonly code: string };
 
-/** A broker that coordinates one transactional id; with level 2 each end has an epoch of its own. */
+/**
+ * Sets up a broker that coordinates one transactional id. At level 2, each transaction gets a new
+ * epoch.
+ */
 function stageWith(level: number) {
   const stage = new Stage();
   const broker = stage.broker();
@@ -30,7 +33,7 @@ function stageWith(level: number) {
   };
   const told = (failure: ClientError | undefined): Told =>
     failure === undefined ? "committed" : { kind: failure.kind, code: failure.code };
-  /** One transaction with one record for each of these partitions. */
+  /** Runs a transaction with one record for each of these partitions. */
   const transact = (text: string, ...partitions: readonly number[]): Told => {
     const begun = settled<ClientError | undefined>((done) => producer.begin(done));
     if (begun !== undefined) return told(begun);
@@ -43,7 +46,7 @@ function stageWith(level: number) {
     assert.equal(deliveries.length, partitions.length);
     return told(ended);
   };
-  /** What the broker does to the first so many requests of a name. */
+  /** Injects these faults into the next requests of an API, one per request. */
   const spoil = (name: string, ...how: readonly Spoil[]): void => {
     const left = [...how];
     broker.spoil = (api) => (api.name === name ? left.shift() : undefined);
@@ -54,13 +57,13 @@ function stageWith(level: number) {
 for (const level of [2, 1]) {
   const protocol = `transaction.version ${level}`;
 
-  test(`${protocol}: whatever is lost or refused on the way, a transaction is committed once`, () => {
+  test(`${protocol}: commits exactly once despite lost requests and retriable errors`, () => {
     const busy = { errorCode: ErrorCode.CONCURRENT_TRANSACTIONS };
     const moved = { errorCode: ErrorCode.NOT_COORDINATOR };
     const names = ["Produce", "EndTxn", "InitProducerId", "FindCoordinator", "AddPartitionsToTxn"];
     for (const name of names) {
       for (const how of ["reset before", "reset after", "silence", busy, moved] as const) {
-        // Of what the first protocol has no way to know by its answer.
+        // In the first protocol, the client can't determine the outcome in this case.
         if (name === "EndTxn" && level < 2 && how === "reset after") continue;
         if (name === "Produce" && how === moved) continue;
         const { broker, ends, transact, spoil } = stageWith(level);
@@ -78,7 +81,7 @@ for (const level of [2, 1]) {
     }
   });
 
-  test(`${protocol}: a record that is refused aborts it, and the producer goes on`, () => {
+  test(`${protocol}: a rejected record aborts the transaction, and the next one succeeds`, () => {
     const { ends, transact, spoil } = stageWith(level);
     spoil("Produce", { errorCode: ErrorCode.INVALID_RECORD });
     assert.deepEqual(transact("a", 0), { kind: "refused", code: "INVALID_RECORD" });
@@ -86,7 +89,7 @@ for (const level of [2, 1]) {
     assert.deepEqual(ends, [false, true]);
   });
 
-  test(`${protocol}: an end that nobody answers is unknown, a fenced producer stays so`, () => {
+  test(`${protocol}: an EndTxn without a response is unknown, and fencing is permanent`, () => {
     const { transact, spoil, producer } = stageWith(level);
     spoil("EndTxn", ...Array.from({ length: 1_000 }, () => "silence" as const));
     assert.deepEqual(transact("a", 0), { kind: "unknown", code: "REQUEST_TIMED_OUT" });
@@ -97,15 +100,15 @@ for (const level of [2, 1]) {
   });
 }
 
-test("when transaction.version rises, the next transaction has an epoch of its own", () => {
+test("gets a new epoch for the next transaction when transaction.version rises", () => {
   const { broker, transact, spoil } = stageWith(1);
   transact("a", 0);
   broker.features.set("transaction.version", 2);
-  // Levels are told when a connection begins.
+  // The client learns feature levels when it connects.
   spoil("Produce", "reset before");
   transact("b", 0);
   transact("c", 0);
-  // The markers of the one before may still be on their way, and would end this one.
+  // Markers of the previous transaction may still be in flight, and would end this one.
   const identities = broker.partition("t", 0).batches.map((batch) => {
     return `${b.producerIdOf(batch)} ${b.producerEpochOf(batch)}`;
   });
@@ -114,7 +117,7 @@ test("when transaction.version rises, the next transaction has an epoch of its o
   assert.notEqual(identities[1], identities[2]);
 });
 
-test("a log that has lost what it had acknowledged costs one transaction, and no time", () => {
+test("fails one transaction without retrying when the log loses acknowledged records", () => {
   const { broker, transact } = stageWith(1);
   assert.deepEqual([transact("a", 0), transact("b", 0)], ["committed", "committed"]);
   broker.partition("t", 0).cutTo(1);
@@ -125,7 +128,7 @@ test("a log that has lost what it had acknowledged costs one transaction, and no
   assert.equal(produced(), before + 1);
 });
 
-test("a leader that has forgotten the producer after retention doesn't abort its transaction", () => {
+test("doesn't abort when the leader forgets the producer because of retention", () => {
   const { broker, ends, transact } = stageWith(1);
   assert.deepEqual([transact("a", 0), transact("b", 0)], ["committed", "committed"]);
   broker.partition("t", 0).expire();
@@ -134,7 +137,7 @@ test("a leader that has forgotten the producer after retention doesn't abort its
   assert.deepEqual(broker.partition("t", 0).texts(), ["c", "d"]);
 });
 
-test("a coordinator before Kafka 2.5 is asked for an epoch only after a refused batch", () => {
+test("before Kafka 2.5, requests a new epoch only after a rejected batch", () => {
   const { stage, broker, transact, spoil, producer } = stageWith(1);
   broker.served.set(22, [0, 1]);
   const asked = () => broker.heard.filter(({ name }) => name === "InitProducerId").length;
@@ -143,7 +146,7 @@ test("a coordinator before Kafka 2.5 is asked for an epoch only after a refused 
   producer.begin(() => producer.end(false, () => (isOver = true)));
   stage.until(() => isOver);
   assert.deepEqual(transact("b", 0), "committed");
-  // Another epoch would fence a later producer of the same id.
+  // A new epoch would fence a newer producer with the same id.
   assert.equal(asked(), 1);
   spoil("Produce", { errorCode: ErrorCode.INVALID_RECORD });
   transact("c", 0);

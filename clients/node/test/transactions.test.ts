@@ -1,4 +1,5 @@
-// Transactions of the client against a whole node, by both protocols: what is committed counts, once, and nothing else.
+// The client's transactions against an in-process node, under both protocols. Only committed
+// records are visible, exactly once.
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -45,7 +46,7 @@ for (const level of [2, 1]) {
       return name;
     }
 
-    /** Everything up to the end of the only partition, which must be as many. */
+    /** Reads the topic's only partition, which must hold `count` records. */
     async function read(name: string, count: number, readCommitted = true): Promise<string[]> {
       const values: string[] = [];
       const consumer = client.consumer([{ topic: name, partition: 0, offset: 0 }], {
@@ -60,7 +61,7 @@ for (const level of [2, 1]) {
       return client.groupConsumer({ groupId, ...options, ...more });
     }
 
-    test("what is committed is read, and nothing of what is aborted", async () => {
+    test("consumers read committed records and skip aborted ones", async () => {
       const to = await topic();
       const producer = client.transactionalProducer({ transactionalId: to });
       const sent = await producer.transaction(async (transaction) => {
@@ -80,7 +81,7 @@ for (const level of [2, 1]) {
       assert.deepEqual(await read(to, 4, false), ["a", "b", "aborted", "c"]);
     });
 
-    test("one record that fails aborts all, and the next transaction is as good as new", async () => {
+    test("one failed record aborts the transaction, and the next one succeeds", async () => {
       const to = await topic();
       const producer = client.transactionalProducer({ transactionalId: to });
       await client.setTopicConfigs(to, { "max.message.bytes": "1000" });
@@ -93,7 +94,7 @@ for (const level of [2, 1]) {
       assert.deepEqual(await read(to, 1), ["next"]);
     });
 
-    test("a later producer of the id fences the one before, for good", async () => {
+    test("a newer producer with the same id fences the older one permanently", async () => {
       const to = await topic();
       const [older, newer] = [1, 2].map(() =>
         client.transactionalProducer({ transactionalId: to }),
@@ -110,7 +111,7 @@ for (const level of [2, 1]) {
       assert.deepEqual(await read(to, 3), ["old", "new", "newer"]);
     });
 
-    test("offsets of a group are committed with the transaction or not at all", async () => {
+    test("group offsets are committed atomically with the transaction", async () => {
       const [from, to] = [await topic(), await topic()];
       await client.producer().send(from, { value: "1" });
       const consumer = reader(from);
@@ -123,7 +124,7 @@ for (const level of [2, 1]) {
       const reason = new Error("no");
       const aborted = producer.transaction(async (transaction) => {
         await transaction.commitOffsets(consumer);
-        // Who asks now is told to come again.
+        // An offset fetch during the transaction gets a retriable error.
         await assert.rejects(committed(), isRefused("UNSTABLE_OFFSET_COMMIT"));
         throw reason;
       });
@@ -135,7 +136,7 @@ for (const level of [2, 1]) {
       await producer.transaction((transaction) =>
         transaction.commitOffsetsOf("outside", [{ ...partition, offset: 5 }]),
       );
-      // Whose place has been taken does not commit for others.
+      // A consumer that has left the group can't commit.
       await consumer.close();
       const late = producer.transaction((transaction) =>
         transaction.commitOffsets(consumer, [{ ...partition, offset: 0 }]),
@@ -143,7 +144,7 @@ for (const level of [2, 1]) {
       await assert.rejects(late, isRefused("UNKNOWN_MEMBER_ID"));
     });
 
-    test("a consumer that commits by itself is not taken", async () => {
+    test("rejects offsets from a consumer with auto-commit on", async () => {
       const consumer = reader("both", { autoCommit: true });
       const producer = client.transactionalProducer({ transactionalId: "both" });
       const committing = producer.transaction((transaction) => transaction.commitOffsets(consumer));
@@ -151,7 +152,7 @@ for (const level of [2, 1]) {
       await consumer.close();
     });
 
-    test("each record is processed once, whoever comes and goes", async () => {
+    test("processes each record exactly once while members join and leave", async () => {
       const [from, to] = [await topic(4), await topic()];
       const producer = client.producer();
       const count = 1_000;
@@ -197,7 +198,7 @@ for (const level of [2, 1]) {
       );
     });
 
-    test("what a record's processing throws ends it, and nothing of the transaction counts", async () => {
+    test("an exception in the process function stops the processor and aborts the transaction", async () => {
       const [from, to] = [await topic(), await topic()];
       await client.producer().send(from, { value: "1" });
       const options = { groupId: from, topics: [from], transactionalId: to } as const;
@@ -223,7 +224,7 @@ function isRefused(code: string) {
   };
 }
 
-/** Markers are written after a commit has been answered. */
+/** Retries, because markers are written after the commit is acknowledged. */
 async function eventually<T>(ask: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

@@ -35,7 +35,7 @@ describe("kafka.admin()", () => {
     await node.stop();
   });
 
-  it("makes topics once, as kafkajs says it", async () => {
+  it("creates topics, and returns false if they already exist", async () => {
     const topics = [{ topic: "orders", numPartitions: 2, replicationFactor: 1 }];
     assert.equal(await admin.createTopics({ topics }), true);
     assert.equal(await admin.createTopics({ topics }), false);
@@ -60,7 +60,7 @@ describe("kafka.admin()", () => {
     );
   });
 
-  it("asks more topics than fit one request of a controller", async () => {
+  it("splits a large topic list across several controller requests", async () => {
     const names = Array.from({ length: 1_500 }, (_, number) => `many-${number}`);
     await admin.createTopics({ topics: names.map((topic) => ({ topic, numPartitions: 1 })) });
     assert.equal((await admin.listTopics()).length, 1_501);
@@ -68,7 +68,7 @@ describe("kafka.admin()", () => {
     assert.equal((await admin.listTopics()).length, 1);
   });
 
-  it("finds offsets, sets those of groups, and deletes records", async () => {
+  it("looks up offsets, sets group offsets and deletes records", async () => {
     await producing(node, "orders", ["a", "b", "c"], 1);
     const offsets = await admin.fetchTopicOffsets("orders");
     assert.deepEqual(offsets[1], { partition: 1, offset: 3, high: 3, low: 0 });
@@ -98,7 +98,7 @@ describe("kafka.admin()", () => {
     await assert.rejects(admin.deleteGroups(["g"]), hasCode("GROUP_ID_NOT_FOUND"));
   });
 
-  it("changes the settings that are named, and no others", async () => {
+  it("changes only the configs that are named", async () => {
     const resource = { type: ConfigResourceTypes.TOPIC, name: "orders" };
     const change = async (name: string, value: string | null) =>
       await admin.alterConfigs({ resources: [{ ...resource, configEntries: [{ name, value }] }] });
@@ -115,7 +115,7 @@ describe("kafka.admin()", () => {
     await assert.rejects(change("retention.ms", "soon"), hasCode("INVALID_CONFIG"));
   });
 
-  it("makes ACLs, users and quotas, and takes them away", async () => {
+  it("creates and deletes ACLs, users and quotas", async () => {
     const acl = {
       ...{ resourceType: AclResourceTypes.TOPIC, resourceName: "orders" },
       ...{ resourcePatternType: ResourcePatternTypes.LITERAL, principal: "User:alice", host: "*" },
@@ -142,7 +142,7 @@ describe("kafka.admin()", () => {
     assert.deepEqual(await admin.describeQuotas(), []);
   });
 
-  it("looks at the cluster", async () => {
+  it("describes the cluster, quorum, features and log directories", async () => {
     const { brokers, clusterId } = await admin.describeCluster();
     assert.deepEqual([brokers.length, clusterId.length], [1, 22]);
     assert.equal((await admin.describeQuorum()).leaderId, 1);

@@ -1,4 +1,4 @@
-// Whom the admin client asks, how often, and what it makes of brokers that are away.
+// Routing and retries of admin requests, including when brokers are down.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -11,7 +11,7 @@ import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { FakeBroker } from "../fake-broker.ts";
 import { Stage } from "../stage.ts";
 
-/** Two brokers that know of each other, and a topic whose partitions they lead in turn. */
+/** Sets up two brokers and a topic whose partitions alternate between them. */
 function staged(partitions = 4) {
   const stage = new Stage();
   const brokers = [stage.broker(1), stage.broker(2)] as const;
@@ -30,7 +30,7 @@ function staged(partitions = 4) {
 }
 
 describe("the admin client", () => {
-  it("asks each leader once, however many partitions it has", async () => {
+  it("sends one request per leader, regardless of the partition count", async () => {
     const { stage, brokers, requests, wanted, asked } = staged(1_000);
     const found = await stage.settled(listOffsets(requests, wanted));
     assert.equal(found.filter(({ error, offset }) => error === null && offset === 0).length, 1_000);
@@ -40,7 +40,7 @@ describe("the admin client", () => {
     );
   });
 
-  it("looks for the new leader where one has lost its partitions", async () => {
+  it("retries at the new leader after a leader change", async () => {
     const { stage, brokers, requests, wanted, asked } = staged();
     const [first, second] = brokers;
     first.spoil = ({ name }) => {
@@ -53,7 +53,7 @@ describe("the admin client", () => {
     assert.deepEqual([asked(first, "ListOffsets"), asked(second, "ListOffsets")], [1, 2]);
   });
 
-  it("tells what the others know while a broker is down", async () => {
+  it("returns the other brokers' results while one broker is down", async () => {
     const { stage, brokers, requests, wanted } = staged();
     brokers[1].spoil = () => "reset before";
     const found = await stage.settled(listOffsets(requests, wanted));
@@ -63,7 +63,7 @@ describe("the admin client", () => {
     );
   });
 
-  it("has no more time for a broker that hangs than it was given, with all its tries", async () => {
+  it("applies the timeout to all attempts together when a broker hangs", async () => {
     const { stage, brokers, wanted } = staged();
     const cluster = stage.cluster(brokers[0], { requestTimeoutMs: 3_000 });
     const requests = new AdminRequests(cluster, { timeoutMs: 3_000 });
@@ -80,7 +80,7 @@ describe("the admin client", () => {
     assert.ok(clock.monotonicMs() - beganMs < 3_500);
   });
 
-  it("never repeats a change that may have been made", async () => {
+  it("never retries a change that may have been applied", async () => {
     const { stage, brokers, requests, asked } = staged();
     for (const broker of brokers) {
       broker.others.set("CreateTopics", () => ({ topics: [] }));
@@ -92,7 +92,7 @@ describe("the admin client", () => {
     assert.equal(asked(brokers[0], "CreateTopics") + asked(brokers[1], "CreateTopics"), 1);
   });
 
-  it("names the whole timeout when a retry runs out of time", async () => {
+  it("reports the overall timeout when a retry runs out of time", async () => {
     const { stage, brokers, requests } = staged();
     const topics = [{ name: "new", errorCode: ErrorCode.NOT_CONTROLLER, errorMessage: null }];
     let tries = 0;
@@ -106,9 +106,9 @@ describe("the admin client", () => {
     );
   });
 
-  it("waits for a coordinator that is still loading, as long as there is time", async () => {
+  it("retries a loading coordinator until the timeout", async () => {
     const { stage, brokers, requests, asked } = staged();
-    // A new Kafka takes several seconds to create the topic of its coordinators.
+    // A new Kafka cluster takes several seconds to create the coordinator's topic.
     let loadingAnswers = 10;
     for (const { others } of brokers) {
       others.set(

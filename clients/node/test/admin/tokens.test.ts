@@ -1,4 +1,5 @@
-// Delegation tokens by `kafka.admin()`: somebody who has logged in makes one, somebody else logs in with it, until it ends.
+// Delegation tokens through `kafka.admin()`: one user creates a token, and another client
+// authenticates with it until it expires.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -32,7 +33,7 @@ describe("delegation tokens", () => {
   });
   after(async () => await node.stop());
 
-  it("are made, seen, renewed and ended, and open the door meanwhile", async () => {
+  it("can be created, described, renewed and expired, and authenticate while valid", async () => {
     await using admin = as(ann);
     const token = await admin.createDelegationToken({
       renewers: ["User:bob"],
@@ -54,7 +55,7 @@ describe("delegation tokens", () => {
     };
     const passedOn = as(byToken);
     assert.deepEqual(await passedOn.listTopics(), []);
-    // Who came by a token cannot make another.
+    // A client that authenticated with a token can't create another.
     await assert.rejects(
       passedOn.createDelegationToken(),
       hasCode("DELEGATION_TOKEN_REQUEST_NOT_ALLOWED"),
@@ -73,7 +74,7 @@ describe("delegation tokens", () => {
     await assert.rejects(as(byToken).connect(), /login has failed/);
   });
 
-  it("are for principals, which have a type", async () => {
+  it("reject a principal without a type", async () => {
     await using admin = as(ann);
     await assert.rejects(
       admin.createDelegationToken({ renewers: ["bob"] }),
@@ -81,7 +82,7 @@ describe("delegation tokens", () => {
     );
   });
 
-  it("are refused by name where brokers have no secret for them, or nobody has logged in", async () => {
+  it("fail with a named error if the broker has no token secret or the client is anonymous", async () => {
     await using open = await Gofka.start({ logLevel: "silent" });
     await using admin = new Kafka({ brokers: open.bootstrapServers }).admin();
     for (const asked of [admin.createDelegationToken(), admin.describeDelegationTokens()]) {

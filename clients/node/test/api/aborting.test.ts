@@ -1,4 +1,4 @@
-// A transaction that is aborted while most of its messages still wait for memory.
+// Aborts a transaction while most of its messages are still waiting for buffer space.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -9,7 +9,7 @@ import { realRandom } from "../../../../protocol/src/adapters/random.ts";
 import { coordinateTransactions } from "../fake-transactions.ts";
 import { Stage } from "../stage.ts";
 
-test("the commit after an abort waits for its records", async () => {
+test("a commit after an abort waits for its own records", async () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.addTopic("t", 1);

@@ -1,4 +1,4 @@
-// Arguments of the client's methods: a slip is rejected, and a harmless extra property is not.
+// Argument validation: typos are rejected, and harmless extra properties are accepted.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -28,7 +28,7 @@ after(async () => {
   await node.stop();
 });
 
-/** Calls a method the way JavaScript may: with anything. */
+/** Calls a method without type checks, as JavaScript can. */
 async function call(client: object, method: string, ...given: unknown[]): Promise<unknown> {
   return await Reflect.apply(Reflect.get(client, method) as () => unknown, client, given);
 }
@@ -123,7 +123,7 @@ describe("a transaction", () => {
 });
 
 describe("extra properties", () => {
-  it("of kafkajs are accepted where they change nothing", async () => {
+  it("from kafkajs are accepted if they have no effect", async () => {
     const { admin } = clients;
     const topics = [{ topic: "extra", numPartitions: null, owner: "billing" }];
     await call(admin, "createTopics", { topics, waitForLeaders: true, timeout: 5_000 });
@@ -135,7 +135,7 @@ describe("extra properties", () => {
     await call(admin, "deleteTopics", { topics: ["extra"], timeout: 5_000 });
   });
 
-  it("of a consumed message or batch are accepted by send", async () => {
+  it("on a consumed message or batch are accepted by send", async () => {
     await using producer = kafka.producer();
     const consumed = { topic: "other", partition: 1, offset: "7", size: 9, attributes: 0 };
     const own = {
@@ -157,7 +157,7 @@ describe("extra properties", () => {
 });
 
 describe("a partition", () => {
-  it("that paused() or assignment() returned is paused alone", () => {
+  it("returned by assignment() or paused() can be paused and resumed on its own", () => {
     const { consumer } = clients;
     consumer.pause(consumer.assignment().filter(({ partition }) => partition === 1));
     assert.deepEqual(consumer.paused(), [{ topic, partition: 1 }]);
@@ -165,7 +165,7 @@ describe("a partition", () => {
     assert.deepEqual(consumer.paused(), []);
   });
 
-  it("may be given as text", async () => {
+  it("can be passed as a string", async () => {
     await using consumer = kafka.consumer({ groupId: "text" });
     await using producer = kafka.producer();
     await producer.send({ topic, messages: [{ value: "v", partition: 0 }] });

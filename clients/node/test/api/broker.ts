@@ -1,5 +1,5 @@
-// The broker that the client's tests talk to: a node in this process, or whatever `GOFKA_TEST_BROKER` names, as
-// test/foreign/own-client.ts does with real Kafka.
+// The broker for the client's tests: an in-process node, or the address in `GOFKA_TEST_BROKER`.
+// test/foreign/own-client.ts sets that to run the tests against Apache Kafka.
 
 import { Gofka } from "../../../../src/library/index.ts";
 

@@ -1,4 +1,4 @@
-// `new Kafka()` and `connect()` where something is wrong: who reads the error knows what to change.
+// Errors from `new Kafka()` and `connect()` must say what to fix.
 
 import { strict as assert } from "node:assert";
 import { createServer as createHttpServer } from "node:http";
@@ -36,14 +36,14 @@ describe("options", () => {
     [{ brokers: "a:1", sasl: { mechanism: "kerberos" } }, /mechanism has to be one of plain/],
     [{ brokers: "a:1", ssl: { cert: "x" } }, /a certificate needs its key/],
   ] as const) {
-    it(`are refused at once: ${JSON.stringify(options)}`, () => {
+    it(`are rejected by the constructor: ${JSON.stringify(options)}`, () => {
       assert.throws(() => new Kafka(options as unknown as KafkaOptions), problem);
     });
   }
 });
 
 describe("connect", () => {
-  it("says that nothing listens there", async (t) => {
+  it("reports that nothing is listening on the port", async (t) => {
     const server = createServer();
     const free = await listening(t, server);
     await new Promise((resolve) => server.close(resolve));
@@ -52,13 +52,13 @@ describe("connect", () => {
     assert.match(error.message, /nothing listens at 127\.0\.0\.1:\d+ .*start the broker/);
   });
 
-  it("knows an HTTP server, and a port without TLS", async (t) => {
+  it("detects an HTTP server and a port without TLS", async (t) => {
     const brokers = await listening(t, createHttpServer());
     assert.match((await refusal({ brokers })).message, /an HTTP server answers there/);
     assert.match((await refusal({ brokers, ssl: true })).message, /speaks no TLS: leave out ssl/);
   });
 
-  it("does not wait for ever", async (t) => {
+  it("times out if the server never responds", async (t) => {
     const sockets = new Set<{ destroy(): void }>();
     const brokers = await listening(
       t,
@@ -69,7 +69,7 @@ describe("connect", () => {
     assert.match(error.message, /does not answer within 50 ms/);
   });
 
-  it("finds the broker that is there behind one that is not", async (t) => {
+  it("skips an unreachable bootstrap broker", async (t) => {
     const server = createServer();
     const free = await listening(t, server);
     await new Promise((resolve) => server.close(resolve));

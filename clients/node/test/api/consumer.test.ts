@@ -1,4 +1,5 @@
-// `kafka.consumer()` against a node: every message once, in order, wherever a consumer stops and another goes on.
+// `kafka.consumer()` against a real node: every message arrives once and in order, even when one
+// consumer takes over from another.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -38,7 +39,7 @@ const sendAll = (topic: string, values: readonly string[], partition?: number) =
 const consumerOf = (groupId: string, options: Partial<ConsumerOptions> = {}): KafkaConsumer =>
   kafka.consumer({ groupId, ...options });
 
-/** Reads until `count` messages have come. */
+/** Reads until `count` messages have arrived. */
 async function read(topic: string, groupId: string, count: number): Promise<string[]> {
   const values: string[] = [];
   await using consumer = consumerOf(groupId);
@@ -49,7 +50,7 @@ async function read(topic: string, groupId: string, count: number): Promise<stri
 }
 
 describe("run", () => {
-  it("gives message after message, and another consumer goes on where one has stopped", async () => {
+  it("delivers messages in order, and the next consumer resumes where the last one stopped", async () => {
     const topic = await newTopic();
     await sendAll(topic, numbers(1_000));
     assert.deepEqual(await read(topic, topic, 1_000), numbers(1_000));
@@ -57,7 +58,7 @@ describe("run", () => {
     assert.deepEqual(await read(topic, topic, 10), numbers(10, 1_000));
   });
 
-  it("has begun when it resolves: what is sent from then on arrives, and nothing before", async () => {
+  it("delivers only messages sent after it resolves, and misses none of them", async () => {
     const topic = await newTopic(3);
     await sendAll(topic, ["early"]);
     const values: string[] = [];
@@ -69,7 +70,7 @@ describe("run", () => {
     assert.deepEqual(values.toSorted(), ["0", "1", "2"]);
   });
 
-  it("gives what was sent: key, time and headers", async () => {
+  it("preserves key, timestamp and headers", async () => {
     const topic = await newTopic();
     const headers = { a: "1", b: ["2", Buffer.from("3")], __proto__x: "4", ["__proto__"]: "5" };
     await producer.send({
@@ -92,7 +93,7 @@ describe("run", () => {
     assert.deepEqual([second?.key, second?.headers], [null, {}]);
   });
 
-  it("takes times that are no whole numbers", async () => {
+  it("accepts fractional times and sizes", async () => {
     const topic = await newTopic();
     await sendAll(topic, ["a"]);
     const options = { maxWaitTimeInMs: 1_000 / 3, sessionTimeout: 50_000 / 3, maxBytes: 1e6 / 3 };
@@ -103,7 +104,7 @@ describe("run", () => {
     assert.equal(await read.promise, "a");
   });
 
-  it("tries a message again whose handler has failed, and nothing before it", async () => {
+  it("retries only the message whose handler failed", async () => {
     const topic = await newTopic();
     await sendAll(topic, numbers(5));
     const values: string[] = [];
@@ -240,7 +241,7 @@ describe("run", () => {
     assert.deepEqual(committed, [2]);
   });
 
-  it("works on several partitions at once, and on one of them in order", async () => {
+  it("processes partitions concurrently, keeping each one in order", async () => {
     const topic = await newTopic(3);
     for (const partition of [0, 1, 2]) await sendAll(topic, numbers(20), partition);
     const seen: string[][] = [[], [], []];
@@ -252,7 +253,7 @@ describe("run", () => {
       partitionsConsumedConcurrently: 3,
       eachMessage: async ({ partition, message }) => {
         most = Math.max(most, ++busy);
-        // Nobody goes on before all three are at work.
+        // Block until all three partitions are being processed.
         if (busy === 3) allMet.resolve();
         await allMet.promise;
         seen[partition]!.push(String(message.value));
@@ -266,7 +267,7 @@ describe("run", () => {
 });
 
 describe("eachBatch", () => {
-  it("counts what it resolves, and gives the rest again", async () => {
+  it("redelivers the messages that the handler didn't resolve", async () => {
     const topic = await newTopic();
     await sendAll(topic, numbers(10));
     const batches: string[][] = [];
@@ -285,8 +286,8 @@ describe("eachBatch", () => {
   });
 });
 
-describe("a handler that is slower than the messages", () => {
-  it("is given together what has come one by one, and so catches up", async () => {
+describe("a slow handler", () => {
+  it("catches up by receiving several fetches as one batch", async () => {
     const topic = await newTopic();
     const sizes: number[] = [];
     let sent = 0;
@@ -306,7 +307,7 @@ describe("a handler that is slower than the messages", () => {
 });
 
 describe("pause, resume and seek", () => {
-  it("take effect behind the message that is being worked on", async () => {
+  it("take effect after the current message", async () => {
     const topic = await newTopic();
     await sendAll(topic, numbers(6));
     const values: string[] = [];
@@ -331,7 +332,7 @@ describe("pause, resume and seek", () => {
 });
 
 describe("assign", () => {
-  it("reads chosen partitions from chosen offsets, and goes on where it has stopped", async () => {
+  it("reads the given partitions from the given offsets, or resumes at the committed ones", async () => {
     const topic = await newTopic(2);
     for (const partition of [0, 1]) await sendAll(topic, numbers(5), partition);
     const readFrom = async (offset: number | undefined, count: number): Promise<string[]> => {
@@ -347,7 +348,7 @@ describe("assign", () => {
     assert.deepEqual(await readFrom(undefined, 1), ["5"]);
   });
 
-  it("does not go with subscribe", async () => {
+  it("can't be combined with subscribe", async () => {
     const consumer = consumerOf("none");
     await consumer.subscribe({ topic: "a" });
     assert.throws(
@@ -358,7 +359,7 @@ describe("assign", () => {
 });
 
 describe("offsets", () => {
-  it("are committed by hand where that is wanted", async () => {
+  it("can be committed manually", async () => {
     const topic = await newTopic();
     await sendAll(topic, numbers(5));
     const consumer = consumerOf(topic);
@@ -371,7 +372,7 @@ describe("offsets", () => {
     assert.deepEqual(await read(topic, topic, 2), ["3", "4"]);
   });
 
-  it("count in a transaction with what was written", async () => {
+  it("are committed atomically with a transaction's messages", async () => {
     const [from, to] = [await newTopic(), await newTopic()];
     await sendAll(from, ["a", "b"]);
     const consumer = consumerOf(from);
@@ -406,8 +407,8 @@ describe("offsets", () => {
 });
 
 for (const protocol of ["classic", "consumer"] as const) {
-  describe(`members of a group, ${protocol}`, () => {
-    it("hand partitions over without a message lost or worked on twice", async () => {
+  describe(`group members, ${protocol} protocol`, () => {
+    it("hand over partitions without losing or repeating a message", async () => {
       const topic = await newTopic(4);
       const values: string[] = [];
       const told: string[] = [];

@@ -1,4 +1,5 @@
-// The log is cut while a message is being worked on: what is left of it is worked on once, and then what came instead.
+// The log is truncated while a handler is running. The surviving messages are processed once,
+// followed by those that replaced the lost ones.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,7 +16,7 @@ for (const { cutAt, worked, committed } of [
   { cutAt: 3, worked: ["a", "b", "c", "D", "E"], committed: 5 },
   { cutAt: 1, worked: ["a", "b", "D", "E"], committed: 3 },
 ]) {
-  test(`a log that is cut at ${cutAt} while the message at 1 is being worked on`, async () => {
+  test(`recovers when the log is truncated to ${cutAt} while offset 1 is being processed`, async () => {
     const stage = new Stage();
     const broker = stage.broker();
     broker.addTopic("t", 1);
@@ -66,7 +67,7 @@ for (const { cutAt, worked, committed } of [
     await until(() => read.at(-1) === "E" && commits.at(-1) === committed);
     assert.deepEqual(read, worked);
     await stage.settled(consumer.disconnect());
-    // Whoever begins there sees whether the log was cut since.
+    // The commit carries the leader epoch, so the next consumer can detect a later truncation.
     assert.equal(epochs.at(-1), 1);
     assert.ok(
       commits.every((offset) => offset <= committed),

@@ -1,4 +1,4 @@
-// The programs that the documentation shows, each in a process of its own: they do what they say, and end.
+// Runs each example from the docs in its own process, and checks its output and that it exits.
 
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
@@ -17,7 +17,7 @@ after(() => rmSync(folder, { recursive: true }));
 
 const ENDS_WITHIN_MS = 60_000;
 
-/** As if the package were installed there. */
+/** Points the package import at the sources. */
 function fromSources(text: string): string {
   const client = pathToFileURL(join(root, "clients/node/src/index.ts")).href;
   return text.replaceAll('"gofka/client"', JSON.stringify(client));
@@ -38,7 +38,7 @@ function start(file: string, env: NodeJS.ProcessEnv = {}) {
 }
 
 describe("docs/CLIENT.md", () => {
-  it("has programs that run", async () => {
+  it("has examples that run", async () => {
     await using node = await Gofka.start();
     writeFileSync(join(folder, "client.properties"), "bootstrap.servers=a:1\n");
     const page = readFileSync(join(root, "docs/CLIENT.md"), "utf8");
@@ -69,7 +69,7 @@ describe("docs/CLIENT.md", () => {
   });
 });
 
-describe("a service that was moved from kafkajs", () => {
+describe("a service migrated from kafkajs", () => {
   const invoicesOf = async (file: string): Promise<readonly string[]> => {
     await using node = await Gofka.start();
     const { child, ran, ended } = start(file, { KAFKA_BROKERS: node.bootstrapServers });
@@ -92,7 +92,7 @@ describe("a service that was moved from kafkajs", () => {
     return invoices.toSorted();
   };
 
-  it("does what it did, and ends when it is told to", async () => {
+  it("produces the same output, and exits on SIGTERM", async () => {
     const moving = join(root, "docs/examples/moving");
     const moved = join(folder, "with-gofka.mjs");
     writeFileSync(moved, fromSources(readFileSync(join(moving, "with-gofka.mjs"), "utf8")));

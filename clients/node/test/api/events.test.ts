@@ -1,4 +1,4 @@
-// What producers, consumers and admins tell of themselves.
+// Events emitted by producers and admin clients.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -12,7 +12,7 @@ before(async () => void (node = await testedBroker()));
 after(async () => await node.stop());
 
 describe("events", () => {
-  it("of an admin and a producer: when they come and go, and each request", async () => {
+  it("report connects, disconnects and requests of an admin client and a producer", async () => {
     const kafka = new Kafka({ brokers: node.bootstrapServers });
     const heard: string[] = [];
     const requests: RequestReport[] = [];
@@ -44,7 +44,7 @@ describe("events", () => {
     }
   });
 
-  it("have names, and a wrong one is told at once", () => {
+  it("reject an unknown event name immediately", () => {
     const producer = new Kafka({ brokers: node.bootstrapServers }).producer();
     const wrong = "producer.connected" as "producer.connect";
     assert.throws(() => producer.on(wrong, () => {}), /there is no event .*producer\.connect/);

@@ -1,4 +1,4 @@
-// Messages that no broker takes: their program is told in the end, and at once where nothing will change.
+// Undeliverable messages are rejected eventually, or immediately if the error is permanent.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -17,7 +17,7 @@ function staged() {
   broker.addTopic("other", 1);
   const settings = settingsOf({ brokers: "broker1:9092" }, { ...stage.ports, random: realRandom });
   const producer = new KafkaProducer(new Session(settings), {});
-  /** Why the message was not taken, and after how many seconds. */
+  /** Sends a message that will fail, and returns the error and the elapsed seconds. */
   const refused = async (topic: string): Promise<ClientError & { readonly seconds: number }> => {
     let reason: ClientError | undefined;
     const sent = producer.send({ topic, messages: [{ value: "x" }] });
@@ -38,7 +38,7 @@ for (const [what, topic] of [
 ] as const) {
   for (const isSilent of [true, false]) {
     const how = isSilent ? "does not answer" : "is gone";
-    test(`a broker that ${how} is waited for for about two minutes: ${what}`, async () => {
+    test(`retries for about two minutes if the broker ${how}: ${what}`, async () => {
       const { stage, broker, producer, refused } = staged();
       await stage.settled(producer.send({ topic: "t", messages: [{ value: "first" }] }));
       broker.spoil = () => (isSilent ? "silence" : "reset before");
@@ -48,7 +48,7 @@ for (const [what, topic] of [
   }
 }
 
-test("who may write nowhere is told so at once", async () => {
+test("fails immediately without permission to write", async () => {
   const { stage, broker, producer, refused } = staged();
   await stage.settled(producer.connect());
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
@@ -58,7 +58,7 @@ test("who may write nowhere is told so at once", async () => {
   assert.ok(seconds < 3, `${seconds} s`);
 });
 
-test("a producer that has no id yet is as patient as others", async () => {
+test("retries for about two minutes while the producer has no id yet", async () => {
   const { stage, broker, producer, refused } = staged();
   await stage.settled(producer.connect());
   broker.spoil = ({ name }) => (name === "InitProducerId" ? "reset before" : undefined);

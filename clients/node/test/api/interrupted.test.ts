@@ -1,4 +1,4 @@
-// A consumer that is stopped, or sent elsewhere, while its handlers are at work: what they have done counts, once.
+// Stopping or seeking while handlers are running: their finished work is committed exactly once.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -25,7 +25,7 @@ after(async () => await node.stop());
 const logged: string[] = [];
 let names = 0;
 
-/** Of a topic with ten messages, from the first one on. */
+/** Creates a topic with ten messages, and a consumer that reads it from the beginning. */
 async function reader(): Promise<{ topic: string; consumer: KafkaConsumer }> {
   const topic = `interrupted-${names++}`;
   await using admin = kafka.admin();
@@ -43,10 +43,10 @@ async function committed(groupId: string): Promise<number | undefined> {
   return (await admin.fetchOffsets({ groupId }))[0]?.partitions[0]?.offset;
 }
 
-describe("stopped while a handler is at work", () => {
+describe("stopping while a handler is running", () => {
   for (const [what, offset, leaves] of [
-    ["a batch counts as a whole", 10, false],
-    ["a batch counts as far as its handler says that has heard of it", 4, true],
+    ["commits the whole batch", 10, false],
+    ["commits only the resolved offsets if the handler noticed the stop", 4, true],
   ] as const) {
     it(what, async () => {
       const { topic, consumer } = await reader();
@@ -66,7 +66,7 @@ describe("stopped while a handler is at work", () => {
     });
   }
 
-  it("it may still commit what it has done", async () => {
+  it("still lets the handler commit", async () => {
     const { topic, consumer } = await reader();
     const [begun, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     await consumer.run({
@@ -85,9 +85,9 @@ describe("stopped while a handler is at work", () => {
   });
 });
 
-describe("stopped while it begins", () => {
+describe("stopping during startup", () => {
   for (const answers of [1, 2, 3, 4, 5]) {
-    it(`after ${answers} answers`, async () => {
+    it(`works after ${answers} responses`, async () => {
       const consumer = kafka.consumer({ groupId: "beginning" });
       await consumer.subscribe({ topic: "not-there-yet" });
       let heard = 0;
@@ -103,7 +103,7 @@ describe("stopped while it begins", () => {
 });
 
 describe("seek", () => {
-  it("while a batch is being worked on goes where it says", async () => {
+  it("takes effect when called during a batch", async () => {
     const { topic, consumer } = await reader();
     const firsts: (number | null)[] = [];
     await consumer.run({
@@ -117,7 +117,7 @@ describe("seek", () => {
     assert.deepEqual(firsts, [0, 7]);
   });
 
-  it("is where the next consumer of the group begins, whatever was being worked on", async () => {
+  it("sets where the group's next consumer starts, regardless of the current message", async () => {
     const { topic, consumer } = await reader();
     await consumer.run({
       eachMessage: ({ message }) => {
@@ -132,8 +132,8 @@ describe("seek", () => {
   });
 });
 
-describe("a listener that fails", () => {
-  it("is logged, and holds up nothing", async () => {
+describe("a failing listener", () => {
+  it("is logged and doesn't block the consumer", async () => {
     const { topic, consumer } = await reader();
     consumer.on("consumer.end_batch_process", () => {
       throw new Error("at once");
@@ -149,7 +149,7 @@ describe("a listener that fails", () => {
 });
 
 describe("autoCommitInterval", () => {
-  it("commits when it is due, also when no other message comes", async () => {
+  it("commits on time even if no further message arrives", async () => {
     const { topic, consumer } = await reader();
     await consumer.run({ autoCommitInterval: 400, eachMessage: () => {} });
     await until("the commit", async () => (await committed(topic)) === 10);

@@ -1,4 +1,5 @@
-// A member is put out of its group while it works on a message: the partition may be another's by then.
+// A member is removed from its group while processing a message, so another member may already own
+// the partition.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -18,7 +19,10 @@ type Commit = {
   }[];
 };
 
-/** A group whose only member has both partitions at first, and the second one when it comes again. */
+/**
+ * Fakes a group whose only member gets both partitions at first, and only the second after
+ * rejoining.
+ */
 function coordinate(broker: FakeBroker) {
   const seen = { joins: 0, commits: [] as number[] };
   const found = { nodeId: 1, ...broker.address, errorCode: 0, errorMessage: null };
@@ -46,7 +50,7 @@ function coordinate(broker: FakeBroker) {
   return seen;
 }
 
-test("how far it has come in a partition that it has lost is not committed", async () => {
+test("doesn't commit progress in a partition that was lost", async () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.addTopic("t", 2);

@@ -1,4 +1,4 @@
-// A client that logs in by a token, told by a file of Kafka's client properties where that comes from.
+// OAUTHBEARER authentication, with the token source configured in Kafka client properties.
 
 import { strict as assert } from "node:assert";
 import { unlinkSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMod
 
 type Asked = { readonly authorization: string | undefined; readonly body: string };
 
-/** An OAuth server that gives what `answer` says. */
+/** Starts an OAuth server that responds with the result of `answer`. */
 async function tokenServer(t: TestContext, answer: () => { status?: number; body: string }) {
   const asked: Asked[] = [];
   const server = createServer((request, response) => {
@@ -38,7 +38,7 @@ async function tokenServer(t: TestContext, answer: () => { status?: number; body
 
 const basic = (text: string): string => `Basic ${Buffer.from(text).toString("base64")}`;
 
-/** What a client with these properties asks for at a login. */
+/** Returns the token provider that these properties configure. */
 function supplyOf(properties: Readonly<Record<string, string>>): () => Promise<string> {
   const { sasl } = kafkaOptionsFrom({
     "bootstrap.servers": "127.0.0.1:1",
@@ -50,8 +50,8 @@ function supplyOf(properties: Readonly<Record<string, string>>): () => Promise<s
   return async () => (await sasl.oauthBearerProvider()).value;
 }
 
-describe("a token by client properties", () => {
-  it("comes from a file, and opens the door of a node", async (t) => {
+describe("a token configured by client properties", () => {
+  it("is read from a file and authenticates against a node", async (t) => {
     const directory = scratchDirectory(t);
     const issuer = new TokenIssuer();
     const [jwks, token] = ["jwks.json", "token"].map((name) => join(directory, name));
@@ -77,7 +77,7 @@ describe("a token by client properties", () => {
     await assert.rejects(late.connect(), /there is no token to log in with: ENOENT/);
   });
 
-  it("comes from an OAuth server, once for all connections of its life", async (t) => {
+  it("is fetched from an OAuth server once, and reused while it's valid", async (t) => {
     let number = 0;
     const { url, asked } = await tokenServer(t, () => ({
       body: JSON.stringify({ access_token: `token-${number++}`, expires_in: 3600 }),
@@ -92,7 +92,7 @@ describe("a token by client properties", () => {
     assert.deepEqual(asked, [{ authorization: basic("ann:a b"), body }]);
   });
 
-  it("is asked for anew when it ends soon, and again where a server stumbles", async (t) => {
+  it("is fetched again when it's about to expire or the server fails", async (t) => {
     let number = 0;
     const { url, asked } = await tokenServer(t, () => {
       if (number++ === 0) return { status: 503, body: "" };
@@ -109,7 +109,7 @@ describe("a token by client properties", () => {
     assert.equal(asked[0]?.authorization, basic("ann:a%20b"));
   });
 
-  it("is not there where the server refuses, and the error says why", async (t) => {
+  it("fails with the server's reason if the server rejects the request", async (t) => {
     const { url, asked } = await tokenServer(t, () => ({ status: 401, body: "who are you?" }));
     const credentials = `${MODULE} clientId="ann" clientSecret="wrong";`;
     const supply = supplyOf({
@@ -120,7 +120,7 @@ describe("a token by client properties", () => {
     assert.equal(asked.length, 1);
   });
 
-  it("is made by the client for brokers that check no signature", async () => {
+  it("is created locally for brokers that don't verify signatures", async () => {
     const claims = 'unsecuredLoginStringClaim_sub="ann" unsecuredLoginListClaim_scope="|a|b"';
     const token = await supplyOf({ "sasl.jaas.config": `${MODULE} ${claims};` })();
     const [head, body, signature] = token.split(".");

@@ -1,4 +1,4 @@
-// The client on a broker that has the API versions of Kafka 2.1.
+// The client against a broker with the API versions of Kafka 2.1.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -23,7 +23,7 @@ async function newTopic(topic: string, numPartitions = 1): Promise<string> {
 }
 
 describe("Kafka 2.1", () => {
-  it("commits transactions after one that was aborted", async () => {
+  it("commits a transaction after an aborted one", async () => {
     const topic = await newTopic("transactions");
     await using producer = kafka.producer({ transactionalId: "t" });
     const transact = (value: string) =>
@@ -68,7 +68,7 @@ describe("Kafka 2.1", () => {
     assert.deepEqual(await own(), ["cleanup.policy=compact"]);
   });
 
-  it("refuses a static member, and says why", async () => {
+  it("rejects a static member with an explanation", async () => {
     const topic = await newTopic("static");
     await using consumer = kafka.consumer({ groupId: "g", groupInstanceId: "one" });
     await consumer.subscribe({ topic });
@@ -80,7 +80,7 @@ describe("Kafka 2.1", () => {
     });
   });
 
-  it("gives a consumer of a pattern its partitions before run() resolves", async () => {
+  it("assigns a pattern subscriber its partitions before run() resolves", async () => {
     await newTopic("pattern-1", 3);
     await using consumer = kafka.consumer({ groupId: "p" });
     await consumer.subscribe({ topics: [/^pattern-/] });

@@ -1,4 +1,5 @@
-// The consumer and the commands on a broker whose segments have records from before Kafka 0.11.
+// The consumer and the commands against a broker whose segments hold records from before Kafka
+// 0.11.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -9,7 +10,7 @@ import type { OldKafka } from "../../../../test/support/old-kafka.ts";
 import { startOldKafka } from "../../../../test/support/old-kafka.ts";
 import { scratchDirectory } from "../../../../test/support/scratch.ts";
 
-/** After the last offset of the samples. */
+/** End offset of the samples. */
 const OLD_END = 259;
 const damaged = { ...samples[0]!, name: "damaged", bytes: Buffer.from(samples[0]!.bytes) };
 damaged.bytes[12]! ^= 1;
@@ -33,7 +34,7 @@ after(async () => await broker.stop());
 
 describe("records in formats 0 and 1", () => {
   for (const { name: topic, records } of samples) {
-    it(`are read by a consumer, and then the newer ones: ${topic}`, async () => {
+    it(`are read by a consumer, followed by the newer records: ${topic}`, async () => {
       await using consumer = kafka.consumer({ groupId: topic });
       consumer.assign([{ topic, partition: 0, offset: 101 }]);
       const read = [];
@@ -70,7 +71,7 @@ describe("records in formats 0 and 1", () => {
     });
   }
 
-  it("fail consume and export if their checksum is wrong", async (t) => {
+  it("make consume and export fail if their checksum is wrong", async (t) => {
     const run = gofkaAt(broker.bootstrapServers);
     for (const line of ["consume damaged", `topics export damaged ${scratchDirectory(t)}`]) {
       const { code, err } = await run(line);

@@ -1,4 +1,4 @@
-// What programs pass to the client: a wrong value is refused where it is passed.
+// Invalid options are rejected by the call that receives them.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -17,7 +17,7 @@ describe("kafka.consumer()", () => {
     [{ partitionAssigners: [] }, /partitionAssigners is empty/],
     [{ retry: { retires: 5 } }, /retry has no option retires; did you mean retries\?/],
   ] as const) {
-    it(`refuses ${JSON.stringify(options)}`, () => {
+    it(`rejects ${JSON.stringify(options)}`, () => {
       const given = { groupId: "g", ...options } as unknown as ConsumerOptions;
       assert.throws(() => kafka.consumer(given), problem);
     });
@@ -30,13 +30,13 @@ describe("kafka.producer()", () => {
     [{ transactionalId: "" }, /transactionalId is empty/],
     [{ retry: { retries: "5" } }, /retries has to be a number from 0 on/],
   ] as const) {
-    it(`refuses ${JSON.stringify(options)}`, () => {
+    it(`rejects ${JSON.stringify(options)}`, () => {
       assert.throws(() => kafka.producer(options as unknown as ProducerOptions), problem);
     });
   }
 });
 
-describe("options of kafkajs", () => {
+describe("kafkajs options", () => {
   it("for retries are accepted", () => {
     const retry = {
       retries: 3,

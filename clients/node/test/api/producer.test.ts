@@ -1,4 +1,4 @@
-// `kafka.producer()` against a node: what comes of messages, and what a program is told when they cannot be sent.
+// `kafka.producer()` against a real node: delivery, and the errors for messages that can't be sent.
 
 import { strict as assert } from "node:assert";
 import { after, before, describe, it } from "node:test";
@@ -46,7 +46,7 @@ async function committedTexts(topic: string): Promise<(string | null)[]> {
   return read.records.map(({ value }) => value && Buffer.from(value).toString());
 }
 
-/** The end of a transaction comes to its partitions soon after it is decided. */
+/** Waits first, because transaction markers reach the partitions shortly after the commit. */
 async function assertCommitted(topic: string, expected: readonly string[]): Promise<void> {
   await until("all of it", async () => (await committedTexts(topic)).length >= expected.length);
   assert.deepEqual(await committedTexts(topic), expected);
@@ -62,7 +62,7 @@ async function refused(sent: Promise<unknown>): Promise<ClientError> {
 }
 
 describe("send", () => {
-  it("goes on when a topic comes back with fewer partitions", async () => {
+  it("keeps working when a topic is recreated with fewer partitions", async () => {
     const topic = await newTopic(5);
     await withProducer({}, async (producer) => {
       const messages = Array.from({ length: 20 }, (_, at) => ({ key: `k${at}`, value: "v" }));
@@ -70,7 +70,7 @@ describe("send", () => {
       await using admin = new Kafka({ brokers: node.bootstrapServers }).admin();
       await admin.deleteTopics({ topics: [topic] });
       await reader.createTopic(topic, 1);
-      // What it knows of the topic is out of date once.
+      // The first send finds out that the cached metadata is stale.
       await producer.send({ topic, messages: [{ partition: 0, value: "first" }] });
       const placed = await producer.send({ topic, messages });
       assert.deepEqual(
@@ -80,7 +80,7 @@ describe("send", () => {
     });
   });
 
-  it("takes texts, bytes and null, headers and times, and tells where they are", async () => {
+  it("accepts strings, bytes, null, headers and timestamps, and returns the offsets", async () => {
     const topic = await newTopic();
     const messages: Message[] = [
       { value: "plain" },
@@ -101,7 +101,7 @@ describe("send", () => {
     assert.equal(Buffer.from(fourth!.key!).toString(), "grüße");
   });
 
-  it("sends what it is given, whatever large batches have had their memory before", async () => {
+  it("sends the right bytes when batch memory is reused", async () => {
     const topic = await newTopic();
     const valueOf = (number: number) => `${number}`.padEnd(20_000 + ((number * 997) % 20_000), "x");
     let next = 0;
@@ -116,7 +116,7 @@ describe("send", () => {
     assert.ok(sent.every((text, number) => text === valueOf(number)));
   });
 
-  it("takes null for a time as none, as kafkajs does", async () => {
+  it("treats a null timestamp as omitted, like kafkajs", async () => {
     const topic = await newTopic();
     const message = { value: "now", timestamp: null } as unknown as Message;
     await withProducer({}, (producer) => producer.send({ topic, messages: [message] }));
@@ -124,9 +124,9 @@ describe("send", () => {
     assert.ok(record!.timestamp > 1_700_000_000_000);
   });
 
-  it("keeps the messages of a key together, as Java's clients place them", async () => {
+  it("maps keys to the same partitions as the Java client", async () => {
     const topic = await newTopic(8);
-    // What org.apache.kafka.common.utils.Utils.murmur2 gives.
+    // Results of org.apache.kafka.common.utils.Utils.murmur2.
     const hashes = { "21": -973932308, foobar: -790332482, abc: 479470107 };
     await withProducer({}, async (producer) => {
       const partitionOf = async (key: string | Uint8Array) =>
@@ -140,7 +140,7 @@ describe("send", () => {
     });
   });
 
-  it("splits a large load into batches, in order, within the memory it may take", async () => {
+  it("splits a large send into ordered batches within bufferMemory", async () => {
     const topic = await newTopic();
     const messages = Array.from({ length: 5_000 }, (_, at) => ({ value: `${at}`.padEnd(100) }));
     const options = { batchSize: 20_000, bufferMemory: 50_000, compression: "gzip" } as const;
@@ -152,7 +152,7 @@ describe("send", () => {
     );
   });
 
-  it("refuses what nobody waits for, once there is too much of it", async () => {
+  it("rejects sends once too many bytes are waiting", async () => {
     const topic = await newTopic();
     await withProducer({ bufferMemory: 10_000 }, async (producer) => {
       await producer.connect();
@@ -166,7 +166,7 @@ describe("send", () => {
     });
   });
 
-  it("sends what was sent before it is disconnected, and nothing after", async () => {
+  it("delivers pending messages on disconnect, and rejects later ones", async () => {
     const topic = await newTopic();
     const producer = new Kafka({ brokers: node.bootstrapServers }).producer({ linger: 60_000 });
     await producer.connect();
@@ -180,7 +180,7 @@ describe("send", () => {
     await producer.disconnect();
   });
 
-  it("sends what was sent before there was a connection, too", async () => {
+  it("delivers messages sent before the connection was open", async () => {
     const topic = await newTopic();
     const producer = new Kafka({ brokers: node.bootstrapServers }).producer({ linger: 60_000 });
     const sent = producer.send({ topic, messages: [{ value: "first" }] });
@@ -192,7 +192,7 @@ describe("send", () => {
     assert.deepEqual(await texts(topic), ["first"]);
   });
 
-  it("sends what it was given, even if the program empties its array at once", async () => {
+  it("isn't affected if the caller empties its array right away", async () => {
     const topic = await newTopic();
     await withProducer({ bufferMemory: 1_000, batchSize: 500 }, async (producer) => {
       const messages: Message[] = [];
@@ -202,7 +202,7 @@ describe("send", () => {
         messages.length = 0;
         return sent;
       };
-      // The first waits for the connection, the second for room.
+      // The first send waits for the connection, the second for buffer space.
       await sendAndEmpty(10);
       await sendAndEmpty(10);
     });
@@ -244,7 +244,7 @@ describe("send", () => {
     );
   });
 
-  it("does not wait for a topic that others are for", async () => {
+  it("doesn't delay other topics while one is being looked up", async () => {
     const topic = await newTopic();
     await withProducer({}, async (producer) => {
       const ends: string[] = [];
@@ -261,8 +261,8 @@ describe("send", () => {
   });
 });
 
-describe("what cannot be sent", () => {
-  it("is told with what to do", async () => {
+describe("invalid input", () => {
+  it("is rejected with advice on how to fix it", async () => {
     const topic = await newTopic(3);
     await withProducer({ retry: { retries: 2 } }, async (producer) => {
       const send = (to: string, message: unknown) =>
@@ -285,7 +285,7 @@ describe("what cannot be sent", () => {
     });
   });
 
-  it("is found out before anything is", () => {
+  it("is detected before anything is sent", () => {
     const kafka = new Kafka({ brokers: "127.0.0.1:1" });
     assert.throws(() => kafka.producer({ acks: 1, idempotent: true }), /needs acks: -1/);
     assert.throws(
@@ -296,7 +296,7 @@ describe("what cannot be sent", () => {
 });
 
 describe("transactions", () => {
-  it("count as a whole or not at all", async () => {
+  it("commit or abort atomically", async () => {
     const topic = await newTopic();
     await withProducer({ transactionalId: "t" }, async (producer) => {
       await assert.rejects(producer.send({ topic, messages: [] }), /within transaction\(\)/);
@@ -314,7 +314,7 @@ describe("transactions", () => {
       await third.send({ topic, messages: [{ value: "c" }] });
       await third.sendOffsets({
         consumerGroupId: "g",
-        // Keys of an object are text.
+        // Object keys are strings.
         topics: [{ topic, partitions: [{ partition: "0" as unknown as number, offset: "1" }] }],
       });
       await third.commit();
@@ -324,7 +324,7 @@ describe("transactions", () => {
     await assertCommitted(topic, ["a", "c"]);
   });
 
-  it("fail as a whole when one message does", async () => {
+  it("abort if any message fails", async () => {
     const topic = await newTopic();
     await withProducer({ transactionalId: "u", retry: { retries: 1 } }, async (producer) => {
       const failed = producer.transaction(async (transaction) => {

@@ -1,4 +1,4 @@
-// When offsets are committed.
+// Timing of automatic commits.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { WorkedOffsets } from "../../src/api/worked-offsets.ts";
 import { ClientError } from "../../src/client-error.ts";
 import type { GroupConsumer } from "../../src/group/group-consumer.ts";
 
-test("a commit that has failed is made up for, also when no other message comes", async () => {
+test("retries a failed commit even if no further message arrives", async () => {
   const commits: number[] = [];
   let failure: ClientError | undefined = new ClientError("refused", "NOT_COORDINATOR", "g");
   const commit: GroupConsumer["commit"] = (offsets, _, done) => {

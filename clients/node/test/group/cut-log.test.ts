@@ -1,5 +1,5 @@
-// A new leader lacks records that a consumer has read, or fetched: it goes back to where the logs agree, and misses nothing
-// of what comes instead.
+// A new leader lacks records that a consumer has already read or fetched. The consumer rewinds to
+// where the logs agree, and misses none of the replacement records.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,7 +15,7 @@ const at = { topic: "t", partition: 0 };
 const batchOf = (text: string) =>
   b.buildBatch([{ value: new TextEncoder().encode(text), timestampMs: 5 }]);
 
-/** `committed`: where the group has come to, and under which leader. */
+/** `committed` is the group's committed offset and leader epoch. */
 function staged(
   options: Partial<GroupConsumerOptions> = {},
   committed?: { offset: number; leaderEpoch: number },
@@ -88,7 +88,7 @@ function staged(
   };
 }
 
-test("it goes back to where the logs agree, says so, and reads what is there instead", () => {
+test("rewinds to the truncation point, warns, and reads the replacement records", () => {
   const { partition, write, read, until, asked, warnings, cuts } = staged();
   write("a", "b", "c", "d");
   until(() => read.length === 4);
@@ -103,7 +103,7 @@ test("it goes back to where the logs agree, says so, and reads what is there ins
   assert.deepEqual(cuts, [2]);
 });
 
-test("a new leader that has everything is asked once, and nobody is warned", () => {
+test("checks a new leader with a complete log once, without a warning", () => {
   const { stage, partition, write, read, until, asked, warnings } = staged();
   write("a", "b");
   until(() => read.length === 2);
@@ -115,7 +115,7 @@ test("a new leader that has everything is asked once, and nobody is warned", () 
   assert.deepEqual([asked("OffsetForLeaderEpoch"), warnings], [1, []]);
 });
 
-test("what was fetched ahead and not handed out is fetched again without a word", () => {
+test("silently refetches records that were prefetched but not delivered", () => {
   const { stage, partition, write, read, poll, until, warnings, cuts } = staged({
     maxPollRecords: 1,
   });
@@ -129,7 +129,7 @@ test("what was fetched ahead and not handed out is fetched again without a word"
   assert.deepEqual([read, warnings, cuts], [["a", "b", "c", "D", "E"], [], []]);
 });
 
-test("a consumer that begins at a committed offset learns that the log was cut while it was away", () => {
+test("detects a truncation that happened before it resumed at a committed offset", () => {
   const { partition, write, read, until, warnings } = staged({}, { offset: 3, leaderEpoch: 0 });
   write("a", "b", "c");
   partition.cutTo(1);
@@ -143,7 +143,7 @@ for (const [offsetReset, next] of [
   ["earliest", 0],
   ["latest", 3],
 ] as const) {
-  test(`where nobody knows what is left, it begins at the ${offsetReset}, as offsetReset says`, () => {
+  test(`resets to ${offsetReset} as configured if the truncation point is unknown`, () => {
     const start = { offset: 0, leaderEpoch: -1 };
     const { partition, write, read, until, warnings } = staged({ offsetReset }, start);
     write("a", "b");
@@ -162,7 +162,7 @@ for (const [offsetReset, next] of [
   });
 }
 
-test("who wants to decide itself is told, with both offsets", () => {
+test("fails with both offsets if offsetReset is none", () => {
   const offsetReset: OffsetReset = "none";
   const { partition, write, read, until, failed } = staged(
     { offsetReset },
@@ -177,7 +177,7 @@ test("who wants to decide itself is told, with both offsets", () => {
   assert.match(failed()!.message, /t-0 .* offset 2: .* at 1/);
 });
 
-test("a leader that cannot tell yet is asked again, and nothing is read before", () => {
+test("retries a leader that isn't ready, and reads nothing until it responds", () => {
   const { stage, broker, partition, write, read, until, asked } = staged();
   write("a", "b");
   until(() => read.length === 2);

@@ -1,4 +1,4 @@
-// Who may not see a group is told so, and does not ask for ever.
+// A consumer without access to its group fails instead of retrying forever.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -21,9 +21,9 @@ function staged() {
   return { stage, cluster: new Cluster(ports, { bootstrap: [broker.address] }) };
 }
 
-describe("a group that its consumer may not see", () => {
+describe("a consumer without access to its group", () => {
   for (const protocol of ["classic", "consumer"] as const) {
-    it(`cannot be joined: ${protocol}`, () => {
+    it(`fails to join: ${protocol}`, () => {
       const { stage, cluster } = staged();
       const consumer = new GroupConsumer(cluster, { groupId: "g", protocol });
       consumer.subscribe(["t"]);
@@ -34,7 +34,7 @@ describe("a group that its consumer may not see", () => {
     });
   }
 
-  it("has no offsets for whoever reads fixed partitions", () => {
+  it("fails to fetch offsets for manually assigned partitions", () => {
     const { stage, cluster } = staged();
     const fixedPartitions = [{ topic: "t", partition: 0 }];
     const consumer = new GroupConsumer(cluster, { groupId: "g", fixedPartitions });

@@ -1,4 +1,4 @@
-// Group consumers against a whole node in this process.
+// Group consumers against an in-process node.
 
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
@@ -73,7 +73,7 @@ const quickly = {
   maxWaitMs: 20,
 } as const;
 
-/** A member that polls on and on. */
+/** Starts a member that polls until it's stopped. */
 function join(
   topics: readonly string[] | RegExp,
   options: Partial<GroupConsumerOptions> & { readonly groupId: string },
@@ -148,7 +148,7 @@ for (const [name, way] of ways) {
     await leave(two);
     await until(() => areShared([4], one));
     if (name === "cooperative-sticky" || way.protocol === "consumer") {
-      // What it kept, it kept without being told a word about it.
+      // Partitions that the member kept were never revoked.
       const revoked = one.told.filter((line) => line.startsWith("-")).join();
       for (const key of kept) assert.ok(!before.has(key) || !revoked.includes(key), revoked);
     }
@@ -160,7 +160,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   describe(`group consumer, ${protocol} protocol`, () => {
     const quick = { ...quickly, protocol };
     const groupOf = (name: string) => `${name} ${protocol}`;
-    it("goes on where the group has committed", async () => {
+    it("resumes at the group's committed offset", async () => {
       const topic = await newTopic(1, 10);
       const options = { groupId: groupOf("resuming"), autoCommit: false, maxPollRecords: 4 };
       const first = client.groupConsumer({ ...quick, ...options });
@@ -186,7 +186,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await second.close();
     });
 
-    it("commits by itself what the next poll says has been read, and when it is closed", async () => {
+    it("auto-commits the previous poll's records on the next poll and on close", async () => {
       const topic = await newTopic(1, 10);
       const options = { groupId: groupOf("auto"), maxPollRecords: 3, autoCommitIntervalMs: 60_000 };
       const consumer = client.groupConsumer({ ...quick, ...options });
@@ -225,7 +225,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await consumer.close();
     });
 
-    it("reads topics by pattern, also those that come later, and more partitions", async () => {
+    it("picks up new topics that match its pattern, and new partitions", async () => {
       const prefix = `pattern${++made}`;
       await client.createTopic({ name: `${prefix}-a`, partitions: 1 });
       const member = join(new RegExp(`^${prefix}-`), { protocol, groupId: groupOf(prefix) });
@@ -237,7 +237,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await leave(member);
     });
 
-    it("changes its subscription, and gives the rest up", async () => {
+    it("revokes the old topics' partitions when its subscription changes", async () => {
       const [one, two] = [await newTopic(2), await newTopic(3)];
       for (const assignor of ["range", "cooperative-sticky"] as const) {
         const member = join([one], {
@@ -254,7 +254,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       }
     });
 
-    it("is out when it does not poll in time, hears so, and comes back", async () => {
+    it("loses its partitions if it doesn't poll in time, and then rejoins", async () => {
       const topic = await newTopic(2);
       const options = { groupId: groupOf("lazy"), assignors: ["range"] as const };
       const lazy = join([topic], { protocol, ...options, maxPollIntervalMs: 200 });
@@ -277,7 +277,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await leave(lazy, eager);
     });
 
-    it("leaves a place to a static member that is away, and there is one of a name", async () => {
+    it("keeps a static member's place during a restart, and allows one member per instance id", async () => {
       const topic = await newTopic(2);
       const options = { groupId: groupOf("static"), groupInstanceId: "one" };
       const first = join([topic], { ...options, protocol });
@@ -286,16 +286,16 @@ for (const protocol of ["classic", "consumer"] as const) {
       await leave(first);
       const again = join([topic], { ...options, protocol });
       await until(() => areShared([2], again));
-      // Nobody had to rebalance for it.
+      // The restart caused no rebalance.
       assert.equal(again.consumer.identity.generationId, generationId);
       const rival = join([topic], { ...options, protocol });
       if (protocol === "consumer") {
-        // Whoever has the name keeps it.
+        // The current holder keeps the instance id.
         await assert.rejects(rival.done, /UNRELEASED_INSTANCE_ID/);
         rival.done = Promise.resolve();
         return leave(again, rival);
       }
-      // Whoever comes later has it.
+      // The newer member takes over the instance id.
       const fenced = assert.rejects(again.done, /FENCED_INSTANCE_ID/);
       await until(() => areShared([2], rival));
       await fenced;
@@ -303,7 +303,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await leave(again, rival);
     });
 
-    it("cannot commit for what it has lost", async () => {
+    it("can't commit offsets for partitions it has lost", async () => {
       const topic = await newTopic(1, 5);
       const options = {
         groupId: groupOf("zombie"),
@@ -321,7 +321,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await leave(zombie, heir);
     });
 
-    it("tells what nothing mends", async () => {
+    it("reports permanent errors", async () => {
       const topic = await newTopic(1);
       const consumer = client.groupConsumer({ ...quick, groupId: "", offsetReset: "none" });
       consumer.subscribe([topic]);

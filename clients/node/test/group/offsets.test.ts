@@ -1,4 +1,4 @@
-// Commits of a group consumer, while the group shares out its partitions anew.
+// A group consumer's commits during a rebalance.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { GroupOffsets } from "../../src/group/group-offsets.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { Stage } from "../stage.ts";
 
-/** `generations`: what the member is in, at each attempt. */
+/** `generations` holds the member's generation at each attempt. */
 function committed(codes: readonly number[], generations: readonly number[]): string {
   const stage = new Stage();
   const broker = stage.broker();
@@ -37,12 +37,12 @@ function committed(codes: readonly number[], generations: readonly number[]): st
 
 const { ILLEGAL_GENERATION, REBALANCE_IN_PROGRESS } = ErrorCode;
 
-test("a member that keeps the partition commits when the group has come to rest", () => {
+test("a member that keeps the partition commits once the rebalance ends", () => {
   assert.equal(committed([REBALANCE_IN_PROGRESS, REBALANCE_IN_PROGRESS], [2]), "done");
   assert.equal(committed([ILLEGAL_GENERATION], [1, 2]), "done");
 });
 
-test("one that has lost it does not", () => {
+test("a member that lost the partition fails to commit", () => {
   const refusals = Array.from({ length: 9 }, () => ILLEGAL_GENERATION);
   assert.equal(committed(refusals, [1]), "ILLEGAL_GENERATION");
 });

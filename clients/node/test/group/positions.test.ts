@@ -1,5 +1,4 @@
-// Where a group consumer begins, what its commits tell of the position, and topics that the coordinator
-// picks by a pattern: against a whole node in this process.
+// Start offsets, leader epochs in commits, and server-side patterns, against an in-process node.
 
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
@@ -43,7 +42,7 @@ function consumerOf(options: Partial<GroupConsumerOptions> = {}) {
   });
 }
 
-it("a commit tells the leader epoch of what was read, and whoever goes on there knows it", async () => {
+it("commits the leader epoch of the last record, and the next consumer picks it up", async () => {
   await client.createTopic({ name: "epochs", partitions: 1 });
   const producer = client.producer();
   for (const value of ["a", "b", "c"]) await producer.send("epochs", { value, partition: 0 });
@@ -56,7 +55,7 @@ it("a commit tells the leader epoch of what was read, and whoever goes on there 
     await first.commit();
     const committed = await first.committed([at]);
     assert.deepEqual(committed.get(keyOf(at)), { ...at, offset: 2, leaderEpoch: 0, metadata: "" });
-    // Nobody knows what was before the place that was sought.
+    // After a seek, the epoch of the preceding record is unknown.
     first.seek(at, 1);
     await first.commit();
     assert.equal((await first.committed([at])).get(keyOf(at))?.leaderEpoch, -1);
@@ -64,7 +63,7 @@ it("a commit tells the leader epoch of what was read, and whoever goes on there 
   }
 });
 
-it("begins at the first record of so long ago, or at the end when there is none", async () => {
+it("by_duration starts at the first record within the duration, or at the end", async () => {
   await client.createTopic({ name: "aged", partitions: 1 });
   const producer = client.producer();
   const nowMs = Date.now();
@@ -92,7 +91,7 @@ it("begins at the first record of so long ago, or at the end when there is none"
   }
 });
 
-it("reads durations as Java does, and none that are negative", () => {
+it("parses durations like Java, and rejects negative ones", () => {
   const read = ["PT0S", "P1D", "PT1H2M3.5S", "P1DT1S", "pt10m", "PT1,25S"].map(durationMs);
   assert.deepEqual(read, [0, 86_400_000, 3_723_500, 86_401_000, 600_000, 1_250]);
   for (const text of ["", "P", "PT", "P1DT", "-PT1S", "PT-1S", "P1Y", "1h", "PT1S "]) {
@@ -103,7 +102,7 @@ it("reads durations as Java does, and none that are negative", () => {
   }
 });
 
-it("leaves a pattern to the coordinator, changes it, and goes back to names", async () => {
+it("subscribes with a server-side pattern, changes it, and switches back to names", async () => {
   for (const name of ["match-a", "match-b", "other"]) {
     await client.createTopic({ name, partitions: 1 });
   }

@@ -1,4 +1,5 @@
-// A coordinator that is cut off from its followers takes members, and cannot write down what they are given.
+// A coordinator that is cut off from its followers accepts members, but can't store their
+// assignments.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,7 +12,7 @@ import {
 } from "../../../../protocol/src/kafka/messages/12-heartbeat.ts";
 import { Stage } from "../stage.ts";
 
-test("a member whose assignment does not come looks for the coordinator again, and joins there", () => {
+test("a member whose sync times out looks up the coordinator again and rejoins", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.addTopic("t", 1);
@@ -35,7 +36,7 @@ test("a member whose assignment does not come looks for the coordinator again, a
   assert.ok(looked > 1);
 });
 
-test("a broker that knows of no coordinator is not asked again before another", () => {
+test("a failed coordinator lookup is retried at a different broker", () => {
   const stage = new Stage();
   const [cutOff, other] = [stage.broker(1), stage.broker(2)];
   cutOff.brokers = other.brokers = [cutOff, other].map(({ nodeId, address }) => ({
@@ -66,7 +67,7 @@ test("a broker that knows of no coordinator is not asked again before another", 
   assert.deepEqual(answers, [false, true]);
 });
 
-test("whoever asks for a coordinator after the client was closed is told at once", () => {
+test("a coordinator lookup fails immediately after the client is closed", () => {
   const stage = new Stage();
   const cluster = stage.cluster(stage.broker());
   const link = new CoordinatorLink(cluster, "g");

@@ -1,4 +1,4 @@
-// A partition that is worked on for long has much fetched ahead. The others go on.
+// A slow partition fills the prefetch buffer, which must not stall the other partitions.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,7 +6,7 @@ import { GroupConsumer } from "../../src/group/group-consumer.ts";
 import * as b from "../../../../protocol/src/kafka/record-batch.ts";
 import { Stage } from "../stage.ts";
 
-test("what waits for a slow partition holds up no other one", () => {
+test("a slow partition's buffered batches don't block other partitions", () => {
   const stage = new Stage();
   const broker = stage.broker();
   broker.addTopic("t", 2);
@@ -31,7 +31,7 @@ test("what waits for a slow partition holds up no other one", () => {
   const handed = [0, 0];
   const poll = (): void => {
     let isDone = false;
-    // One batch of the first partition is being worked on all the while.
+    // The first partition stays busy with one batch for the whole test.
     const takes = ({ partition }: { partition: number }) => partition === 1 || handed[0] === 0;
     consumer.pollBatches(500, { partitionsMax: () => 2, takes }, (batches) => {
       for (const { partition } of batches) handed[partition]! += 1;

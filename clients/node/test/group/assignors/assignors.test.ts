@@ -1,4 +1,4 @@
-// Every partition once, evenly, and what can stay stays: for any group, by every assignor.
+// Property tests for all assignors: complete, balanced and, where promised, sticky.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -29,7 +29,7 @@ function member(memberId: string, topics: readonly string[], instanceId: string 
   return { memberId, instanceId, topics, ...nothing } satisfies GroupMember;
 }
 
-/** The members as they would join next, each with what it was given. */
+/** Returns the members as they would rejoin, each owning its assignment. */
 function withAssignment(
   assignor: ClientAssignor,
   members: readonly GroupMember[],
@@ -44,7 +44,7 @@ function withAssignment(
   });
 }
 
-/** Rebalances until nobody has to give anything up any more. */
+/** Rebalances until no member has to revoke anything. */
 function settle(assignor: ClientAssignor, members: readonly GroupMember[], counts: Counts) {
   let joining = members;
   for (let generation = 100; generation < 110; generation++) {
@@ -54,7 +54,7 @@ function settle(assignor: ClientAssignor, members: readonly GroupMember[], count
       return owned.every((partition) => keys.has(keyOf(partition)));
     });
     if (isSettled) return assigned;
-    // Everybody gives up what was taken and joins again.
+    // Every member revokes what it lost and rejoins.
     const kept = new Map(
       joining.map(({ memberId }) => [memberId, assigned.get(memberId)!] as const),
     );
@@ -103,7 +103,7 @@ const moved = (before: Assignments, after: Assignments) => {
 
 for (const assignor of all) {
   describe(assignor.name, () => {
-    it("gives every partition to one member that asked for it", () => {
+    it("assigns every partition to exactly one subscriber", () => {
       fc.assert(
         fc.property(anyMembers(anySubscription), anyCounts, (members, counts) => {
           checkWhole(members, counts, assignor.assign(members, counts));
@@ -111,7 +111,7 @@ for (const assignor of all) {
       );
     });
 
-    it("does not care in what order members are told of", () => {
+    it("doesn't depend on the order of the members", () => {
       fc.assert(
         fc.property(anyMembers(anySubscription), anyCounts, (members, counts) => {
           const one = assignor.assign(members, counts);
@@ -125,7 +125,7 @@ for (const assignor of all) {
 
 describe("balance", () => {
   for (const assignor of [roundrobin, sticky, cooperative]) {
-    it(`${assignor.name}: members that ask for the same differ by one at most`, () => {
+    it(`${assignor.name}: members with equal subscriptions differ by at most one partition`, () => {
       fc.assert(
         fc.property(alikeMembers, anyCounts, (members, counts) => {
           const counted = sizes(assignor.assign(members, counts));
@@ -135,7 +135,7 @@ describe("balance", () => {
     });
   }
 
-  it("range: per topic the first get one more, in runs", () => {
+  it("range: assigns contiguous ranges, with the extra partitions going to the first members", () => {
     const members = [member("m2", ["a", "b"]), member("m1", ["a", "b"]), member("m3", ["b"])];
     const assigned = range.assign(members, new Map([...Object.entries({ a: 3, b: 4 })]));
     const told = (id: string) => assigned.get(id)!.map(keyOf).join(" ");
@@ -154,7 +154,7 @@ describe("balance", () => {
   });
 
   for (const assignor of [sticky, cooperative]) {
-    it(`${assignor.name}: no single move would make it more even`, () => {
+    it(`${assignor.name}: no single move would improve the balance`, () => {
       fc.assert(
         fc.property(anyMembers(anySubscription), anyCounts, (members, counts) => {
           const assigned = assignor.assign(members, counts);
@@ -186,7 +186,7 @@ describe("stickiness", () => {
       );
     });
 
-    it(`${assignor.name}: as few move as balance asks for`, () => {
+    it(`${assignor.name}: moves no more partitions than balance requires`, () => {
       const run = fc.tuple(alikeMembers, anyCounts, fc.nat(), fc.boolean());
       fc.assert(
         fc.property(run, ([members, counts, which, isLeaving]) => {
@@ -201,7 +201,7 @@ describe("stickiness", () => {
           checkWhole(joining, counts, after);
           const counted = sizes(after);
           assert.ok(Math.max(...counted) - Math.min(...counted) <= 1);
-          // Whoever leaves frees all that must move; whoever joins gets just its share.
+          // Only the leaving member's partitions move, or only the joining member's share.
           const newcomers = isLeaving ? 0 : after.get("ZZ")!.length;
           const left = isLeaving ? before.get(gone)!.length : 0;
           assert.equal(moved(before, after).length, newcomers + left);
@@ -210,7 +210,7 @@ describe("stickiness", () => {
     });
   }
 
-  it("of two claims that of the later generation counts, and of equal ones none", () => {
+  it("resolves conflicting claims by generation, and drops both on a tie", () => {
     const t: TopicPartition[] = [0, 1, 2, 3].map((partition) => ({ topic: "t", partition }));
     const claiming = (id: string, partitions: TopicPartition[], generationId: number) => ({
       ...member(id, ["t"]),
@@ -225,7 +225,7 @@ describe("stickiness", () => {
 });
 
 describe("cooperative-sticky", () => {
-  it("gives nobody what another has not given up, and settles in the next rebalance", () => {
+  it("withholds a partition until its owner revokes it, then assigns it in the next rebalance", () => {
     const counts = new Map([["t", 4]]);
     const old = member("a", ["t"]);
     const first = cooperative.assign([old], counts);
@@ -241,7 +241,7 @@ describe("cooperative-sticky", () => {
     assert.equal(third.get("b")!.length, 2);
   });
 
-  it("never gives a partition to one while another holds it, whatever they claim", () => {
+  it("never assigns a partition that another member holds, whatever the claims", () => {
     const claim = fc.tuple(
       fc.uniqueArray(fc.integer({ min: 0, max: 5 })),
       fc.integer({ min: -1, max: 3 }),
@@ -268,15 +268,15 @@ describe("cooperative-sticky", () => {
   });
 });
 
-describe("user data, as Java's assignors write it", () => {
+describe("user data in Java's format", () => {
   const partitions = flattened([{ topic: "ab", partitions: [1, 2] }]);
 
-  it("sticky: the previous assignment and its generation", () => {
+  it("sticky: holds the previous assignment and its generation", () => {
     const bytes = userDataOf(sticky, { partitions, generationId: 7 })!;
     const expected = "00000001" + "0002" + "6162" + "00000002" + "0000000100000002" + "00000007";
     assert.equal(Buffer.from(bytes).toString("hex"), expected);
     assert.deepEqual(readStickyUserData(bytes), { owned: partitions, generationId: 7 });
-    // Before 2.3 there was no generation.
+    // Before Kafka 2.3, there was no generation.
     assert.deepEqual(readStickyUserData(bytes.subarray(0, -4)), {
       owned: partitions,
       generationId: -1,
@@ -284,13 +284,13 @@ describe("user data, as Java's assignors write it", () => {
     assert.equal(userDataOf(sticky, undefined), null);
   });
 
-  it("cooperative sticky: the generation alone", () => {
+  it("cooperative sticky: holds only the generation", () => {
     const bytes = userDataOf(cooperative, { partitions, generationId: 7 })!;
     assert.equal(Buffer.from(bytes).toString("hex"), "00000007");
     assert.equal(readCooperativeUserData(bytes), 7);
   });
 
-  it("what cannot be read counts as nothing", () => {
+  it("treats undecodable data as empty", () => {
     const lying = Buffer.from("7fffffff0002", "hex");
     assert.deepEqual(readStickyUserData(lying), { owned: [], generationId: -1 });
     assert.equal(readCooperativeUserData(Buffer.from("00", "hex")), -1);

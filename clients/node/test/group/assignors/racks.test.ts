@@ -1,4 +1,4 @@
-// Partitions go to members in the rack of a replica, as far as balance allows (KIP-881).
+// Partitions go to members in the same rack as a replica, as far as balance allows (KIP-881).
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -17,7 +17,7 @@ function member(memberId: string, rackId: string | null, topics: readonly string
 
 type Layout = Readonly<Record<string, readonly (readonly string[])[]>>;
 
-/** Per topic and partition: the racks of its replicas. */
+/** Builds the assignor's input from the racks of each partition's replicas. */
 function laidOut(layout: Layout): {
   counts: Map<string, number>;
   racks: PartitionRacks;
@@ -51,15 +51,15 @@ const anyLayout: fc.Arbitrary<Layout> = fc.record({ a: partitions, b: partitions
 const anyRacks = fc.array(fc.option(rack), { minLength: 1, maxLength: 6 });
 
 describe("range", () => {
-  // What RangeAssignor of Kafka 4.3.1 makes of the same input, here and below.
-  it("takes what is in the rack first, and the rest in order", () => {
+  // The expected assignments come from running Kafka 4.3.1's RangeAssignor on the same input.
+  it("assigns same-rack partitions first, and the rest in order", () => {
     const { counts, racks } = laidOut({ t: [["r1"], ["r0"], ["r1"], ["r0"], ["r2"]] });
     const members = [member("a", "r0", ["t"]), member("b", "r1", ["t"])];
     const assigned = told(range.assign(members, counts, racks));
     assert.deepEqual(assigned, { a: "t-1 t-3 t-4", b: "t-0 t-2" });
   });
 
-  it("keeps numbers of topics that can be joined together", () => {
+  it("keeps co-partitioned topics aligned", () => {
     const { counts, racks } = laidOut({
       t: [["r1"], ["r0"], ["r1"], ["r0"]],
       u: [["r1"], ["r0"], ["r0"], ["r1"]],
@@ -69,7 +69,7 @@ describe("range", () => {
     assert.deepEqual(assigned, { a: "t-1 t-2 u-1 u-2", b: "t-0 t-3 u-0 u-3" });
   });
 
-  it("does as ever where racks make no difference", () => {
+  it("ignores racks when they make no difference", () => {
     const { counts, racks } = laidOut({
       t: [
         ["r0", "r1"],
@@ -84,7 +84,7 @@ describe("range", () => {
 });
 
 describe("sticky", () => {
-  it("moves what is out of its owner's rack to somebody in it", () => {
+  it("moves a partition from outside its owner's rack to a member in its rack", () => {
     const { counts, racks } = laidOut({ t: [["r0"], ["r1"], ["r0"], ["r1"]] });
     for (const assignor of [sticky, cooperative]) {
       const t = (partition: number) => ({ topic: "t", partition });
@@ -96,12 +96,12 @@ describe("sticky", () => {
       const members = [holding("a", "r0", 0, 1), holding("b", "r1", 2, 3)];
       const free = told(sticky.assign(members, counts, racks));
       if (assignor === sticky) assert.deepEqual(free, { a: "t-0 t-2", b: "t-1 t-3" });
-      // Given up first, taken over in the rebalance that follows.
+      // The partitions are revoked first, and reassigned in the next rebalance.
       else assert.deepEqual(told(assignor.assign(members, counts, racks)), { a: "t-0", b: "t-3" });
     }
   });
 
-  it("is as balanced with racks as without, and leaves all as it is next time", () => {
+  it("stays as balanced as without racks, and is stable across rebalances", () => {
     fc.assert(
       fc.property(anyLayout, anyRacks, (layout, racksOfMembers) => {
         const { counts, racks } = laidOut(layout);
@@ -120,7 +120,7 @@ describe("sticky", () => {
     );
   });
 
-  it("steers what is free to its rack where subscriptions differ", () => {
+  it("prefers the matching rack for unassigned partitions when subscriptions differ", () => {
     const { counts, racks } = laidOut({ a: [["r1"], ["r0"]], b: [["r0"]] });
     const members = [member("x", "r0", ["a"]), member("y", "r1", ["a"]), member("z", "r0", ["b"])];
     const assigned = sticky.assign(members, counts, racks);
