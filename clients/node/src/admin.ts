@@ -143,7 +143,7 @@ export class Admin {
       const answer = outcome.value.topics[0]?.partitions[0];
       if (answer === undefined)
         return done(
-          failure("corrupt", "the broker's answer lacks the partition that was asked about"),
+          failure("corrupt", "the requested partition is missing from the broker's response"),
         );
       // Timestamps above 2^53 are rounded.
       done({ ok: true, value: { ...answer, timestamp: Number(answer.timestamp) } });
@@ -165,7 +165,7 @@ export class Admin {
       const answer = outcome.value.topics[0]?.partitions[0];
       if (answer === undefined)
         return done(
-          failure("corrupt", "the broker's answer lacks the partition that was asked about"),
+          failure("corrupt", "the requested partition is missing from the broker's response"),
         );
       done({ ok: true, value: answer });
     });

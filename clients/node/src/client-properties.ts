@@ -34,7 +34,7 @@ export function kafkaOptionsFrom(
   };
   const brokers = given.brokers ?? properties["bootstrap.servers"];
   if (brokers === undefined) {
-    throw new TypeError("the properties name no brokers: add bootstrap.servers=host:port");
+    throw new TypeError("the properties don't list any brokers: add bootstrap.servers=host:port");
   }
   return {
     ...(clientId === undefined ? {} : { clientId }),
@@ -108,7 +108,7 @@ function saslOf(properties: Properties, tokensFrom: TokenSupply): SaslOptions {
   }
   if (options === undefined) {
     throw new TypeError(
-      "sasl.jaas.config is missing: it names the login module, the user and the password",
+      "sasl.jaas.config is missing: set it to the login module with the username and password",
     );
   }
   const option = (name: string): string => {
@@ -126,7 +126,7 @@ function saslOf(properties: Properties, tokensFrom: TokenSupply): SaslOptions {
     }
     default:
       throw new TypeError(
-        `sasl.mechanism=${mechanism} cannot be set by properties here; there are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER`,
+        `sasl.mechanism=${mechanism} is not supported; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER`,
       );
   }
 }

@@ -182,7 +182,7 @@ export class Cluster {
     const address = this.picture.brokers.get(nodeId);
     if (address === undefined)
       return done(
-        failure("stopped", `there is no broker ${nodeId} in the metadata of the cluster`),
+        failure("stopped", `there is no broker ${nodeId} in the cluster metadata`),
       );
     this.connectionTo(address, slot).request(api, body, done, options);
   }

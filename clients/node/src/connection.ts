@@ -262,7 +262,7 @@ export class ClientConnection {
   }
 
   private refused(why: string): void {
-    this.finish(failure("refused", `the login has failed: ${why}`));
+    this.finish(failure("refused", `authentication failed: ${why}`));
   }
 
   /** Sends a SASL request, bypassing the queue. */
@@ -354,7 +354,7 @@ export class ClientConnection {
 
   private answer(frame: Uint8Array): void {
     const next = this.waiting[0];
-    if (next === undefined) throw new WireError("the broker sent an answer to no request", 0);
+    if (next === undefined) throw new WireError("the broker sent a response with no request pending", 0);
     const reader = new Reader(frame);
     const correlationId = readResponseHeader(reader, next.apiKey, next.version);
     if (correlationId !== next.correlationId) {

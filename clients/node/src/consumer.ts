@@ -127,8 +127,8 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
       this.lastEpochs.set(key, end.leaderEpoch);
       return this.fetcher.assign(topic, partition, end.offset);
     }
-    const where = end === undefined ? "" : `: its log leaves them at ${end.offset}`;
-    const about = `a new leader of ${key} lacks records that were read${where}`;
+    const where = end === undefined ? "" : `: it diverges at offset ${end.offset}`;
+    const about = `the log of ${key} was truncated after it was read${where}`;
     this.fail(new ClientError("refused", "LOG_TRUNCATION", about));
   }
 

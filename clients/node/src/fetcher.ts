@@ -319,7 +319,7 @@ export class Fetcher {
   }
 
   private warnOf(position: Position): false {
-    const about = `${position.key} cannot be read at ${position.offset}: its broker has failed at it, and is asked again`;
+    const about = `${position.key} can't be read at offset ${position.offset} because of a broker error; retrying`;
     if (!position.hasFailed) this.cluster.options.warn?.(about);
     position.hasFailed = true;
     return false;

@@ -65,7 +65,7 @@ export class FrameReader {
     if (length >= 0 && length <= this.#frameBytesMax) return length;
     const other = otherProtocol(this.#head);
     throw new WireError(
-      other ?? `the answer has ${length} bytes, and at most ${this.#frameBytesMax} are read`,
+      other ?? `the response has ${length} bytes, but the limit is ${this.#frameBytesMax}`,
       0,
     );
   }
@@ -96,8 +96,8 @@ const TLS_ALERT = 0x1503;
  */
 function otherProtocol(head: DataView): string | undefined {
   if (head.getUint32(0) === HTTP) {
-    return "an HTTP server answers there, and no broker: name the port of the Kafka listener";
+    return "this is an HTTP server, not a broker: use the Kafka listener's port";
   }
-  if (head.getUint16(0) === TLS_ALERT) return "the port wants TLS: set ssl";
+  if (head.getUint16(0) === TLS_ALERT) return "the port requires TLS: set ssl";
   return undefined;
 }

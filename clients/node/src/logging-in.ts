@@ -57,7 +57,7 @@ export class LoggingIn {
     this.#owner.say(handshakeApi, { mechanism }, ({ errorCode, mechanisms }) => {
       if (errorCode === ErrorCode.NONE) return this.#talk(this.#login.begin(), undefined);
       const there = mechanisms.length === 0 ? "none" : mechanisms.join(", ");
-      this.#owner.refused(`the broker has no login by ${mechanism}; there are: ${there}`);
+      this.#owner.refused(`the broker doesn't support ${mechanism}; available mechanisms: ${there}`);
     });
   }
 
@@ -81,7 +81,7 @@ export class LoggingIn {
     if ("later" in step) return this.#waitForStep(step, next);
     this.#owner.say(authenticateApi, { authBytes: step.say }, (said) => {
       if (said.errorCode !== ErrorCode.NONE) {
-        return this.#owner.refused(said.errorMessage ?? "the broker refuses the login");
+        return this.#owner.refused(said.errorMessage ?? "the broker rejected the credentials");
       }
       this.#talk(next, said.authBytes, said.sessionLifetimeMs);
     });
@@ -89,7 +89,7 @@ export class LoggingIn {
 
   #waitForStep({ later }: Extract<LoginStep, { later: unknown }>, next: LoginTalk): void {
     const tooLate = this.#clock.startTimer(this.#timeoutMs, () => {
-      this.#owner.refused(`there is no token to log in with after ${this.#timeoutMs} ms`);
+      this.#owner.refused(`the token provider didn't return a token within ${this.#timeoutMs} ms`);
     });
     later((step) => {
       this.#clock.stopTimer(tooLate);

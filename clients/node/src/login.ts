@@ -66,7 +66,7 @@ export class ClientLogin {
     return (answer) => {
       if (answer === undefined) return { say: client.first() };
       if (isProving) {
-        const problem = "the broker does not know the password: it may be somebody else";
+        const problem = "the broker failed to prove that it knows the password: it may be an impostor";
         return client.isProven(answer) ? "done" : { problem };
       }
       const rounds = client.rounds(answer);
@@ -93,7 +93,7 @@ function oauthTalk(token: string | Promise<string>): LoginTalk {
   });
   return (answer) => {
     if (answer === undefined) return typeof token === "string" ? first(token) : later(token, first);
-    return answer.length === 0 ? "done" : { problem: `the token is refused: ${textOf(answer)}` };
+    return answer.length === 0 ? "done" : { problem: `the token was rejected: ${textOf(answer)}` };
   };
 }
 
@@ -102,7 +102,7 @@ function later(token: Promise<string>, first: (known: string) => LoginStep): Log
     later: (known) => {
       const failed = (reason: unknown): void => {
         const why = reason instanceof Error ? reason.message : String(reason);
-        known({ problem: `there is no token to log in with: ${why}` });
+        known({ problem: `the token provider failed: ${why}` });
       };
       token.then((text) => known(first(text)), failed);
     },

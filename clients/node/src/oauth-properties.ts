@@ -32,13 +32,13 @@ export function tokenSourceOf(
   const url = properties[URL_KEY];
   if (url === undefined) return unsigned(jaas);
   if (!URL.canParse(url) || !/^(file|https?):$/.test(new URL(url).protocol)) {
-    throw new TypeError(`${URL_KEY}=${url} has to begin with https:// or file://`);
+    throw new TypeError(`${URL_KEY}=${url} has to start with https:// or file://`);
   }
   if (url.startsWith("file:")) return { kind: "file", url };
   const needed = (key: string, option: string): string => {
     const value = properties[key] ?? jaas.get(option);
     if (value !== undefined) return value;
-    throw new TypeError(`${key} is missing: ${url} gives a token to those it knows`);
+    throw new TypeError(`${key} is missing: ${url} requires client credentials`);
   };
   return {
     kind: "endpoint",
@@ -54,7 +54,7 @@ function checkClass(properties: Properties, key: string, known: RegExp): void {
   const name = properties[key];
   if (name === undefined || known.test(name)) return;
   throw new TypeError(
-    `${key}=${name} is a class that only Java can run: leave it out, and set ${URL_KEY}; programs may give new Kafka() an oauthBearerProvider`,
+    `${key}=${name} is a Java class, which this client can't run: remove it and set ${URL_KEY}, or pass an oauthBearerProvider to new Kafka()`,
   );
 }
 
@@ -72,7 +72,7 @@ function unsigned(jaas: ReadonlyMap<string, string>): TokenSource {
     if (prefix !== undefined) claims[name.slice(prefix.length)] = makers[prefix]!(text);
   }
   if (Object.keys(claims).length === 0) {
-    throw new TypeError(`${URL_KEY} is missing: it says where the token comes from`);
+    throw new TypeError(`${URL_KEY} is missing: set it to the URL of the token endpoint or file`);
   }
   const lifetimeS = Number(jaas.get("unsecuredLoginLifetimeSeconds") ?? LIFETIME_S);
   return { kind: "unsigned", claims, lifetimeS };

@@ -55,7 +55,7 @@ export function accept<T extends Coded>(answer: T, about?: string): T {
 }
 
 /** Error for an item that is missing from the broker's response. */
-export const LACKING = new ClientError("unknown", "corrupt", "the broker's answer lacks it");
+export const LACKING = new ClientError("unknown", "corrupt", "missing from the broker's response");
 
 /** Throws the first error, with a count of the others. */
 export function acceptAll(changes: readonly { readonly error: ClientError | null }[]): void {

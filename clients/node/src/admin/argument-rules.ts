@@ -32,7 +32,7 @@ const list = (rules: Rules): Rule => needed(entriesOf(rules));
 const validating = { validateOnly: aFlag, dryRun: slipFor("validateOnly") };
 const noTrial = leftOut("this method always makes the change");
 const notValidating = { validateOnly: noTrial, dryRun: noTrial };
-const inEachTopic = leftOut("put it into each topic");
+const inEachTopic = leftOut("set it on each topic");
 
 const place = { topic: name, partition: whole };
 const offsets = list({ partition: whole, offset: needed(anOffset) });

@@ -123,7 +123,7 @@ function isMissing({ error, state }: DescribedGroup): boolean {
 }
 
 function noSuchGroup(groupId: string): ClientError {
-  return errorOf(ErrorCode.GROUP_ID_NOT_FOUND, `there is no group ${groupId}`);
+  return errorOf(ErrorCode.GROUP_ID_NOT_FOUND, `group ${groupId} doesn't exist`);
 }
 
 function missing(groupId: string, error: ClientError): DescribedGroup {

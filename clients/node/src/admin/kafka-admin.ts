@@ -35,7 +35,7 @@ const types = Object.keys(ConfigResourceType) as ResourceName[];
 function typeOf(code: number): ResourceName {
   const type = types.find((each) => ConfigResourceType[each] === code);
   if (type !== undefined) return type;
-  throw new TypeError(`there is no resource type ${code}: take one of ConfigResourceTypes`);
+  throw new TypeError(`unknown resource type ${code}: use one of ConfigResourceTypes`);
 }
 
 function entryOf({ name, value, source }: Pick<DescribedConfig, "name" | "value" | "source">) {

@@ -285,7 +285,7 @@ export class AdminRequests {
   }
 }
 
-const nobody = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker serves it now");
+const nobody = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker is currently serving it");
 
 function asAnswer(error: unknown): ClientError {
   if (error instanceof ClientError) return error;

@@ -70,7 +70,7 @@ export type NewToken = {
 
 function principalOf(text: Principal) {
   const colon = text.indexOf(":");
-  if (colon < 1) throw new TypeError(`"${text}" is no principal: write User:${text}`);
+  if (colon < 1) throw new TypeError(`"${text}" is not a principal: write User:${text}`);
   return { principalType: text.slice(0, colon), principalName: text.slice(colon + 1) };
 }
 

@@ -22,7 +22,7 @@ export function wholeConfigs(
   const secret = own.find(({ name, isSensitive }) => isSensitive && all.get(name) === null);
   if (secret !== undefined) {
     return refusal(
-      `${resource}: the change would delete ${secret.name}, which is secret: set it, too`,
+      `${resource}: the change would delete ${secret.name}, which is sensitive: include its value in the change`,
     );
   }
   return [...all].map(([name, value]) => ({ name, value }));

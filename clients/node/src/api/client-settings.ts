@@ -163,7 +163,7 @@ function addressOf(given: string): SocketAddress {
   }
   if (host !== undefined) {
     throw new TypeError(
-      `brokers: "${name}" has no port that there is: they go from 1 to ${PORT_MAX}`,
+      `brokers: "${name}" has an invalid port: it has to be from 1 to ${PORT_MAX}`,
     );
   }
   const bare = name.replace(/^\w+:\/\//, "").replace(/\/.*$/, "");
@@ -183,7 +183,7 @@ function credentialsOf(sasl: SaslOptions): Credentials {
   if ("oauthBearerProvider" in sasl) {
     checkGiven("sasl", sasl, { mechanism: aText, oauthBearerProvider: aFunction });
     if (mechanism !== "OAUTHBEARER") {
-      throw new TypeError(`sasl: ${mechanism} takes a username and a password, and no token`);
+      throw new TypeError(`sasl: ${mechanism} takes a username and a password, not a token`);
     }
     const { oauthBearerProvider } = sasl;
     return { mechanism, token: async () => (await oauthBearerProvider()).value };
@@ -192,7 +192,7 @@ function credentialsOf(sasl: SaslOptions): Credentials {
   checkGiven("sasl", sasl, { ...rulesOfSasl, delegationToken: aBoolean });
   const { username, password, delegationToken: isToken = false } = sasl;
   if (isToken && !mechanism.startsWith("SCRAM-")) {
-    throw new TypeError(`sasl: a delegation token logs in by SCRAM, not by ${mechanism}`);
+    throw new TypeError(`sasl: a delegation token requires SCRAM, not ${mechanism}`);
   }
   switch (mechanism) {
     case "PLAIN":
@@ -215,7 +215,7 @@ function tlsOf(options: TlsOptions): TlsDialOptions {
   checkGiven("ssl", options, tlsRules);
   const { ca, cert, key, passphrase = null, servername, rejectUnauthorized = true } = options;
   if ((cert === undefined) !== (key === undefined)) {
-    throw new TypeError("ssl: a certificate needs its key: set both cert and key, or none");
+    throw new TypeError("ssl: set both cert and key, or neither");
   }
   const own = cert && key && { key: storeOf("key", key), certificates: storeOf("cert", cert) };
   return {

@@ -25,23 +25,23 @@ export function whyNotConnected(
   const sentence = (): string => {
     switch (fault?.fault) {
       case "ECONNREFUSED":
-        return `nothing listens at ${names} (${detail}): start the broker, or correct brokers`;
+        return `nothing is listening at ${names} (${detail}): start the broker or check the address`;
       case "EADDRNOTAVAIL":
-        return `there is no such host as in ${names} (${detail}): correct brokers`;
+        return `host not found for ${names} (${detail}): check the address`;
       case "corrupt":
       case "refused":
         return `${names}: ${detail}`;
       case "ECONNRESET":
         if (NO_TLS.test(detail)) {
-          return `${names} speaks no TLS: leave out ssl, or name the port that has it`;
+          return `${names} doesn't use TLS: remove the ssl option or connect to a TLS port`;
         }
-        if (tls !== undefined) return `${names}: TLS has failed: ${detail}`;
+        if (tls !== undefined) return `${names}: TLS failed: ${detail}`;
         return (
-          `${names} closes the connection at once: it may want TLS (ssl: true)` +
-          `${login === undefined ? " or a login (sasl)" : ""}, or be no broker`
+          `${names} closed the connection immediately: it may require TLS (ssl: true)` +
+          `${login === undefined ? " or authentication (sasl)" : ""}, or it may not be a Kafka broker`
         );
       default:
-        return `${names} does not answer within ${connectWithinMs} ms (${detail}): is it a broker, and can it be reached from here?`;
+        return `${names} didn't respond within ${connectWithinMs} ms (${detail}): check that it's a Kafka broker and reachable from here`;
     }
   };
   return new ClientError("refused", fault?.fault ?? "timeout", sentence());

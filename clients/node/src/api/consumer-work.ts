@@ -250,7 +250,7 @@ export function readMessages(task: Task): readonly ReceivedMessage[] {
   const messages = messagesOf(task.batches);
   if (messages !== undefined) return messages;
   const { topic, partition, fetchOffset } = task.batches;
-  const about = `${topic}-${partition} holds bytes from offset ${fetchOffset} on that are no messages`;
+  const about = `${topic}-${partition} has corrupt records at or after offset ${fetchOffset}`;
   throw new ClientError("refused", "CORRUPT_MESSAGE", about);
 }
 

@@ -8,18 +8,18 @@ import { nameOf } from "../record-input.ts";
 
 const advice: Readonly<Record<string, string>> = {
   TOPIC_AUTHORIZATION_FAILED:
-    "the user may not write there: it needs the operation WRITE on the topic",
+    "the user needs WRITE permission on the topic",
   CLUSTER_AUTHORIZATION_FAILED:
-    "the user may not write there: it needs the operation IDEMPOTENT_WRITE on the cluster",
+    "the user needs IDEMPOTENT_WRITE permission on the cluster",
   MESSAGE_TOO_LARGE:
-    "a message is larger than max.message.bytes of the topic: compress it, send less, or raise that",
+    "a message is larger than the topic's max.message.bytes: compress it, make it smaller, or raise the limit",
   UNKNOWN_TOPIC_OR_PARTITION:
-    "there is no such topic, and the cluster does not make it by itself: create it first",
+    "the topic doesn't exist and wasn't created automatically: create it first",
   INVALID_TOPIC_EXCEPTION:
-    "a topic's name has letters, digits, dots, dashes and underscores, at most 249 of them",
-  INVALID_RECORD: "the topic does not take such a message; a compacted one wants keys",
+    "a topic name may have at most 249 characters, all letters, digits, dots, dashes or underscores",
+  INVALID_RECORD: "the topic rejected the message; compacted topics require a key",
   NOT_ENOUGH_REPLICAS:
-    "fewer replicas are in sync than min.insync.replicas of the topic: start the brokers that are missing",
+    "fewer replicas are in sync than the topic's min.insync.replicas: start the missing brokers",
 };
 
 /**
@@ -37,7 +37,7 @@ export function deliveryFailure(
   const isUnreached = unreached.has(code) && trouble !== undefined && !cluster.isClosed;
   const codes: Readonly<Record<string, number>> = ErrorCode;
   const meaning = codes[code] === undefined ? undefined : describeError(codes[code]).meaning;
-  const why = advice[code] ?? (isUnreached ? `no broker takes it (${trouble})` : meaning);
+  const why = advice[code] ?? (isUnreached ? `no broker is reachable (${trouble})` : meaning);
   return new ClientError(delivery.kind, code, why === undefined ? about : `${about}: ${why}`);
 }
 
@@ -56,6 +56,6 @@ export function hopelessTopic(cluster: Cluster, topic: string): string | undefin
 export function refusedTopic(topic: string, code: string): ClientError {
   const { name, meaning } = describeError(Number(code));
   const isForbidden = name === "TOPIC_AUTHORIZATION_FAILED";
-  const why = isForbidden ? "the user may not read it: it needs the operation READ" : meaning;
+  const why = isForbidden ? "the user needs READ permission on the topic" : meaning;
   return new ClientError("refused", name, `${topic}: ${why}`);
 }

@@ -30,7 +30,7 @@ export class EventListeners<Events> {
     listener: (event: ClientEvent<Events, Name>) => void,
   ): () => void {
     if (!this.#names.includes(name)) {
-      throw new TypeError(`there is no event ${name}; there are: ${this.#names.join(", ")}`);
+      throw new TypeError(`unknown event ${name}; valid events: ${this.#names.join(", ")}`);
     }
     if (typeof listener !== "function") {
       throw new TypeError(`on("${name}"): the listener has to be a function`);
@@ -58,6 +58,6 @@ export class EventListeners<Events> {
 
   #failed(type: keyof Events, reason: unknown): void {
     const why = reason instanceof Error ? (reason.stack ?? reason.message) : String(reason);
-    this.#logger.error(`a listener to ${String(type)} has failed: ${why}`);
+    this.#logger.error(`a listener for ${String(type)} failed: ${why}`);
   }
 }

@@ -18,7 +18,7 @@ export type Rules = Readonly<Record<string, Rule>>;
 /** Throws a `TypeError` for an unknown option or an invalid value. */
 export function checkGiven(where: string, given: unknown, known: Rules): void {
   if (typeof given !== "object" || given === null || Array.isArray(given)) {
-    throw new TypeError(`${where} takes an object of options`);
+    throw new TypeError(`${where} takes an options object`);
   }
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined) continue;
@@ -98,7 +98,7 @@ export const orNull = ({ wanted, fits }: Rule): Rule => ({
 
 /** Rule for an unsupported option that would be dangerous to ignore. */
 export const leftOut = (advice: string): Rule => ({
-  wanted: `left out: ${advice}`,
+  wanted: `omitted: ${advice}`,
   fits: (value) => value === false,
 });
 
@@ -107,7 +107,7 @@ const ofType = (type: string, wanted: string): Rule => ({
   fits: (value) => typeof value === type,
 });
 
-export const aText = ofType("string", "text");
+export const aText = ofType("string", "a string");
 export const aBoolean = ofType("boolean", "true or false");
 /** Also accepts values that coerce to the intended boolean. The string "false" doesn't. */
 export const aFlag: Rule = {
@@ -124,7 +124,7 @@ export const anArray: Rule = { wanted: "an array", fits: Array.isArray };
 export const anything: Rule = { wanted: "anything", fits: () => true };
 
 export const aNumberFrom = (min: number): Rule => ({
-  wanted: `a number from ${min} on`,
+  wanted: `a number of at least ${min}`,
   fits: (value) => typeof value === "number" && value >= min,
 });
 
@@ -138,7 +138,7 @@ export const anInt32From = (min: number): Rule => ({
 
 /** Accepts strings, because partition numbers are often object keys. */
 export const aPartition: Rule = {
-  wanted: "a whole number from 0 on",
+  wanted: "a non-negative integer",
   fits: (value) => {
     const number = typeof value === "string" && value !== "" ? Number(value) : value;
     return Number.isInteger(number) && (number as number) >= 0 && (number as number) <= INT32_MAX;
@@ -161,11 +161,11 @@ export const oneOf = (...words: readonly unknown[]): Rule => ({
 
 /** Rule for a list of topics, groups or other names. Accepts a `Set`, but not a single string. */
 export const namesOf = (each: Rule): Rule => ({
-  wanted: `an array, each element ${each.wanted}`,
+  wanted: `an array in which each element is ${each.wanted}`,
   fits: (value) => (Array.isArray(value) || value instanceof Set) && [...value].every(each.fits),
 });
 
 export const listOf = (each: Rule): Rule => ({
-  wanted: `an array, each element ${each.wanted}`,
+  wanted: `an array in which each element is ${each.wanted}`,
   fits: (value) => Array.isArray(value) && value.every(each.fits),
 });

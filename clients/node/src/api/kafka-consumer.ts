@@ -173,7 +173,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
    */
   assign(partitions: readonly Assignment[]): void {
     checkEntries("assign: partitions", partitions, assignRules);
-    if (this.#running !== undefined) throw new TypeError("assign before the consumer runs");
+    if (this.#running !== undefined) throw new TypeError("call assign() before run()");
     this.#subscriptions.assign(partitions);
   }
 
@@ -297,7 +297,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     throw new ClientError(
       "refused",
       "NOT_ASSIGNED",
-      `${topic}-${partition} is not this consumer's: seek in onPartitionsAssigned, or after run()`,
+      `${topic}-${partition} is not assigned to this consumer: seek in onPartitionsAssigned or after run()`,
     );
   }
 
@@ -354,7 +354,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
       throw new TypeError('subscribe first: await consumer.subscribe({ topics: ["orders"] })');
     }
     if (this.#running !== undefined)
-      throw new TypeError("the consumer runs already: stop it first");
+      throw new TypeError("the consumer is already running: stop it first");
     const stops = this.#stops;
     await this.#stopping;
     const cluster = await this.#lookAround().catch((reason: unknown) => {
@@ -362,7 +362,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     });
     if (cluster === undefined || stops !== this.#stops) return undefined;
     if (this.#running !== undefined)
-      throw new TypeError("the consumer runs already: stop it first");
+      throw new TypeError("the consumer is already running: stop it first");
     const broken = (reason: Error): void => {
       heardBroken?.(reason);
       this.#crashed(reason, heardBroken === undefined);
@@ -410,7 +410,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
       if (code !== undefined) throw refusedTopic(name, code);
       if (cluster.topic(name) !== undefined) continue;
       this.#session.settings.logger.warn(
-        `there is no topic ${name} yet: the consumer waits for it`,
+        `topic ${name} doesn't exist yet; the consumer will wait for it`,
       );
     }
     return cluster;
@@ -422,7 +422,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   async #handlerFailed(session: GroupSession, error: Error, failures: number): Promise<void> {
     const { groupId, retry } = this.#options;
     const { logger, retry: defaults } = this.#session.settings;
-    logger.error(`a handler of the group ${groupId} failed: ${error.stack ?? error.message}`);
+    logger.error(`a handler failed in group ${groupId}: ${error.stack ?? error.message}`);
     session.offsets.commitIfDue(true);
     const attempts = Math.trunc(retry?.retries ?? defaults.retries ?? HANDLER_RETRIES) + 1;
     if (failures % attempts === 0) {
@@ -451,7 +451,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     const { groupId } = this.#options;
     void this.stop();
     this.#session.settings.logger.error(
-      `the consumer has left the group ${groupId}: ${error.message}`,
+      `the consumer left group ${groupId}: ${error.message}`,
     );
     const isHeard = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
     // Without this, an application with no CRASH listener would keep running and read nothing.
@@ -461,7 +461,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   #mustRun(called: string): GroupSession {
     const session = this.#running?.session ?? this.#ending;
     if (session !== undefined) return session;
-    throw new ClientError("refused", "stopped", `${called} needs a consumer that runs`);
+    throw new ClientError("refused", "stopped", `${called} needs a running consumer`);
   }
 
   #chosen(method: string, topics: readonly PartitionsOfTopic[]): TopicPartition[] {

@@ -164,7 +164,7 @@ export class KafkaProducer {
     try {
       topics = topicsOf(method, given, this.#options);
       if (this.#options.transactionalId !== undefined) {
-        throw new TypeError("a transactional producer sends within transaction()");
+        throw new TypeError("a transactional producer can only send within transaction()");
       }
       if (this.#connected !== undefined && !this.#isDisconnected) {
         return this.#connected.sender.send(topics);
@@ -183,7 +183,7 @@ export class KafkaProducer {
 
   async #open(): Promise<Connected> {
     if (this.#isDisconnected) {
-      const about = "the producer is disconnected: connect() makes it work again";
+      const about = "the producer is disconnected: call connect() to use it again";
       throw new ClientError("refused", "stopped", about);
     }
     const cluster = await this.#session.open();

@@ -105,7 +105,7 @@ export class KafkaTransaction {
     this.#mustBeActive();
     checkEntry("sendOffsets", offsets, sendOffsetsRules);
     const isNamed = "consumer" in offsets || "consumerGroupId" in offsets;
-    if (!isNamed) throw new TypeError("sendOffsets needs a consumer, or a consumerGroupId");
+    if (!isNamed) throw new TypeError("sendOffsets needs a consumer or a consumerGroupId");
     const read =
       "consumer" in offsets
         ? offsets.consumer.offsetsForTransaction(offsets.topics)
@@ -188,7 +188,7 @@ export class KafkaTransaction {
 
   #mustBeActive(): void {
     if (this.#isActive && !this.#cluster.isClosed) return;
-    throw new ClientError("refused", "INVALID_TXN_STATE", "the transaction is over: begin another");
+    throw new ClientError("refused", "INVALID_TXN_STATE", "the transaction has ended: start a new one");
   }
 }
 
@@ -211,7 +211,7 @@ export function offsetsOf(topics: readonly TopicOffsets[]) {
 /** Throws a `TypeError` for an invalid offset. */
 export function offsetOf(given: OffsetInput): number {
   if (anOffset.fits(given) && Number(given) >= 0) return Number(given);
-  throw new TypeError(`an offset has to be a whole number from 0 on, not ${String(given)}`);
+  throw new TypeError(`an offset has to be a non-negative integer, not ${String(given)}`);
 }
 
 export function promised(

@@ -200,7 +200,7 @@ export class MessageSender implements TicketOwner {
   }
 
   #refuseOne({ topic, ticket }: Load, index: number, count: number): void {
-    const about = `${topic} has the partitions 0 to ${count - 1}, and ${index} was asked for`;
+    const about = `${topic} has partitions 0 to ${count - 1}, but the message is for partition ${index}`;
     const failure = new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", about);
     this.#options.settled?.(failure, 1);
     ticket.refuse(failure, 1);
@@ -272,7 +272,7 @@ export class MessageSender implements TicketOwner {
     const bytes = sizeOf(load);
     const { bufferBytesMax } = this.#options;
     if (this.#waitingBytes > 0 && this.#waitingBytes + bytes > bufferBytesMax) {
-      const about = `${load.topic}: more is sent than the brokers take, and ${bufferBytesMax} bytes wait already; await what send() returns before you send more`;
+      const about = `${load.topic}: the send buffer is full (${bufferBytesMax} bytes are waiting); await send() before sending more`;
       return this.#refuse(load, new ClientError("refused", "BUFFER_FULL", about));
     }
     this.#waitingBytes += bytes;

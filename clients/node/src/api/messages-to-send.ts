@@ -116,14 +116,14 @@ export function checkMessages(record: TopicMessages): void {
     const partition = message?.partition ?? 0;
     if (typeof partition !== "number" && !aPartition.fits(partition)) {
       throw new TypeError(
-        `messages[${at}] for ${topic}: its partition has to be ${aPartition.wanted}`,
+        `messages[${at}] for ${topic}: the partition has to be ${aPartition.wanted}`,
       );
     }
     // Consumed messages from before Kafka 0.10 have timestamp -1.
     const timestamp = timestampOf(message?.timestamp ?? 0);
     if (!(timestamp >= 0 && timestamp < Infinity) && timestamp !== -1) {
       throw new TypeError(
-        `messages[${at}] for ${topic}: its timestamp has to be milliseconds since 1970`,
+        `messages[${at}] for ${topic}: the timestamp has to be milliseconds since 1970`,
       );
     }
     if (typeof value === "string" && (typeof key === "string" || key === undefined)) continue;
@@ -132,7 +132,7 @@ export function checkMessages(record: TopicMessages): void {
     if (key !== undefined && !isContent(key)) {
       const kind = typeof key;
       throw new TypeError(
-        `messages[${at}] for ${topic}: its key has to be text or bytes, not ${kind}`,
+        `messages[${at}] for ${topic}: the key has to be a string or bytes, not ${kind}`,
       );
     }
   }
@@ -155,20 +155,20 @@ function isContent(value: unknown): value is Content | null {
 
 function wrongValue(value: unknown): string {
   if (value === undefined)
-    return "it has no value; null is one, and deletes the key where a topic is compacted";
+    return "the value is missing; use null for a tombstone";
   if (typeof value === "object")
-    return "its value has to be text or bytes; JSON.stringify makes text of an object";
-  return `its value has to be text or bytes, not ${typeof value}`;
+    return "the value has to be a string or bytes; use JSON.stringify for an object";
+  return `the value has to be a string or bytes, not ${typeof value}`;
 }
 
 function checkHeaders(headers: MessageHeaders, where: string): void {
   if (typeof headers !== "object" || headers === null || Symbol.iterator in headers) {
-    throw new TypeError(`${where}: its headers have to be an object of texts or bytes`);
+    throw new TypeError(`${where}: headers have to be an object with strings or bytes as values`);
   }
   for (const [name, value] of Object.entries(headers)) {
     const values: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (values.every((each) => each === undefined || isContent(each))) continue;
-    throw new TypeError(`${where}: the header ${name} has to be text or bytes`);
+    throw new TypeError(`${where}: header ${name} has to be a string or bytes`);
   }
 }
 

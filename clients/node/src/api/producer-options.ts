@@ -96,7 +96,7 @@ export function checkProducerOptions(options: ProducerOptions): void {
   }
   if (idempotent && maxInFlightRequests > IN_FLIGHT_MAX) {
     throw new TypeError(
-      `kafka.producer(): maxInFlightRequests has to be at most ${IN_FLIGHT_MAX}, or idempotent: false`,
+      `kafka.producer(): maxInFlightRequests has to be at most ${IN_FLIGHT_MAX} unless idempotent is false`,
     );
   }
 }

@@ -52,7 +52,7 @@ export class Subscriptions {
     checkEntry("subscribe", options, subscribeRules);
     const { topics, topic, fromBeginning } = options;
     if (this.assigned !== undefined)
-      throw new TypeError("a consumer with assign has no subscriptions");
+      throw new TypeError("subscribe() can't be used after assign()");
     const given = [...(topics ?? []), ...(topic ? [topic] : [])];
     if (given.length === 0)
       throw new TypeError('subscribe needs topics, as in { topics: ["orders"] }');
@@ -64,7 +64,7 @@ export class Subscriptions {
   }
 
   assign(partitions: readonly Assignment[]): void {
-    if (!this.isEmpty) throw new TypeError("either subscribe or assign, and assign once");
+    if (!this.isEmpty) throw new TypeError("assign() can be called only once, and not after subscribe()");
     if (partitions.length === 0) throw new TypeError("assign needs partitions");
     for (const { offset } of partitions) if (offset !== undefined) offsetOf(offset);
     this.assigned = partitions.map((each) => ({ ...each, partition: Number(each.partition) }));

@@ -98,7 +98,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   refreshed(): void {
     if (this.identity.generationId === NOT_IN_GROUP) return this.advance();
     if (!isSameList(this.subscription(), this.joinedTopics)) this.rejoin("subscription changed");
-    else if (this.leader.sawChange()) this.rejoin("partitions of a topic changed");
+    else if (this.leader.sawChange()) this.rejoin("topic metadata changed");
   }
 
   confirm(): void {
@@ -110,7 +110,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     // supersedes it.
     const isCurrent = by.generationId === this.identity.generationId;
     if (!isCurrent || this.waitsFor === "coordinator" || this.isOver) return;
-    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group rebalances");
+    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group is rebalancing");
     else if (memberExpelled.has(errorCode) || errorCode === ErrorCode.FENCED_INSTANCE_ID) {
       this.memberRefused(errorCode);
     }
@@ -177,7 +177,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const taken = [...this.owned].filter(([key]) => !assigned.has(key));
     if (taken.length > 0) {
       // These partitions can't be reassigned until we rejoin without them.
-      this.rejoinReason ??= "partitions were given up";
+      this.rejoinReason ??= "partitions were revoked";
       return this.release(
         taken.map(([, partition]) => partition),
         "revoked",
@@ -257,7 +257,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
       if (turn !== this.turn) return;
       if (outcome.ok) return this.sync(answer, outcome.value, turn);
       if (outcome.fault === "refused") return this.fail("refused", outcome.detail);
-      this.rejoinReason ??= "the leader could not look at the topics";
+      this.rejoinReason ??= "the leader could not fetch topic metadata";
       this.retryLater();
     });
   }
@@ -273,7 +273,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const askedAtMs = this.cluster.ports.clock.monotonicMs();
     this.ask(syncApi, body, { turn, withinMs: 0 }, ({ errorCode, assignment }) => {
       if (errorCode !== ErrorCode.NONE) {
-        this.rejoinReason ??= "the sync was refused";
+        this.rejoinReason ??= "SyncGroup failed";
         return this.refused(errorCode);
       }
       const read = readAssignment(assignment);
@@ -308,9 +308,9 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const done = (outcome: Outcome<Infer<Message<R>>>): void => {
       if (turn !== this.turn || this.isOver) return;
       if (outcome.ok) return hear(outcome.value);
-      if (isForbidden(outcome)) return this.fail(outcome.detail, "it may not be joined");
+      if (isForbidden(outcome)) return this.fail(outcome.detail, "not allowed to join this group");
       if (isUnsupported(outcome)) return this.fail("UNSUPPORTED_VERSION", outcome.detail);
-      this.rejoinReason ??= "no answer from the coordinator";
+      this.rejoinReason ??= "no response from the coordinator";
       this.retryLater();
     };
     this.link.call(api, body, done, { timeoutMs, parked: true });
@@ -330,12 +330,12 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const { name } = describeError(errorCode);
     if (errorCode === ErrorCode.ILLEGAL_GENERATION) return this.expel(name, this.identity.memberId);
     if (memberExpelled.has(errorCode)) return this.expel(name, "");
-    if (!isPassing(errorCode)) this.fail(name, "the group coordinator refused this member");
+    if (!isPassing(errorCode)) this.fail(name, "the group coordinator rejected this member");
   }
 
   private heartbeatRefused(errorCode: number): void {
     if (coordinatorMoved.has(errorCode)) this.link.forget();
-    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group rebalances");
+    if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.rejoin("the group is rebalancing");
     else this.memberRefused(errorCode);
   }
 

@@ -181,7 +181,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
 
   private heard(outcome: Outcome<ConsumerGroupHeartbeatResponse>, askedAtMs: number): void {
     if (!outcome.ok) {
-      if (isForbidden(outcome)) return this.fail(outcome.detail, "it may not be joined");
+      if (isForbidden(outcome)) return this.fail(outcome.detail, "not allowed to join this group");
       if (outcome.fault === "refused" && !this.link.isKnown) return this.retryLater();
       if (outcome.fault === "refused") return this.fail("UNSUPPORTED_VERSION", outcome.detail);
       return this.retryLater();
@@ -252,7 +252,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
   }
 
   private refused(errorCode: number, errorMessage: string | null): void {
-    const about = errorMessage ?? "the group coordinator refused this member";
+    const about = errorMessage ?? "the group coordinator rejected this member";
     this.fail(describeError(errorCode).name, about);
   }
 

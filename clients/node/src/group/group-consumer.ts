@@ -140,7 +140,7 @@ export class GroupConsumer {
   subscribe(choice: SubscriptionChoice): void {
     if ("serverPattern" in choice && this.options.protocol !== "consumer") {
       throw new RangeError(
-        "only the consumer protocol lets the coordinator match a pattern: use that, or a pattern that the client matches",
+        "a server-side pattern requires the consumer protocol: switch to it, or use a client-side pattern",
       );
     }
     this.subscription.choose(choice);
@@ -261,7 +261,7 @@ export class GroupConsumer {
   forTransaction(offsets?: readonly OffsetToCommit[]): OffsetsInTransaction {
     if (this.options.autoCommit) {
       throw new RangeError(
-        "a consumer whose offsets are committed in transactions must not commit them by itself: set autoCommit to false",
+        "offsets can't be committed in a transaction while auto-commit is on: set autoCommit to false",
       );
     }
     return this.commits.forTransaction(offsets);

@@ -52,7 +52,7 @@ export class PollDesk {
   /** Must be called before `enter`. Throws if a poll is already in progress. */
   arrive(): void {
     if (this.#pending !== undefined)
-      throw new RangeError("the consumer is being polled already: wait for that poll first");
+      throw new RangeError("a poll is already in progress: wait for it to finish");
     if (this.#due !== undefined) this.#clock.stopTimer(this.#due);
     this.#due = undefined;
   }

@@ -111,14 +111,14 @@ export class StartPositions {
   /** Handles log truncation. `end` is where the new leader's log diverges, if known. */
   goBack(partition: AssignedPartition, end: LogEnd | undefined): void {
     const { position, topic } = partition;
-    const about = `a new leader of ${keyOf(partition)} lacks records that were read up to offset ${position}`;
+    const about = `the log of ${keyOf(partition)} was truncated after it was read up to offset ${position}`;
     if (this.resetOf(topic) === undefined) {
-      const where = end === undefined ? "" : `: its log leaves them at ${end.offset}`;
+      const where = end === undefined ? "" : `: it diverges at offset ${end.offset}`;
       return this.owner.failed(new ClientError("refused", "LOG_TRUNCATION", about + where));
     }
     const warn = (offset: number, why = ""): void =>
-      this.cluster.options.warn?.(`${about}: reading goes on at ${offset}${why}`);
-    if (end === undefined) return this.reset(partition, (to) => warn(to, ", as offsetReset says"));
+      this.cluster.options.warn?.(`${about}: continuing at offset ${offset}${why}`);
+    if (end === undefined) return this.reset(partition, (to) => warn(to, ", according to offsetReset"));
     warn(end.offset);
     this.reader.seek(partition, end.offset, end.leaderEpoch);
   }

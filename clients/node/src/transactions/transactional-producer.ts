@@ -108,7 +108,7 @@ export class TransactionalProducer {
     if (this.fence !== undefined) return done(this.fence);
     if (this.state !== "idle") {
       throw new RangeError(
-        "the producer has an open transaction: wait for the end of that one first",
+        "the producer already has an open transaction: commit or abort it first",
       );
     }
     this.state = "busy";
@@ -307,7 +307,7 @@ export class TransactionalProducer {
         heard(code === ErrorCode.ILLEGAL_GENERATION && isOld ? undefined : code);
       });
     };
-    insist(this.cluster, link, `offsets of the group ${groupId}`, ask, done);
+    insist(this.cluster, link, `offsets of group ${groupId}`, ask, done);
   }
 
   /**
@@ -363,7 +363,7 @@ export class TransactionalProducer {
   ): void {
     insist(this.cluster, this.link, this.transactionalId, ask, (failure, code) => {
       if (!fencing.has(code)) return done(failure, code);
-      const about = `another producer has begun as ${this.transactionalId}, or the transaction took too long`;
+      const about = `another producer has taken over transactional id ${this.transactionalId}, or the transaction timed out`;
       this.fence = new ClientError("refused", "PRODUCER_FENCED", about);
       done(this.fence, code);
     });
