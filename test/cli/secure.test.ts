@@ -82,7 +82,7 @@ describe("gofka secure", () => {
     using admin = as(password);
     await admin.createTopic("mine");
     using stranger = as("guess");
-    await assert.rejects(stranger.metadata(), /the login has failed|connection/);
+    await assert.rejects(stranger.metadata(), /authentication failed|connection/);
     assert.doesNotMatch(node.stderr, /without a login/);
   });
 

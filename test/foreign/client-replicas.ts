@@ -91,7 +91,7 @@ try {
     await send("C", "D", "E");
     await isRead("2C", "3D", "4E");
     assert.equal(read.length, 7, read.join());
-    assert.match(warnings.join(), /seen-0 .* offset 4: reading goes on at 2$/);
+    assert.match(warnings.join(), /seen-0 .* offset 4: continuing at offset 2$/);
     return warnings.join();
   });
 } finally {

@@ -28,7 +28,7 @@ export type LeaderHint = {
   readonly endpoints: readonly (SocketAddress & { readonly nodeId: number })[];
 };
 
-type Told = MetadataResponse["topics"][number]["partitions"][number];
+type PartitionMetadata = MetadataResponse["topics"][number]["partitions"][number];
 type Topic = Omit<TopicInfo, "partitions"> & { readonly partitions: Map<number, PartitionInfo> };
 
 export class ClusterPicture {
@@ -58,12 +58,12 @@ export class ClusterPicture {
       this.brokers.set(nodeId, { host, port });
       racks.set(nodeId, rack);
     }
-    const partitionOf = (told: Told, known: PartitionInfo | undefined): PartitionInfo => {
-      const leaderEpoch = hasEpochs ? told.leaderEpoch : -1;
-      const replicas = told.replicaNodes.map((node) => racks.get(node));
+    const partitionOf = (reported: PartitionMetadata, known: PartitionInfo | undefined): PartitionInfo => {
+      const leaderEpoch = hasEpochs ? reported.leaderEpoch : -1;
+      const replicas = reported.replicaNodes.map((node) => racks.get(node));
       const itsRacks = new Set(replicas.filter((rack) => typeof rack === "string"));
       if (known === undefined || leaderEpoch < 0 || leaderEpoch >= known.leaderEpoch) {
-        return { leaderId: told.leaderId, leaderEpoch, racks: itsRacks };
+        return { leaderId: reported.leaderId, leaderEpoch, racks: itsRacks };
       }
       const address = formerBrokers.get(known.leaderId);
       if (address !== undefined && !this.brokers.has(known.leaderId)) {
@@ -82,8 +82,8 @@ export class ClusterPicture {
       // Epochs restart when a topic is recreated, and only topic ids can reveal that.
       const isSame = topicId !== ZERO_UUID && former.get(name)?.topicId === topicId;
       const known = isSame ? former.get(name)?.partitions : undefined;
-      const infos = partitions.map((told) => {
-        return [told.partitionIndex, partitionOf(told, known?.get(told.partitionIndex))] as const;
+      const infos = partitions.map((reported) => {
+        return [reported.partitionIndex, partitionOf(reported, known?.get(reported.partitionIndex))] as const;
       });
       this.#topics.set(name, { name, topicId, partitions: new Map(infos) });
     }

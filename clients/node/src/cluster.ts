@@ -56,7 +56,7 @@ export type CallOptions = {
 
 type Refreshed = (outcome: Outcome<null>) => void;
 /** A metadata request in flight, and the refreshes queued behind it. */
-type Asking = {
+type PendingRefresh = {
   readonly sinceMs: number;
   readonly next: { readonly names: Set<string>; readonly done: Refreshed[] };
 };
@@ -81,7 +81,7 @@ export class Cluster {
     epoch: -Infinity,
     levels: new Map(),
   };
-  private asking: Asking | undefined;
+  private asking: PendingRefresh | undefined;
   private nextKnown = 0;
   private nextSlot = COMMON_SLOT + 1;
   private over = false;
@@ -213,7 +213,7 @@ export class Cluster {
 
   private ask(names: readonly string[], waiting: readonly Refreshed[]): void {
     const sinceMs = this.ports.clock.monotonicMs();
-    const asking: Asking = { sinceMs, next: { names: new Set(), done: [] } };
+    const asking: PendingRefresh = { sinceMs, next: { names: new Set(), done: [] } };
     this.asking = asking;
     this.askTopics(names, (outcome) => {
       if (this.asking === asking) this.asking = undefined;
@@ -254,9 +254,9 @@ export class Cluster {
       const known = (names ?? this.topicNames()).filter((name) => this.topic(name) !== undefined);
       this.picture.learn(outcome.value, { isWhole: names === null, hasEpochs });
       const isDenied = known.some((name) => this.topic(name) === undefined);
-      const isUnheardOf = names?.some((name) => this.refusalOf(name) === UNKNOWN_TOPIC) === true;
+      const isUnknown = names?.some((name) => this.refusalOf(name) === UNKNOWN_TOPIC) === true;
       const hasOthers = this.picture.brokers.size > 1 || this.options.bootstrap.length > 1;
-      if ((isDenied || (isUnheardOf && hasOthers)) && asked !== undefined) {
+      if ((isDenied || (isUnknown && hasOthers)) && asked !== undefined) {
         this.doubted = keyOf(asked);
       }
       done({ ok: true, value: null });

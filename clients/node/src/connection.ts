@@ -87,7 +87,7 @@ export type ApiPair<Q extends Shape, R extends Shape> = {
   readonly response: Message<R>;
 };
 
-type Waiting = {
+type PendingRequest = {
   readonly correlationId: number;
   readonly apiKey: number;
   readonly name: string;
@@ -118,11 +118,11 @@ export class ClientConnection {
   private readonly frames: FrameReader;
   private socket: Connection | undefined;
   private ranges: ReadonlyMap<number, Range> | undefined;
-  private readonly waiting: Waiting[] = [];
+  private readonly waiting: PendingRequest[] = [];
   /** Requests waiting for version negotiation, authentication or a free in-flight slot. */
   private readonly queued: (() => void)[] = [];
   /** Callbacks of no-response requests that are waiting for the socket to drain. */
-  private readonly leaving: Waiting["done"][] = [];
+  private readonly leaving: PendingRequest["done"][] = [];
   private readonly pause: Pause;
   private readonly connecting: TimerHandle;
   private readonly beganMs: number;
@@ -287,7 +287,7 @@ export class ClientConnection {
     request: Message<Q>,
     version: number,
     body: Draft<Message<Q>>,
-    how: Pick<Waiting, "decode" | "done"> & { timeoutMs: number; answered: boolean },
+    how: Pick<PendingRequest, "decode" | "done"> & { timeoutMs: number; answered: boolean },
   ): void {
     const { decode, done } = how;
     const { apiKey } = request;
@@ -300,7 +300,7 @@ export class ClientConnection {
     } catch (error) {
       // The application's values don't fit this broker's message version. Fail only this request.
       if (!(error instanceof DraftError)) throw error;
-      return done(failure("refused", this.whyUnwritable(error)));
+      return done(failure("refused", this.encodingFailure(error)));
     }
     this.socket?.write(endFrame(writer));
     if (!how.answered) {
@@ -328,13 +328,13 @@ export class ClientConnection {
     });
   }
 
-  private whyUnwritable({ message, where, isOfOtherVersion }: DraftError): string {
+  private encodingFailure({ message, where, isOfOtherVersion }: DraftError): string {
     if (!isOfOtherVersion) return message;
     const [name, version, field] = where.split(" ");
     return `the broker ${bootstrapAddress(this.address)} does not support ${field} (${name} ${version})`;
   }
 
-  private limit(waiting: Waiting, withinMs: number, tooLate: () => void): void {
+  private limit(waiting: PendingRequest, withinMs: number, tooLate: () => void): void {
     waiting.timer = this.ports.clock.startTimer(withinMs, () => {
       const moreMs = this.pause.totalMs - waiting.pausedMs;
       waiting.pausedMs += moreMs;
@@ -373,7 +373,7 @@ export class ClientConnection {
     this.goOn();
   }
 
-  private report({ apiKey, name, version, correlationId, sentMs }: Waiting, size: number): void {
+  private report({ apiKey, name, version, correlationId, sentMs }: PendingRequest, size: number): void {
     const { reported } = this.options;
     if (reported === undefined) return;
     const apiName = name.slice(0, -"Request".length);

@@ -20,13 +20,13 @@ export type Assignment = {
 export type ConsumedRecord = FetchedRecord & { readonly topic: string; readonly partition: number };
 
 /** The decoded records of one fetch. `bytes` is their size on the wire. */
-type Read = { readonly records: readonly ConsumedRecord[]; readonly bytes: number };
+type DecodedFetch = { readonly records: readonly ConsumedRecord[]; readonly bytes: number };
 
 const BUFFERED_BYTES_MAX = 32 * 1024 * 1024;
 
 export class Consumer implements AsyncIterable<ConsumedRecord> {
   private readonly fetcher: Fetcher;
-  private readonly read: Read[] = [];
+  private readonly read: DecodedFetch[] = [];
   private readonly paused: Assignment[] = [];
   /** End offset of each partition that is still being read. */
   private readonly open = new Map<string, number>();
@@ -144,7 +144,7 @@ export class Consumer implements AsyncIterable<ConsumedRecord> {
     this.wake?.();
   }
 
-  private handOver({ records, bytes }: Read): readonly ConsumedRecord[] {
+  private handOver({ records, bytes }: DecodedFetch): readonly ConsumedRecord[] {
     this.bufferedBytes -= bytes;
     if (this.bufferedBytes < BUFFERED_BYTES_MAX / 2) {
       for (const { topic, partition, offset } of this.paused.splice(0)) {

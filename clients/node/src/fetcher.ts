@@ -34,12 +34,12 @@ type Position = Pick<Place, "key" | "topic" | "index"> & {
   /** True after warning about a server error, to avoid repeating the warning. */
   hasFailed: boolean;
 };
-type Answer = Infer<typeof FetchResponse>;
-type PartitionAnswer = Answer["responses"][number]["partitions"][number];
+type FetchReply = Infer<typeof FetchResponse>;
+type PartitionReply = FetchReply["responses"][number]["partitions"][number];
 
 const fetchApi = { request: FetchRequest, response: FetchResponse };
 /** An `askedAt` value that makes every response stale. */
-const NOBODY = -1;
+const NO_BROKER = -1;
 const EMPTY = new Uint8Array(0);
 /** The broker evicted the session or restarted. */
 const sessionLost: ReadonlySet<number> = new Set([
@@ -130,11 +130,11 @@ export class Fetcher {
       position.topicId = topic.topicId;
       position.leaderEpoch = leader.leaderEpoch;
       if (this.isInDoubt(position)) {
-        position.askedAt = NOBODY;
+        position.askedAt = NO_BROKER;
         addTo(inDoubt, leader.leaderId, position);
         continue;
       }
-      if (position.nearby !== undefined && !this.nearby.isOfUse(position.nearby, leader)) {
+      if (position.nearby !== undefined && !this.nearby.isUsable(position.nearby, leader)) {
         position.nearby = undefined;
       }
       addTo(wanted, position.nearby?.nodeId ?? leader.leaderId, position);
@@ -176,7 +176,7 @@ export class Fetcher {
     const { key, topic, index } = position;
     if (this.over || this.positions.get(key) !== position) return;
     position.rests = false;
-    if (comparison.kind === "notTold") return this.resting.add(position);
+    if (comparison.kind === "unknown") return this.resting.add(position);
     position.agreedEpoch = leaderEpoch;
     if (comparison.kind === "same") return;
     this.positions.delete(key);
@@ -195,10 +195,10 @@ export class Fetcher {
       this.requestOf(session, positions),
       (outcome) => {
         if (this.over) return;
-        const isOfUse = outcome.ok && this.take(nodeId, session, outcome.value);
+        const isUsable = outcome.ok && this.take(nodeId, session, outcome.value);
         if (!outcome.ok && outcome.fault === "refused") {
           this.refused(nodeId, positions, outcome.detail);
-        } else if (!isOfUse) {
+        } else if (!isUsable) {
           this.sessions.delete(nodeId);
           for (const position of positions) {
             if (position.askedAt === nodeId && !this.leaves(nodeId, position))
@@ -251,7 +251,7 @@ export class Fetcher {
   }
 
   /** Returns false if the whole request failed. */
-  private take(nodeId: number, session: FetchSession, answer: Answer): boolean {
+  private take(nodeId: number, session: FetchSession, answer: FetchReply): boolean {
     const { errorCode, sessionId, responses } = answer;
     if (errorCode !== ErrorCode.NONE) {
       this.sessions.delete(nodeId);
@@ -270,7 +270,7 @@ export class Fetcher {
         // since.
         if (position === undefined || position.offset !== asked?.offset) continue;
         if ((position.askedAt ?? nodeId) !== nodeId) continue;
-        position.nearby = this.nearby.toldBy(nodeId, partition, asked) ?? position.nearby;
+        position.nearby = this.nearby.redirectFrom(nodeId, partition, asked) ?? position.nearby;
         const isRefused = partition.errorCode !== ErrorCode.NONE && this.leaves(nodeId, position);
         if (!isRefused && this.takePartition(position, partition, asked)) continue;
         const { topic: itsTopic, index } = position;
@@ -286,7 +286,7 @@ export class Fetcher {
   /** Returns false if the partition can't be read from this broker right now. */
   private takePartition(
     position: Position,
-    partition: PartitionAnswer,
+    partition: PartitionReply,
     { leaderEpoch }: Place,
   ): boolean {
     const { topic, index, offset: fetchOffset } = position;

@@ -22,13 +22,13 @@ export type ReadPlace = Place & { readonly lastEpoch: number };
  */
 export type Comparison =
   | { readonly kind: "same" }
-  | { readonly kind: "notTold" }
+  | { readonly kind: "unknown" }
   | { readonly kind: "cut"; readonly end: LogEnd | undefined };
 
 const api = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse };
 const A_CONSUMER = -1;
 const same: Comparison = { kind: "same" };
-const notTold: Comparison = { kind: "notTold" };
+const undecided: Comparison = { kind: "unknown" };
 
 /** Checks read positions against one leader's logs. Calls `done` with a lookup for the results. */
 export function compareLogs(
@@ -49,18 +49,18 @@ export function compareLogs(
   };
   cluster.callBroker(leaderId, api, body, (outcome) => {
     // If the broker doesn't support this request, rely on offsets alone.
-    if (!outcome.ok) return done(() => (outcome.fault === "refused" ? same : notTold));
-    const told = new Map(
+    if (!outcome.ok) return done(() => (outcome.fault === "refused" ? same : undecided));
+    const replies = new Map(
       outcome.value.topics.flatMap(({ topic, partitions }) =>
         partitions.map((each) => [keyOf(topic, each.partition), each] as const),
       ),
     );
     done(({ topic, index, offset }) => {
-      const answer = told.get(keyOf(topic, index));
-      if (answer === undefined) return notTold;
+      const answer = replies.get(keyOf(topic, index));
+      if (answer === undefined) return undecided;
       const { errorCode, leaderEpoch, endOffset } = answer;
       // Leave permanent errors for the fetch to report.
-      if (errorCode !== ErrorCode.NONE) return describeError(errorCode).retriable ? notTold : same;
+      if (errorCode !== ErrorCode.NONE) return describeError(errorCode).retriable ? undecided : same;
       if (leaderEpoch < 0 || endOffset < 0) return { kind: "cut", end: undefined };
       return endOffset >= offset ? same : { kind: "cut", end: { offset: endOffset, leaderEpoch } };
     });

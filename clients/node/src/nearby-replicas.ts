@@ -31,13 +31,13 @@ export class NearbyReplicas {
     return this.#nowMs < this.#leadersOnlyUntilMs ? "" : this.#rackId;
   }
 
-  isOfUse(replica: NearbyReplica, leader: PartitionInfo): boolean {
+  isUsable(replica: NearbyReplica, leader: PartitionInfo): boolean {
     const isNamed = replica.leaderEpoch === leader.leaderEpoch;
     return isNamed && this.#nowMs < replica.untilMs && this.#cluster.hasBroker(replica.nodeId);
   }
 
   /** Returns the replica that a response redirects to, or undefined to stay with this broker. */
-  toldBy(
+  redirectFrom(
     nodeId: number,
     { preferredReadReplica: replicaId }: { readonly preferredReadReplica: number },
     { leaderEpoch }: { readonly leaderEpoch: number },

@@ -24,7 +24,7 @@ export type DeliveryReport =
 export type ProducerIdentity = { readonly producerId: number; readonly producerEpoch: number };
 
 /** Receives the result for `count` consecutive records. `offset` is that of the first one. */
-export type Heard = (delivery: DeliveryReport, count: number) => void;
+export type DeliveryCallback = (delivery: DeliveryReport, count: number) => void;
 
 /** Estimates a record's size in a batch. */
 export function sizeOfRecord(
@@ -46,7 +46,7 @@ function sizeOfContent(content: Content): number {
 export class ClientBatch {
   readonly #builder: BatchBuilder;
   /** Delivery callbacks in record order. `#counts` holds the number of records for each. */
-  readonly #heard: Heard[] = [];
+  readonly #callbacks: DeliveryCallback[] = [];
   readonly #counts: number[] = [];
   readonly sinceMs: number;
   sealed: Uint8Array | undefined;
@@ -83,13 +83,13 @@ export class ClientBatch {
     value: Content,
     headers: OutgoingRecord["headers"],
     timestampMs: number,
-    heard: Heard,
+    onDelivery: DeliveryCallback,
   ): void {
     this.#builder.write(key, value, headers, timestampMs);
-    const last = this.#heard.length - 1;
-    if (last >= 0 && this.#heard[last] === heard) this.#counts[last]! += 1;
+    const last = this.#callbacks.length - 1;
+    if (last >= 0 && this.#callbacks[last] === onDelivery) this.#counts[last]! += 1;
     else {
-      this.#heard.push(heard);
+      this.#callbacks.push(onDelivery);
       this.#counts.push(1);
     }
   }
@@ -116,7 +116,7 @@ export class ClientBatch {
     const { sealed, identity } = this;
     let baseSequence = sealed === undefined ? -1 : baseSequenceOf(sealed);
     const pieces: ClientBatch[] = [];
-    const heard = this.#heardOfEach();
+    const onDelivery = this.#callbackOfEach();
     for (const { key, value, headers, timestamp } of recordsOf(this.#builder.seal({}))) {
       let piece = pieces.at(-1);
       if (piece === undefined || piece.bytes + sizeOfRecord(key, value, headers) > bytesMax) {
@@ -124,7 +124,7 @@ export class ClientBatch {
         piece.maybeTaken = this.maybeTaken;
         pieces.push(piece);
       }
-      piece.write(key, value, headers, timestamp, heard.next().value!);
+      piece.write(key, value, headers, timestamp, onDelivery.next().value!);
     }
     if (sealed === undefined) return pieces;
     for (const piece of pieces) {
@@ -134,19 +134,19 @@ export class ClientBatch {
     return pieces;
   }
 
-  *#heardOfEach(): Generator<Heard, undefined> {
-    for (const [at, heard] of this.#heard.entries()) {
-      for (let left = this.#counts[at]!; left > 0; left--) yield heard;
+  *#callbackOfEach(): Generator<DeliveryCallback, undefined> {
+    for (const [at, onDelivery] of this.#callbacks.entries()) {
+      for (let left = this.#counts[at]!; left > 0; left--) yield onDelivery;
     }
   }
 
   /** Calls the delivery callbacks. The `offset` in `delivery` is the batch's base offset. */
-  tell(delivery: DeliveryReport): void {
+  deliver(delivery: DeliveryReport): void {
     let before = 0;
-    this.#heard.forEach((heard, at) => {
+    this.#callbacks.forEach((onDelivery, at) => {
       const count = this.#counts[at]!;
       const isPlaced = delivery.kind === "ok" && delivery.offset >= 0;
-      heard(isPlaced ? { kind: "ok", offset: delivery.offset + before } : delivery, count);
+      onDelivery(isPlaced ? { kind: "ok", offset: delivery.offset + before } : delivery, count);
       before += count;
     });
   }

@@ -14,7 +14,7 @@ import type { Content } from "../../../protocol/src/kafka/record-batch.ts";
 import { recordsAt } from "../../../protocol/src/kafka/record-batch.ts";
 import type { PartitionQueue } from "./producer-queue.ts";
 import { emptyQueue, identify, isSame, openBatch } from "./producer-queue.ts";
-import type { DeliveryReport, Heard, OutgoingRecord, ProducerIdentity } from "./producer-batch.ts";
+import type { DeliveryReport, DeliveryCallback, OutgoingRecord, ProducerIdentity } from "./producer-batch.ts";
 import type { Verdict } from "./produce-verdict.ts";
 import {
   hasLost,
@@ -104,8 +104,8 @@ export class Producer {
     { key = null, value, headers, timestampMs }: OutgoingRecord,
     delivered: (delivery: DeliveryReport) => void,
   ): void {
-    const heard: Heard = (delivery) => delivered(delivery);
-    this.write(this.queueOf(topic, index), key, value, headers, timestampMs, heard);
+    const onDelivery: DeliveryCallback = (delivery) => delivered(delivery);
+    this.write(this.queueOf(topic, index), key, value, headers, timestampMs, onDelivery);
   }
 
   /**
@@ -118,7 +118,7 @@ export class Producer {
     value: Content,
     headers: OutgoingRecord["headers"],
     timestampMs: number,
-    heard: Heard,
+    onDelivery: DeliveryCallback,
   ): void {
     const batchBytesMax = Math.min(this.options.batchBytesMax, partition.bytesMax);
     const size = sizeOfRecord(key, value, headers);
@@ -130,7 +130,7 @@ export class Producer {
       partition.queued.push(batch);
     }
     const before = batch.bytes;
-    batch.write(key, value, headers, timestampMs, heard);
+    batch.write(key, value, headers, timestampMs, onDelivery);
     this.bufferedBytes += batch.bytes - before;
     if (batch.bytes >= batchBytesMax) return this.pump(partition);
     if (partition.lingers) return;
@@ -199,7 +199,7 @@ export class Producer {
   }
 
   /** The reason that sending has stopped, or undefined. */
-  private get whyStopped(): string | undefined {
+  private get stopReason(): string | undefined {
     return this.cluster.isClosed ? "the client is closed" : this.refusal;
   }
 
@@ -207,8 +207,8 @@ export class Producer {
     if (partition.pumping) return;
     // Settling a batch calls the application and the transaction, which may send, abort or pump again.
     partition.pumping = true;
-    if (this.options.idempotent && this.whyStopped === undefined) this.takeBack(partition);
-    while (this.whyStopped === undefined && this.mayLeave(partition)) {
+    if (this.options.idempotent && this.stopReason === undefined) this.takeBack(partition);
+    while (this.stopReason === undefined && this.mayLeave(partition)) {
       const batch = partition.queued.shift();
       if (batch === undefined) break;
       if (batch.bytes > partition.bytesMax && batch.recordCount > 1) {
@@ -218,13 +218,13 @@ export class Producer {
       const stale = batch.sealed !== undefined && batch.identity !== partition.identity;
       // Resending under a new identity could duplicate a batch that was written under the old one.
       if (stale && batch.maybeTaken) {
-        this.tell(batch, { kind: "retry", maybeTaken: true, code: "identity lost" });
+        this.deliver(batch, { kind: "retry", maybeTaken: true, code: "identity lost" });
         continue;
       }
       if (stale) batch.sealed = undefined;
       this.sendBatch(partition, batch);
     }
-    if (this.whyStopped !== undefined) this.giveUp(partition, this.whyStopped);
+    if (this.stopReason !== undefined) this.giveUp(partition, this.stopReason);
     partition.pumping = false;
     const { identity, queued } = partition;
     const isOwn = this.options.idempotent && this.transaction === undefined;
@@ -278,7 +278,7 @@ export class Producer {
     const { queued } = partition;
     for (let batch = queued.shift(); batch !== undefined; batch = queued.shift()) {
       if (batch.sealed !== undefined) partition.identity = undefined;
-      this.tell(batch, { kind: "retry", maybeTaken: false, code });
+      this.deliver(batch, { kind: "retry", maybeTaken: false, code });
     }
   }
 
@@ -352,7 +352,7 @@ export class Producer {
   private settle(partition: PartitionQueue, batch: ClientBatch, verdict: Verdict): void {
     // Each batch is settled once.
     if (!partition.inFlight.includes(batch)) return;
-    const isStopped = this.whyStopped !== undefined;
+    const isStopped = this.stopReason !== undefined;
     if (isTooLarge(verdict) && batch.recordCount > 1 && !isStopped) {
       partition.bytesMax = batch.bytes >> 1;
       batch.failed = true;
@@ -389,7 +389,7 @@ export class Producer {
       }
     }
     partition.inFlight.splice(partition.inFlight.indexOf(batch), 1);
-    this.tell(batch, verdict);
+    this.deliver(batch, verdict);
     // The leader would reject every batch after a sequence gap, so start over with a new identity.
     if (verdict.kind !== "taken") partition.identity = undefined;
     if (partition.retrying) this.maybeRetry(partition);
@@ -441,16 +441,16 @@ export class Producer {
     this.cluster.backOff(attempt, () => this.cluster.refresh([topic], goOn));
   }
 
-  private tell(batch: ClientBatch, verdict: Verdict): void {
+  private deliver(batch: ClientBatch, verdict: Verdict): void {
     this.bufferedBytes -= batch.bytes - recordsAt;
     if (verdict.kind === "taken") {
-      batch.tell({ kind: "ok", offset: Math.max(-1, verdict.baseOffset) });
+      batch.deliver({ kind: "ok", offset: Math.max(-1, verdict.baseOffset) });
       // The broker has received the only attempt, so the socket no longer needs this memory.
       const isFree = batch.attempts === 1 && this.options.acks !== 0;
       if (isFree && this.cluster.ports.forgetsWritten === true) this.memory.give(batch.memory);
     } else {
       const isUnknown = batch.maybeTaken || verdict.maybeTaken;
-      batch.tell({ kind: isUnknown ? "unknown" : "refused", code: verdict.code });
+      batch.deliver({ kind: isUnknown ? "unknown" : "refused", code: verdict.code });
     }
     this.freed?.();
   }

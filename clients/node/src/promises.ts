@@ -94,24 +94,24 @@ export class Client {
   }
 
   async createTopic(plan: TopicPlan): Promise<void> {
-    const answer = await settled<Answered>((done) => this.admin.createTopics([plan], done));
+    const answer = await settled<ResultsReply>((done) => this.admin.createTopics([plan], done));
     accept(answer.topics?.[0], plan.name);
   }
 
   async deleteTopic(name: string): Promise<void> {
-    const answer = await settled<Answered>((done) => this.admin.deleteTopics([name], done));
+    const answer = await settled<ResultsReply>((done) => this.admin.deleteTopics([name], done));
     accept(answer.responses?.[0], name);
   }
 
   async createPartitions(topic: string, count: number): Promise<void> {
-    const answer = await settled<Answered>((done) => {
+    const answer = await settled<ResultsReply>((done) => {
       this.admin.createPartitions(topic, count, done);
     });
     accept(answer.results?.[0], topic);
   }
 
   async topicConfigs(topic: string): Promise<Map<string, string | null>> {
-    const answer = await settled<Described>((done) => {
+    const answer = await settled<ConfigsReply>((done) => {
       this.admin.describeConfigs(TOPIC, topic, done);
     });
     const result = accept(answer.results[0], topic);
@@ -123,7 +123,7 @@ export class Client {
     topic: string,
     values: Readonly<Record<string, string | null>>,
   ): Promise<void> {
-    const answer = await settled<Answered>((done) => {
+    const answer = await settled<ResultsReply>((done) => {
       this.admin.setConfigs(TOPIC, topic, values, done);
     });
     accept(answer.responses?.[0], topic);
@@ -179,7 +179,7 @@ export class PromisingProducer {
   send(topic: string, input: RecordInput): Promise<Sent> {
     const { partition } = input;
     const record = recordOf(input, this.cluster.ports.clock);
-    const sent = deliveryOf(topic, (hear) => this.router.send(topic, record, hear, partition));
+    const sent = deliveryOf(topic, (delivered) => this.router.send(topic, record, delivered, partition));
     this.underWay.add(sent);
     const forget = () => void this.underWay.delete(sent);
     sent.then(forget, forget);
@@ -193,12 +193,12 @@ export class PromisingProducer {
 }
 
 type Coded = { readonly errorCode: number; readonly errorMessage?: string | null };
-type Answered = {
+type ResultsReply = {
   readonly topics?: readonly Coded[];
   readonly responses?: readonly Coded[];
   readonly results?: readonly Coded[];
 };
-type Described = {
+type ConfigsReply = {
   readonly results: readonly (Coded & {
     readonly configs: readonly { readonly name: string; readonly value: string | null }[];
   })[];

@@ -17,14 +17,14 @@ test("uses a discovered broker when the bootstrap broker is gone", () => {
   const cluster = stage.cluster(first, { requestTimeoutMs: 500 });
   const refreshed = (): boolean => {
     let outcome: Outcome<null> | undefined;
-    cluster.refresh([], (told) => (outcome = told));
+    cluster.refresh([], (events) => (outcome = events));
     stage.until(() => outcome !== undefined);
     return outcome!.ok;
   };
   assert.equal(refreshed(), true);
   first.spoil = () => "reset before";
   assert.equal([refreshed(), refreshed(), refreshed()].includes(true), true);
-  assert.ok(second.heard.some(({ name }) => name === "Metadata"));
+  assert.ok(second.received.some(({ name }) => name === "Metadata"));
 });
 
 test("uses another broker while the connected one doesn't respond", () => {
@@ -45,7 +45,7 @@ test("uses another broker while the connected one doesn't respond", () => {
   refresh();
   stage.until(() => outcomes.length > 1, 5_000);
   assert.equal(outcomes[1]!.ok, true);
-  assert.ok(second.heard.some(({ name }) => name === "Metadata"));
+  assert.ok(second.received.some(({ name }) => name === "Metadata"));
 });
 
 test("combines the refreshes requested while one is in flight", () => {
@@ -57,7 +57,7 @@ test("combines the refreshes requested while one is in flight", () => {
     cluster.refresh([`topic-${at % 3}`], ({ ok }) => void (answered += ok ? 1 : 0));
   }
   stage.until(() => answered === 100);
-  const asked = broker.heard.filter(({ name }) => name === "Metadata");
+  const asked = broker.received.filter(({ name }) => name === "Metadata");
   assert.equal(asked.length, 2);
 });
 
@@ -131,7 +131,7 @@ test("avoids a broker that denies a known topic, as long as another one responds
     const cluster = stage.cluster(first);
     const isKnown = (): boolean => {
       let outcome: Outcome<null> | undefined;
-      cluster.refresh(names, (told) => (outcome = told));
+      cluster.refresh(names, (events) => (outcome = events));
       stage.until(() => outcome !== undefined);
       return cluster.topic("t") !== undefined;
     };
@@ -143,9 +143,9 @@ test("avoids a broker that denies a known topic, as long as another one responds
     first.topics.set("t", partitions);
     // A stale broker is better than none.
     second.spoil = () => "reset before";
-    const before = first.heard.length;
+    const before = first.received.length;
     for (let attempt = 0; attempt < 3; attempt++) isKnown();
-    assert.ok(first.heard.length > before);
+    assert.ok(first.received.length > before);
     second.spoil = () => undefined;
   }
 });

@@ -47,7 +47,7 @@ test("holds requests until negotiation ends, then uses the newest common version
   stage.until(() => outcomes.length === 2);
   assert.deepEqual(outcomes, ["ok", "ok"]);
   assert.deepEqual(
-    broker.heard.map(({ name, version }) => `${name} ${version}`),
+    broker.received.map(({ name, version }) => `${name} ${version}`),
     ["ApiVersions 4", "Metadata 9", "Metadata 9"],
   );
   connection.request(
@@ -67,7 +67,7 @@ test("retries ApiVersions with an older version if the broker requires it", () =
     ask();
     stage.until(() => outcomes.length === 1);
     assert.deepEqual(
-      broker.heard.slice(0, 2).map(({ version }) => version),
+      broker.received.slice(0, 2).map(({ version }) => version),
       [4, newest],
     );
   }
@@ -102,9 +102,9 @@ test("limits the requests in flight and completes them in order", () => {
   const broker = stage.broker();
   const { outcomes, ask } = connect(stage, broker.address, { inFlightMax: 3 });
   for (let i = 0; i < 10; i++) ask();
-  stage.until(() => broker.heard.length === 2);
+  stage.until(() => broker.received.length === 2);
   stage.pass(0);
-  assert.ok(broker.heard.length <= 1 + 3);
+  assert.ok(broker.received.length <= 1 + 3);
   stage.until(() => outcomes.length === 10);
   assert.ok(outcomes.every((outcome) => outcome === "ok"));
 });
@@ -198,7 +198,7 @@ test("sends nothing while throttled, and extends the timeouts of pending request
   for (let i = 0; i < 3; i++) ask();
   stage.until(() => outcomes.length === 1);
   stage.pass(2900);
-  assert.deepEqual([outcomes.length, broker.heard.length], [1, 2]);
+  assert.deepEqual([outcomes.length, broker.received.length], [1, 2]);
   assert.equal(connection.owesAnswerMs, 0);
   stage.pass(200);
   assert.deepEqual(outcomes, ["ok", "ok", "ok"]);

@@ -45,5 +45,5 @@ test("fails with LOG_TRUNCATION when reading a fixed range", async () => {
   assert.equal(await read(4), "abcd");
   partition.cutTo(2);
   write("C", "D", "E");
-  await assert.rejects(read(1), /LOG_TRUNCATION: a new leader of t-0 .* leaves them at 2/);
+  await assert.rejects(read(1), /LOG_TRUNCATION: the log of t-0 .* diverges at offset 2/);
 });

@@ -38,7 +38,7 @@ export class FakeBroker {
   readonly nodeId: number;
   readonly topics = new Map<string, FakePartition[]>();
   /** Every request received, in order. */
-  readonly heard: { readonly name: string; readonly version: number; readonly body: unknown }[] =
+  readonly received: { readonly name: string; readonly version: number; readonly body: unknown }[] =
     [];
   /** This broker's view of leaders and epochs, which may be stale. */
   leaderOf = (_topic: string, _index: number) => this.nodeId;
@@ -144,7 +144,7 @@ export class FakeBroker {
     const api = apiOf(apiKey)!;
     const isUnknown = apiKey === 18 && apiVersion > this.apiVersionsMax;
     const body: unknown = isUnknown ? {} : api.request.at(apiVersion).decode(reader);
-    this.heard.push({ name: api.name, version: apiVersion, body });
+    this.received.push({ name: api.name, version: apiVersion, body });
     const spoil = this.spoil(api, body);
     if (spoil === "silence") return;
     if (spoil === "reset before") return connection.destroy();

@@ -4,7 +4,7 @@ import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { FakeBroker } from "./fake-broker.ts";
 
-type Asked = {
+type FetchPosition = {
   readonly topic: string;
   readonly index: number;
   readonly offset: number;
@@ -16,7 +16,7 @@ const nothing = new Uint8Array(0);
 export class FakeFetches {
   private readonly broker: FakeBroker;
   private readonly after: (delayMs: number, run: () => void) => void;
-  private readonly sessions = new Map<number, Map<string, Asked>>();
+  private readonly sessions = new Map<number, Map<string, FetchPosition>>();
   private readonly parked = new Set<() => void>();
   private nextId = 1;
 
@@ -45,7 +45,7 @@ export class FakeFetches {
       return done({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0, responses: [] });
     }
     const id = sessionEpoch > 0 ? sessionId : sessionEpoch === 0 ? this.nextId++ : 0;
-    const session = this.sessions.get(id) ?? new Map<string, Asked>();
+    const session = this.sessions.get(id) ?? new Map<string, FetchPosition>();
     if (id > 0) this.sessions.set(id, session);
     this.change(session, request);
     const read = () =>
@@ -73,7 +73,7 @@ export class FakeFetches {
     else this.after(maxWaitMs, finish);
   }
 
-  private change(session: Map<string, Asked>, { topics, forgottenTopicsData }: FetchRequest): void {
+  private change(session: Map<string, FetchPosition>, { topics, forgottenTopicsData }: FetchRequest): void {
     for (const { topic, topicId, partitions } of forgottenTopicsData) {
       for (const index of partitions) {
         session.delete(`${this.broker.nameOf(topic, topicId)}-${index}`);
@@ -88,7 +88,7 @@ export class FakeFetches {
     }
   }
 
-  private read({ topic, index, offset, leaderEpoch }: Asked, rackId: string, errorCode?: number) {
+  private read({ topic, index, offset, leaderEpoch }: FetchPosition, rackId: string, errorCode?: number) {
     if (errorCode !== undefined) return { errorCode, records: nothing };
     const { broker } = this;
     const refusal = broker.refusalOf(topic, index, leaderEpoch);

@@ -43,9 +43,9 @@ function stageWith(
 }
 
 const fetches = (broker: FakeBroker) =>
-  broker.heard.filter(({ name }) => name === "Fetch").map(({ body }) => body as FetchRequest);
+  broker.received.filter(({ name }) => name === "Fetch").map(({ body }) => body as FetchRequest);
 const count = (broker: FakeBroker, asked: string) =>
-  broker.heard.filter(({ name }) => name === asked).length;
+  broker.received.filter(({ name }) => name === asked).length;
 const named = ({ topics }: FetchRequest) =>
   topics.flatMap(({ partitions }) => partitions.map(({ partition }) => partition));
 
@@ -274,9 +274,9 @@ test("sends no requests after close()", () => {
   fetcher.close();
   broker.partition("t", 0).append(batchOf("a"));
   stage.pass(1000);
-  const count = broker.heard.length;
+  const count = broker.received.length;
   stage.pass(1000);
-  assert.deepEqual([read[0], broker.heard.length], [[], count]);
+  assert.deepEqual([read[0], broker.received.length], [[], count]);
 });
 
 test("doesn't block other requests during a long poll", () => {

@@ -52,6 +52,6 @@ test("throws immediately for a negative or oversized length", () => {
     [0xff, 0xff, 0xff, 0xff],
     [0, 0, 0, 51],
   ]) {
-    assert.throws(() => new FrameReader(50).push(Uint8Array.from(head)), /the answer has/);
+    assert.throws(() => new FrameReader(50).push(Uint8Array.from(head)), /the response has/);
   }
 });

@@ -41,7 +41,7 @@ function staged(rackId = "east") {
 }
 
 const fetches = (broker: FakeBroker) =>
-  broker.heard.filter(({ name }) => name === "Fetch").map(({ body }) => body as FetchRequest);
+  broker.received.filter(({ name }) => name === "Fetch").map(({ body }) => body as FetchRequest);
 
 test("reads from the replica in its rack, and returns to the leader after five minutes", () => {
   const { stage, leader, follower, read, write } = staged();

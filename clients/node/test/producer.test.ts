@@ -38,7 +38,7 @@ function stageWith(options: ProducerOptions = {}, client: Partial<ClientOptions>
 }
 
 const produced = (broker: FakeBroker) =>
-  broker.heard.filter(({ name }) => name === "Produce").map(({ body }) => body as ProduceRequest);
+  broker.received.filter(({ name }) => name === "Produce").map(({ body }) => body as ProduceRequest);
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => String(at));
 const offsets = (deliveries: DeliveryReport[]) =>
   deliveries.map((delivery) => (delivery.kind === "ok" ? delivery.offset : delivery.kind));
@@ -336,7 +336,7 @@ test("follows a leader hint without a backoff or metadata refresh", () => {
   broker.brokers = [...broker.brokers, ...second.brokers];
   broker.partition("t", 0).leaderEpoch = 1;
   broker.leaderOf = () => 2;
-  const asked = () => broker.heard.filter(({ name }) => name === "Metadata").length;
+  const asked = () => broker.received.filter(({ name }) => name === "Metadata").length;
   const before = asked();
   send();
   send();
@@ -361,7 +361,7 @@ test("backs off when brokers keep redirecting to each other", () => {
 });
 
 for (const isUnderWay of [false, true]) {
-  const which = isUnderWay ? "those that were under way" : "the next ones";
+  const which = isUnderWay ? "the in-flight batches" : "the next batches";
   test(`after the log loses acknowledged records, writes ${which} once and in order`, () => {
     const { stage, broker, deliveries, send, done } = stageWith({ batchBytesMax: 1 });
     for (let i = 0; i < 3; i++) send();

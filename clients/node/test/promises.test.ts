@@ -132,10 +132,10 @@ test("closing the client settles pending sends", async () => {
   broker.spoil = ({ name }) => (name === "Produce" ? "silence" : undefined);
   const sending = client.producer().send("words", { value: "x" });
   stage.pass(100);
-  const heard = sending.then(null, (error: unknown) => (error as ClientError).kind);
+  const received = sending.then(null, (error: unknown) => (error as ClientError).kind);
   const next = client.consumer([{ topic: "words", partition: 0, offset: 0 }]).next();
   client.close();
   assert.equal(await stage.settled(next), undefined);
-  assert.equal(await stage.settled(heard), "unknown");
+  assert.equal(await stage.settled(received), "unknown");
   await assert.rejects(stage.settled(client.partitionCount("words")), /stopped/);
 });

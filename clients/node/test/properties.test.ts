@@ -64,11 +64,11 @@ describe("client properties", () => {
       /PLAIN needs password="\.\.\."/,
     ],
     [oauth({}), /sasl\.oauthbearer\.token\.endpoint\.url is missing/],
-    [oauth({ [URL_KEY]: "login.example" }), /has to begin with https:\/\/ or file:\/\//],
+    [oauth({ [URL_KEY]: "login.example" }), /has to start with https:\/\/ or file:\/\//],
     [oauth({ [URL_KEY]: "https://login.example" }), /client\.credentials\.client\.id is missing/],
     [
       oauth({ "sasl.login.callback.handler.class": "com.example.Ours" }),
-      /com\.example\.Ours is a class that only Java can run/,
+      /com\.example\.Ours is a Java class, which this client can't run/,
     ],
   ] as const) {
     it(`are rejected with advice: ${JSON.stringify(properties)}`, () => {

@@ -67,7 +67,7 @@ export class Stage {
       await new Promise<void>((resolve) => setImmediate(resolve));
       if (!isSettled) this.pass(1);
     }
-    if (!isSettled) throw new Error("the promise is still open");
+    if (!isSettled) throw new Error("the promise is still pending");
     return promise;
   }
 }

@@ -11,7 +11,7 @@ import type { Spoil } from "./fake-broker.ts";
 import { coordinateTransactions } from "./fake-transactions.ts";
 import { Stage } from "./stage.ts";
 
-type Told = "committed" | { readonly kind: string; readonly code: string };
+type TransactionResult = "committed" | { readonly kind: string; readonly code: string };
 
 /**
  * Sets up a broker that coordinates one transactional id. At level 2, each transaction gets a new
@@ -31,12 +31,12 @@ function stageWith(level: number) {
     stage.until(() => values.length > 0, 300_000);
     return values[0]!;
   };
-  const told = (failure: ClientError | undefined): Told =>
+  const resultOf = (failure: ClientError | undefined): TransactionResult =>
     failure === undefined ? "committed" : { kind: failure.kind, code: failure.code };
   /** Runs a transaction with one record for each of these partitions. */
-  const transact = (text: string, ...partitions: readonly number[]): Told => {
+  const transact = (text: string, ...partitions: readonly number[]): TransactionResult => {
     const begun = settled<ClientError | undefined>((done) => producer.begin(done));
-    if (begun !== undefined) return told(begun);
+    if (begun !== undefined) return resultOf(begun);
     const deliveries: DeliveryReport[] = [];
     for (const partition of partitions) {
       const record = { value: new TextEncoder().encode(text), timestampMs: 5 };
@@ -44,7 +44,7 @@ function stageWith(level: number) {
     }
     const ended = settled<ClientError | undefined>((done) => producer.end(true, done));
     assert.equal(deliveries.length, partitions.length);
-    return told(ended);
+    return resultOf(ended);
   };
   /** Injects these faults into the next requests of an API, one per request. */
   const spoil = (name: string, ...how: readonly Spoil[]): void => {
@@ -121,7 +121,7 @@ test("fails one transaction without retrying when the log loses acknowledged rec
   const { broker, transact } = stageWith(1);
   assert.deepEqual([transact("a", 0), transact("b", 0)], ["committed", "committed"]);
   broker.partition("t", 0).cutTo(1);
-  const produced = () => broker.heard.filter(({ name }) => name === "Produce").length;
+  const produced = () => broker.received.filter(({ name }) => name === "Produce").length;
   const before = produced();
   const code = "OUT_OF_ORDER_SEQUENCE_NUMBER";
   assert.deepEqual(transact("c", 0), { kind: "refused", code });
@@ -140,7 +140,7 @@ test("doesn't abort when the leader forgets the producer because of retention", 
 test("before Kafka 2.5, requests a new epoch only after a rejected batch", () => {
   const { stage, broker, transact, spoil, producer } = stageWith(1);
   broker.served.set(22, [0, 1]);
-  const asked = () => broker.heard.filter(({ name }) => name === "InitProducerId").length;
+  const asked = () => broker.received.filter(({ name }) => name === "InitProducerId").length;
   transact("a", 0);
   let isOver = false;
   producer.begin(() => producer.end(false, () => (isOver = true)));

@@ -29,7 +29,7 @@ const builds: readonly [call: (parts: Parts) => unknown, told: RegExp][] = [
   [({ stream }) => stream.join(untyped(stream), untyped({ within: 1 }), {}), /join has to be a f/],
   [({ stream }) => stream.groupByKey().windowedBy(untyped("5m")), /tumbling\("5m"\), hopping/],
   [() => tumbling("5m", untyped({ graze: 1 })), /no option graze; did you mean grace/],
-  [() => hopping("5m", untyped(undefined)), /hopping takes an object of options/],
+  [() => hopping("5m", untyped(undefined)), /hopping takes an options object/],
   [({ stream }) => stream.groupByKey().reduce(untyped({})), /add has to be a function/],
   [
     ({ stream }) => {

@@ -89,15 +89,15 @@ export async function connectWith(options: KafkaOptions): Promise<AdminRequests>
  */
 const names: readonly (readonly [RegExp, string])[] = [
   [/^\w+: /, ""],
-  [/correct brokers$/, "name others with --bootstrap-server"],
-  [/it may want TLS \(ssl: true\)/, "it may want TLS (security.protocol=SSL in --command-config)"],
-  [/or a login \(sasl\)/, "or a login (SASL_SSL, SASL_PLAINTEXT)"],
+  [/check the address$/, "name others with --bootstrap-server"],
+  [/it may require TLS \(ssl: true\)/, "it may require TLS (security.protocol=SSL in --command-config)"],
+  [/or authentication \(sasl\)/, "or authentication (SASL_SSL, SASL_PLAINTEXT)"],
   [/: set ssl$/, ": set security.protocol=SSL in a file for --command-config"],
   [
     /: Client network socket disconnected.*$/,
     ": the port may speak without it (security.protocol=PLAINTEXT or SASL_PLAINTEXT)",
   ],
-  [/leave out ssl/, "set security.protocol=PLAINTEXT or SASL_PLAINTEXT"],
+  [/remove the ssl option/, "set security.protocol=PLAINTEXT or SASL_PLAINTEXT"],
 ];
 
 function inOptions(sentence: string): string {

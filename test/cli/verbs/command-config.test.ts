@@ -48,7 +48,7 @@ it("a file of Kafka's client properties lets a command log in", async (t) => {
   const wrong = fileWith("wrong", "guess");
   const refused = await gofka(`topics list --command-config ${wrong} -b ${node.bootstrapServers}`);
   assert.equal(refused.code, 4);
-  assert.match(refused.err, /the login has failed/);
+  assert.match(refused.err, /authentication failed/);
   assert.doesNotMatch(refused.err, /guess/);
   assert.equal((await gofka(`topics list -b ${node.bootstrapServers}`)).code, 4);
 
@@ -62,5 +62,5 @@ it("a file of Kafka's client properties lets a command log in", async (t) => {
   writeFileSync(wrong, "security.protocol=SSL\n");
   const plain = await gofka(`topics list --command-config ${wrong} -b ${node.bootstrapServers}`);
   assert.equal(plain.code, 4);
-  assert.match(plain.err, /TLS has failed: the port may speak without it/);
+  assert.match(plain.err, /TLS failed: the port may speak without it/);
 });

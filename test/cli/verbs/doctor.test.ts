@@ -57,6 +57,6 @@ describe("gofka doctor", () => {
     const [port] = await freePorts(1);
     const { code, rows } = await asJson(`127.0.0.1:${port}`);
     assert.equal(code, 4);
-    assert.match(String(rows[0]!["found"]), /nothing listens at/);
+    assert.match(String(rows[0]!["found"]), /nothing is listening at/);
   });
 });

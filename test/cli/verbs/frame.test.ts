@@ -153,7 +153,7 @@ describe("no cluster there", () => {
     assert.equal(code, 4);
     assert.match(
       err,
-      /^gofka: nothing listens at .*; start|^gofka: nothing listens at .*--bootstrap-server\n$/,
+      /^gofka: nothing is listening at .*; start|^gofka: nothing is listening at .*--bootstrap-server\n$/,
     );
   });
 
@@ -161,7 +161,7 @@ describe("no cluster there", () => {
     await serving("HTTP/1.1 400 Bad Request\r\n\r\n", async (address) => {
       const { code, err } = await gofka(`topics list -b ${address}`);
       assert.equal(code, 4);
-      assert.match(err, /an HTTP server answers there/);
+      assert.match(err, /this is an HTTP server/);
     });
     await serving("\u0015\u0003\u0003\u0000\u0002\u0002\u0046", async (address) => {
       assert.match((await gofka(`topics list -b ${address}`)).err, /security\.protocol=SSL/);

@@ -24,7 +24,7 @@ describe("IPv6 addresses", () => {
   it("errors show the address in brackets", { skip: !hasIpv6 }, async () => {
     const [port] = await freePorts(1);
     const { err } = await gofka(`topics list -b [::1]:${port}`);
-    assert.ok(err.includes(`nothing listens at [::1]:${port} `), err);
+    assert.ok(err.includes(`nothing is listening at [::1]:${port} `), err);
     assert.ok(!err.includes(` ::1:${port}`), err);
   });
 

@@ -212,8 +212,8 @@ export async function updateFeatures(
   const codesOf = ({ errorCode }: { readonly errorCode: number }) => [errorCode];
   const answer = accept(await requests.controller(featuresApi, body, codesOf));
   return updates.map(({ feature }) => {
-    const told = answer.results.find((each) => each.feature === feature);
-    return { feature, error: told === undefined ? null : errorIn(told, feature) };
+    const reply = answer.results.find((each) => each.feature === feature);
+    return { feature, error: reply === undefined ? null : errorIn(reply, feature) };
   });
 }
 

@@ -91,7 +91,7 @@ export async function describeConfigs(
   { includeSynonyms = false, includeDocumentation = false } = {},
 ): Promise<DescribedResource[]> {
   const described: DescribedResource[] = [];
-  for (const { nodeId, part } of toWhom(resources)) {
+  for (const { nodeId, part } of byDestination(resources)) {
     const asked = part.map(({ type, name, keys }) => ({
       resourceType: ConfigResourceType[type],
       resourceName: name,
@@ -145,7 +145,7 @@ function typeOf(code: number): ConfigResourceType {
  * Groups resources by destination. A broker's own configs go to that broker, the rest to any
  * broker.
  */
-function toWhom<T extends ConfigResource>(
+function byDestination<T extends ConfigResource>(
   resources: readonly T[],
 ): { readonly nodeId: number | undefined; readonly part: readonly T[] }[] {
   const isOwn = ({ type, name }: T): boolean =>
@@ -172,12 +172,12 @@ type ChangedConfigs = ConfigResource & { readonly configs: readonly ConfigChange
 /**
  * Changes for one request. `nodeId` is the broker they belong to, or undefined for the controller.
  */
-type Place = { readonly nodeId: number | undefined; readonly part: readonly ChangedConfigs[] };
-type Altered = {
+type ConfigRequest = { readonly nodeId: number | undefined; readonly part: readonly ChangedConfigs[] };
+type AlterReply = {
   readonly responses: readonly IncrementalAlterConfigsResponse["responses"][number][];
 };
 
-const codesIn = ({ responses }: Altered) => responses.map(({ errorCode }) => errorCode);
+const codesIn = ({ responses }: AlterReply) => responses.map(({ errorCode }) => errorCode);
 
 /** Leaves other configs unchanged. */
 export async function alterConfigs(
@@ -186,7 +186,7 @@ export async function alterConfigs(
   { validateOnly = false } = {},
 ): Promise<ChangedResource[]> {
   const changed: ChangedResource[] = [];
-  for (const place of toWhom(changes)) {
+  for (const place of byDestination(changes)) {
     try {
       changed.push(...(await alterSome(requests, place, validateOnly)));
     } catch (error) {
@@ -199,7 +199,7 @@ export async function alterConfigs(
 
 async function alterSome(
   requests: AdminRequests,
-  { nodeId, part }: Place,
+  { nodeId, part }: ConfigRequest,
   validateOnly: boolean,
 ): Promise<ChangedResource[]> {
   const resources = part.map(({ type, name, configs }) => ({
@@ -220,7 +220,7 @@ async function alterSome(
 /** Fallback for brokers before Kafka 2.3: resends the current configs along with the change. */
 async function replaceAll(
   requests: AdminRequests,
-  { nodeId, part }: Place,
+  { nodeId, part }: ConfigRequest,
   validateOnly: boolean,
 ): Promise<ChangedResource[]> {
   const refused: ChangedResource[] = [];
@@ -244,7 +244,7 @@ async function replaceAll(
   return [...refused, ...changedIn(answer)];
 }
 
-function changedIn({ responses }: Altered): ChangedResource[] {
+function changedIn({ responses }: AlterReply): ChangedResource[] {
   return responses.map((each) => {
     const { resourceName: name } = each;
     return { type: typeOf(each.resourceType), name, error: errorIn(each, name) };

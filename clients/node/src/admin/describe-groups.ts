@@ -75,14 +75,14 @@ const streamsApi = {
   response: StreamsGroupDescribeResponse,
 };
 
-type Told = { readonly errorCode: number; readonly group: DescribedGroup };
-type Kind = (
+type GroupReply = { readonly errorCode: number; readonly group: DescribedGroup };
+type GroupDescriber = (
   requests: AdminRequests,
   nodeId: number,
   groupIds: readonly string[],
-) => Promise<readonly Told[]>;
+) => Promise<readonly GroupReply[]>;
 
-const isSeen = { includeAuthorizedOperations: false };
+const withoutOperations = { includeAuthorizedOperations: false };
 
 /** Returns the groups in the order requested. */
 export async function describeGroups(
@@ -99,7 +99,7 @@ export async function describeGroups(
       rest,
       KeyType.GROUP,
       ask,
-      (told) => told.errorCode,
+      (reply) => reply.errorCode,
     );
     rest = rest.filter((groupId, at) => {
       const answer = answers[at]!;
@@ -138,7 +138,7 @@ function ordered<T extends { readonly groupId: string; readonly errorCode: numbe
   groupIds: readonly string[],
   groups: readonly T[],
   describe: (group: T) => DescribedGroup,
-): readonly Told[] {
+): readonly GroupReply[] {
   const byId = new Map(groups.map((group) => [group.groupId, group]));
   return groupIds.map((groupId) => {
     const group = byId.get(groupId);
@@ -149,8 +149,8 @@ function ordered<T extends { readonly groupId: string; readonly errorCode: numbe
   });
 }
 
-const classic: Kind = async (requests, nodeId, groupIds) => {
-  const body = { ...isSeen, groups: groupIds };
+const classic: GroupDescriber = async (requests, nodeId, groupIds) => {
+  const body = { ...withoutOperations, groups: groupIds };
   const { groups } = await requests.broker(nodeId, classicApi, body, { mayRepeat: true });
   return ordered(groupIds, groups, (group) => ({
     groupId: group.groupId,
@@ -171,8 +171,8 @@ const classic: Kind = async (requests, nodeId, groupIds) => {
   }));
 };
 
-const consumer: Kind = async (requests, nodeId, groupIds) => {
-  const body = { ...isSeen, groupIds };
+const consumer: GroupDescriber = async (requests, nodeId, groupIds) => {
+  const body = { ...withoutOperations, groupIds };
   const { groups } = await requests.broker(nodeId, consumerApi, body, { mayRepeat: true });
   return ordered(groupIds, groups, (group) => ({
     ...common(group, nodeId, "consumer"),
@@ -186,8 +186,8 @@ const consumer: Kind = async (requests, nodeId, groupIds) => {
   }));
 };
 
-const share: Kind = async (requests, nodeId, groupIds) => {
-  const body = { ...isSeen, groupIds };
+const share: GroupDescriber = async (requests, nodeId, groupIds) => {
+  const body = { ...withoutOperations, groupIds };
   const { groups } = await requests.broker(nodeId, shareApi, body, { mayRepeat: true });
   return ordered(groupIds, groups, (group) => ({
     ...common(group, nodeId, "share"),
@@ -201,8 +201,8 @@ const share: Kind = async (requests, nodeId, groupIds) => {
   }));
 };
 
-const streams: Kind = async (requests, nodeId, groupIds) => {
-  const body = { ...isSeen, groupIds };
+const streams: GroupDescriber = async (requests, nodeId, groupIds) => {
+  const body = { ...withoutOperations, groupIds };
   const { groups } = await requests.broker(nodeId, streamsApi, body, { mayRepeat: true });
   return ordered(groupIds, groups, (group) => ({
     ...common({ ...group, assignorName: "" }, nodeId, "streams"),
@@ -213,7 +213,7 @@ const streams: Kind = async (requests, nodeId, groupIds) => {
   }));
 };
 
-type NewGroup = {
+type EpochGroup = {
   readonly groupId: string;
   readonly groupState: string;
   readonly groupEpoch: number;
@@ -222,7 +222,7 @@ type NewGroup = {
   readonly errorMessage: string | null;
 };
 
-function common(group: NewGroup, coordinator: number, type: "consumer" | "share" | "streams") {
+function common(group: EpochGroup, coordinator: number, type: "consumer" | "share" | "streams") {
   return {
     groupId: group.groupId,
     type,

@@ -47,16 +47,16 @@ export type GroupOffsets = {
 /** Earlier versions take one group per request. */
 const MANY_GROUPS_FROM = 8;
 
-type ToldGroup = OffsetFetchResponse["groups"][number];
+type GroupReply = OffsetFetchResponse["groups"][number];
 
 /** Returns the groups in the order requested. Sends one request per coordinator. */
 export async function fetchGroupOffsets(
   requests: AdminRequests,
   groupIds: readonly string[],
 ): Promise<GroupOffsets[]> {
-  const ask = async (nodeId: number, some: readonly string[]): Promise<readonly ToldGroup[]> => {
-    const told = new Map<string, ToldGroup>();
-    for (let rest = some; rest.length > 0; rest = rest.filter((each) => !told.has(each))) {
+  const ask = async (nodeId: number, some: readonly string[]): Promise<readonly GroupReply[]> => {
+    const replies = new Map<string, GroupReply>();
+    for (let rest = some; rest.length > 0; rest = rest.filter((each) => !replies.has(each))) {
       let isMany = true;
       const [groupId = ""] = rest;
       const body = (version: number) => {
@@ -68,9 +68,9 @@ export async function fetchGroupOffsets(
       const answer = await requests.broker(nodeId, fetchApi, body, { mayRepeat: true });
       const groups = isMany ? answer.groups : [{ ...answer, groupId }];
       if (groups.length === 0) throw LACKING;
-      for (const group of groups) told.set(group.groupId, group as ToldGroup);
+      for (const group of groups) replies.set(group.groupId, group as GroupReply);
     }
-    return some.map((each) => told.get(each)!);
+    return some.map((each) => replies.get(each)!);
   };
   const answers = await requests.coordinatorsOf(
     groupIds,
@@ -144,16 +144,16 @@ export async function deleteGroupOffsets(
   return await changed(requests, groupId, partitions, ask);
 }
 
-type ToldTopics = readonly {
+type TopicReplies = readonly {
   readonly name: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly errorCode: number }[];
 }[];
 
-function codesOf(items: readonly TopicPartition[], topics: ToldTopics): readonly number[] {
-  const told = topics.flatMap(({ name, partitions }) =>
+function codesOf(items: readonly TopicPartition[], topics: TopicReplies): readonly number[] {
+  const replies = topics.flatMap(({ name, partitions }) =>
     partitions.map((each) => [name, each.partitionIndex, each.errorCode] as const),
   );
-  return inOrder(items, told).map((code) => code ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+  return inOrder(items, replies).map((code) => code ?? ErrorCode.UNKNOWN_SERVER_ERROR);
 }
 
 async function changed(

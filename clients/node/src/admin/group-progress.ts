@@ -77,7 +77,7 @@ async function offsetsAt(
   );
 }
 
-type Known = Omit<PartitionProgress, "end" | "lag">;
+type GroupPartition = Omit<PartitionProgress, "end" | "lag">;
 
 function keyOf({ topic, partition }: TopicPartition): string {
   return `${topic} ${partition}`;
@@ -86,8 +86,8 @@ function keyOf({ topic, partition }: TopicPartition): string {
 function partitionsOf(
   { members }: DescribedGroup,
   offsets: readonly CommittedOffset[],
-): readonly Known[] {
-  const known = new Map<string, Known>();
+): readonly GroupPartition[] {
+  const known = new Map<string, GroupPartition>();
   for (const { topic, partition, offset, metadata } of offsets) {
     const one = { topic, partition, committed: offset, metadata, member: null };
     known.set(keyOf(one), one);

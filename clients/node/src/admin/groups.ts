@@ -68,8 +68,8 @@ export async function deleteGroups(
 ): Promise<ChangedGroup[]> {
   const ask = async (nodeId: number, some: readonly string[]) => {
     const { results } = await requests.broker(nodeId, deleteApi, { groupsNames: some });
-    const told = new Map(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
-    return some.map((groupId) => told.get(groupId) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
+    const replies = new Map(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
+    return some.map((groupId) => replies.get(groupId) ?? ErrorCode.UNKNOWN_SERVER_ERROR);
   };
   const codes = await requests.coordinatorsOf(groupIds, KeyType.GROUP, ask, (code) => code);
   return groupIds.map((groupId, at) => {

@@ -30,22 +30,22 @@ export async function findHistory(
     if (answer.history === null) return null;
     return JSON.parse(new TextDecoder().decode(answer.history)) as HistoryFound;
   });
-  const told = [...answers.values()].filter(
+  const replies = [...answers.values()].filter(
     (answer): answer is HistoryFound => answer !== null && !(answer instanceof ClientError),
   );
-  if (told.length === 0) return null;
+  if (replies.length === 0) return null;
   const events = new Map<string, HistoryEvent>();
-  for (const event of told.flatMap((found) => found.events)) {
+  for (const event of replies.flatMap((found) => found.events)) {
     events.set(JSON.stringify(event), event);
   }
   const limit = query.limit ?? Infinity;
   const sorted = [...events.values()].sort((a, b) => a.atMs - b.atMs);
-  const known = told.flatMap(({ sinceMs }) => sinceMs ?? []);
-  const curves = sumOfCurves(told.flatMap((found) => found.curves ?? []));
+  const known = replies.flatMap(({ sinceMs }) => sinceMs ?? []);
+  const curves = sumOfCurves(replies.flatMap((found) => found.curves ?? []));
   return {
     ...(curves !== undefined && { curves }),
     events: sorted.slice(-limit),
-    isCut: sorted.length > limit || told.some(({ isCut }) => isCut),
+    isCut: sorted.length > limit || replies.some(({ isCut }) => isCut),
     sinceMs: known.length === 0 ? null : Math.min(...known),
     silent: [...answers].flatMap(([id, answer]) => (answer instanceof ClientError ? id : [])),
   };

@@ -69,10 +69,10 @@ export async function listOffsets(
       timeoutMs: requests.timeoutMs,
     };
     const answer = await requests.broker(nodeId, listApi, body, { mayRepeat: true });
-    const told = answer.topics.flatMap(({ name, partitions }) =>
+    const replies = answer.topics.flatMap(({ name, partitions }) =>
       partitions.map((each) => [name, each.partitionIndex, each] as const),
     );
-    return inOrder(items, told);
+    return inOrder(items, replies);
   };
   const answers = await requests.leadersOf(wanted, ask, (each) => each?.errorCode ?? 0);
   return wanted.map(({ topic, partition }, at) => {
@@ -112,10 +112,10 @@ export async function deleteRecords(
       topics,
       timeoutMs: requests.timeoutMs,
     });
-    const told = answer.topics.flatMap(({ name, partitions }) =>
+    const replies = answer.topics.flatMap(({ name, partitions }) =>
       partitions.map((each) => [name, each.partitionIndex, each] as const),
     );
-    return inOrder(items, told);
+    return inOrder(items, replies);
   };
   const answers = await requests.leadersOf(wanted, ask, (each) => each?.errorCode ?? 0);
   return wanted.map(({ topic, partition }, at) => {

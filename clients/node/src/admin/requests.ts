@@ -39,7 +39,7 @@ export type KeyType = (typeof KeyType)[keyof typeof KeyType];
 export type { TopicPartition };
 
 /** A broker's result for one item, or the error that prevented it. */
-export type Answer<A> = A | ClientError;
+export type ResultOrError<A> = A | ClientError;
 
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
@@ -77,7 +77,7 @@ export class AdminRequests {
     body: Body<Q>,
     repeat: Repeat = {},
   ): Promise<Infer<Message<R>>> {
-    return await this.heard(
+    return await this.withRetries(
       (timeoutMs, done) => this.cluster.callAny(api, body, done, { timeoutMs }),
       repeat,
     );
@@ -89,7 +89,7 @@ export class AdminRequests {
     body: Body<Q>,
     repeat: Repeat = {},
   ): Promise<Infer<Message<R>>> {
-    return await this.heard((timeoutMs, done) => {
+    return await this.withRetries((timeoutMs, done) => {
       this.cluster.callBroker(nodeId, api, body, done, { timeoutMs });
     }, repeat);
   }
@@ -134,10 +134,10 @@ export class AdminRequests {
   }
 
   /** Calls `ask` once for each live broker, and returns its result or error. */
-  async everyBroker<A>(ask: (nodeId: number) => Promise<A>): Promise<Map<number, Answer<A>>> {
+  async everyBroker<A>(ask: (nodeId: number) => Promise<A>): Promise<Map<number, ResultOrError<A>>> {
     const { brokers } = await this.metadata([]);
     const answers = brokers.map(async ({ nodeId }) => {
-      return [nodeId, await ask(nodeId).catch(asAnswer)] as const;
+      return [nodeId, await ask(nodeId).catch(asClientError)] as const;
     });
     return new Map(await Promise.all(answers));
   }
@@ -147,7 +147,7 @@ export class AdminRequests {
     items: readonly I[],
     ask: Spread<I, A>["ask"],
     codeOf: Spread<I, A>["codeOf"],
-  ): Promise<Answer<A>[]> {
+  ): Promise<ResultOrError<A>[]> {
     let isFirst = true;
     const find = async (wanted: readonly I[]): Promise<Map<I, number>> => {
       const names = new Set(wanted.map(({ topic }) => topic));
@@ -174,7 +174,7 @@ export class AdminRequests {
     type: KeyType,
     ask: Spread<string, A>["ask"],
     codeOf: Spread<string, A>["codeOf"],
-  ): Promise<Answer<A>[]> {
+  ): Promise<ResultOrError<A>[]> {
     const find = async (wanted: readonly string[]) => await this.findCoordinators(wanted, type);
     // The first request makes Kafka create the coordinator's topic, which takes several seconds.
     return await this.spread(keys, { find, ask, codeOf, triesMax: Infinity });
@@ -210,8 +210,8 @@ export class AdminRequests {
   }
 
   /** Returns a result for each item. Retries items whose broker was wrong or not ready. */
-  private async spread<I, A>(items: readonly I[], how: Spread<I, A>): Promise<Answer<A>[]> {
-    const answers = new Map<I, Answer<A>>();
+  private async spread<I, A>(items: readonly I[], how: Spread<I, A>): Promise<ResultOrError<A>[]> {
+    const answers = new Map<I, ResultOrError<A>>();
     const untilMs = this.nowMs + this.timeoutMs;
     const asking = this.spreadUntil(untilMs, items, how, answers);
     await this.within(untilMs, asking);
@@ -223,7 +223,7 @@ export class AdminRequests {
     untilMs: number,
     items: readonly I[],
     { find, ask, codeOf, triesMax = TRIES_MAX }: Spread<I, A>,
-    answers: Map<I, Answer<A>>,
+    answers: Map<I, ResultOrError<A>>,
   ): Promise<void> {
     let rest = items;
     for (let tries = 1; rest.length > 0; tries++) {
@@ -235,15 +235,15 @@ export class AdminRequests {
       }
       await Promise.all(
         [...byNode].map(async ([nodeId, some]) => {
-          const told = nodeId < 0 ? nobody : await ask(nodeId, some).catch(asAnswer);
+          const replies = nodeId < 0 ? NO_BROKER : await ask(nodeId, some).catch(asClientError);
           some.forEach((item, at) => {
-            const answer = told instanceof ClientError ? told : told[at];
+            const answer = replies instanceof ClientError ? replies : replies[at];
             answers.set(item, answer ?? LACKING);
           });
         }),
       );
       const isOver = tries >= triesMax || this.nowMs >= untilMs;
-      rest = isOver ? [] : rest.filter((item) => isWorthAnother(answers.get(item)!, codeOf));
+      rest = isOver ? [] : rest.filter((item) => shouldRetry(answers.get(item)!, codeOf));
       if (rest.length > 0) await this.backOff(tries);
     }
   }
@@ -260,7 +260,7 @@ export class AdminRequests {
     return this.cluster.ports.clock.monotonicMs();
   }
 
-  private async heard<T>(
+  private async withRetries<T>(
     ask: (timeoutMs: number, done: (outcome: Outcome<T>) => void) => void,
     { mayRepeat = false, untilMs = this.nowMs + this.timeoutMs }: Repeat,
   ): Promise<T> {
@@ -285,14 +285,14 @@ export class AdminRequests {
   }
 }
 
-const nobody = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker is currently serving it");
+const NO_BROKER = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker is currently serving it");
 
-function asAnswer(error: unknown): ClientError {
+function asClientError(error: unknown): ClientError {
   if (error instanceof ClientError) return error;
   throw error;
 }
 
-function isWorthAnother<A>(answer: Answer<A>, codeOf: (answer: A) => number): boolean {
+function shouldRetry<A>(answer: ResultOrError<A>, codeOf: (answer: A) => number): boolean {
   if (!(answer instanceof ClientError)) return isPassing(codeOf(answer));
-  return answer.code === "stopped" || answer === nobody;
+  return answer.code === "stopped" || answer === NO_BROKER;
 }

@@ -80,10 +80,10 @@ export async function setShareOffsets(
     groupId,
     async (nodeId) => await requests.broker(nodeId, alterApi, { groupId, topics }),
   );
-  const told = accept(answer, groupId).responses.flatMap(({ topicName, partitions }) =>
+  const replies = accept(answer, groupId).responses.flatMap(({ topicName, partitions }) =>
     partitions.map((each) => [topicName, each.partitionIndex, each] as const),
   );
-  return inOrder(offsets, told).map((each, at) => {
+  return inOrder(offsets, replies).map((each, at) => {
     const { topic, partition } = offsets[at]!;
     const error = each === undefined ? LACKING : errorIn(each, `${groupId}, ${topic}-${partition}`);
     return { topic, partition, error };
@@ -102,9 +102,9 @@ export async function deleteShareOffsets(
     groupId,
     async (nodeId) => await requests.broker(nodeId, deleteApi, body),
   );
-  const told = new Map(accept(answer, groupId).responses.map((each) => [each.topicName, each]));
+  const replies = new Map(accept(answer, groupId).responses.map((each) => [each.topicName, each]));
   return topics.map((topic) => {
-    const each = told.get(topic);
+    const each = replies.get(topic);
     return { topic, error: each === undefined ? LACKING : errorIn(each, `${groupId}, ${topic}`) };
   });
 }

@@ -97,16 +97,16 @@ export async function createToken(
         }
       : {}),
   });
-  const told = accept(await requests.controller(createApi, body, codesOf));
+  const reply = accept(await requests.controller(createApi, body, codesOf));
   return {
-    tokenId: told.tokenId,
-    hmac: told.hmac,
-    owner: textOf(told.principalType, told.principalName),
-    requester: textOf(told.tokenRequesterPrincipalType, told.tokenRequesterPrincipalName),
+    tokenId: reply.tokenId,
+    hmac: reply.hmac,
+    owner: textOf(reply.principalType, reply.principalName),
+    requester: textOf(reply.tokenRequesterPrincipalType, reply.tokenRequesterPrincipalName),
     renewers,
-    issuedMs: told.issueTimestampMs,
-    expiresMs: told.expiryTimestampMs,
-    endsMs: told.maxTimestampMs,
+    issuedMs: reply.issueTimestampMs,
+    expiresMs: reply.expiryTimestampMs,
+    endsMs: reply.maxTimestampMs,
   };
 }
 

@@ -123,13 +123,13 @@ export async function describeTransactions(
   requests: AdminRequests,
   transactionalIds: readonly string[],
 ): Promise<DescribedTransaction[]> {
-  type Told = DescribeTransactionsResponse["transactionStates"][number] & { coordinator: number };
-  const ask = async (nodeId: number, some: readonly string[]): Promise<readonly Told[]> => {
+  type TransactionReply = DescribeTransactionsResponse["transactionStates"][number] & { coordinator: number };
+  const ask = async (nodeId: number, some: readonly string[]): Promise<readonly TransactionReply[]> => {
     const body = { transactionalIds: some };
     const answer = await requests.broker(nodeId, describeApi, body, { mayRepeat: true });
-    const told = new Map(answer.transactionStates.map((each) => [each.transactionalId, each]));
+    const reported = new Map(answer.transactionStates.map((each) => [each.transactionalId, each]));
     return some.map((id) => {
-      const state = told.get(id);
+      const state = reported.get(id);
       if (state === undefined) throw LACKING;
       return { ...state, coordinator: nodeId };
     });
@@ -199,10 +199,10 @@ export async function describeProducers(
       partitionIndexes: each.map(({ partition }) => partition),
     }));
     const answer = await requests.broker(nodeId, producersApi, { topics }, { mayRepeat: true });
-    const told = answer.topics.flatMap(({ name, partitions: each }) =>
+    const reported = answer.topics.flatMap(({ name, partitions: each }) =>
       each.map((partition) => [name, partition.partitionIndex, partition] as const),
     );
-    return inOrder(some, told);
+    return inOrder(some, reported);
   };
   const answers = await requests.leadersOf(partitions, ask, (each) => each?.errorCode ?? 0);
   return partitions.map(({ topic, partition }, at) => {
@@ -239,8 +239,8 @@ export async function abortTransaction(
   };
   const ask = async (nodeId: number) => {
     const answer = await requests.broker(nodeId, markersApi, { markers: [marker] });
-    const told = answer.markers[0]?.topics[0]?.partitions[0];
-    return [told?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR];
+    const reported = answer.markers[0]?.topics[0]?.partitions[0];
+    return [reported?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR];
   };
   const [code = 0] = await requests.leadersOf([transaction], ask, (each) => each);
   const about = `${topic}-${partition}`;

@@ -4,13 +4,13 @@
 import { ClientError } from "../client-error.ts";
 
 type Config = { readonly name: string; readonly value: string | null };
-type Own = Config & { readonly isSensitive: boolean };
+type OwnConfig = Config & { readonly isSensitive: boolean };
 type Change = Config & { readonly operation: "set" | "delete" | "append" | "subtract" };
 
 /** `own` holds the configs that are set on the resource itself. */
 export function wholeConfigs(
   resource: string,
-  own: readonly Own[],
+  own: readonly OwnConfig[],
   changes: readonly Change[],
 ): readonly Config[] | ClientError {
   const all = new Map(own.map(({ name, value }) => [name, value]));

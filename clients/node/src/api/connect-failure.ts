@@ -15,7 +15,7 @@ export function isHopeless(fault: Fault | undefined): boolean {
   return fault.fault === "corrupt" || fault.fault === "refused" || NO_TLS.test(fault.detail);
 }
 
-export function whyNotConnected(
+export function connectFailure(
   bootstrap: readonly SocketAddress[],
   fault: Fault | undefined,
   { tls, login, connectWithinMs }: Pick<ClientSettings, "tls" | "login" | "connectWithinMs">,

@@ -22,7 +22,7 @@ import type { RetryOptions } from "./kafka-options.ts";
 
 /** A topic name and a partition number. */
 export type PartitionOfTopic = { readonly topic: string; readonly partition: number };
-type Told = (partitions: readonly PartitionOfTopic[]) => Promise<void> | void;
+type RebalanceCallback = (partitions: readonly PartitionOfTopic[]) => Promise<void> | void;
 
 /** Options for `kafka.consumer()`. */
 export type ConsumerOptions = {
@@ -89,17 +89,17 @@ export type ConsumerOptions = {
    */
   readonly retry?: RetryOptions;
   /** Called and awaited when partitions are assigned, before they are read. */
-  readonly onPartitionsAssigned?: Told;
+  readonly onPartitionsAssigned?: RebalanceCallback;
   /**
    * Called and awaited before partitions move to another member. This is the last chance to commit
    * their offsets.
    */
-  readonly onPartitionsRevoked?: Told;
+  readonly onPartitionsRevoked?: RebalanceCallback;
   /**
    * Called and awaited when partitions were taken away without a handover. Another member may own
    * them already, so it's too late to commit.
    */
-  readonly onPartitionsLost?: Told;
+  readonly onPartitionsLost?: RebalanceCallback;
 };
 
 export const aReset: Rule = {

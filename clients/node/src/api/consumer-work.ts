@@ -107,8 +107,8 @@ export type WorkOwner = {
 const TURN_MS = 15;
 /** Number of messages between clock checks. */
 const LOOK_EVERY = 16;
-const heard = Promise.resolve();
-const heartbeat = (): Promise<void> => heard;
+const resolved = Promise.resolve();
+const heartbeat = (): Promise<void> => resolved;
 
 export class ConsumerWork {
   readonly #owner: WorkOwner;
@@ -210,9 +210,9 @@ export class ConsumerWork {
     const { topic, partition, highWatermark } = batches;
     const from = task.next;
     /** True once `isStale` or `isRunning` has signaled the handler to stop. */
-    let isTold = false;
-    const telling = (isToLeave: boolean): boolean => {
-      isTold ||= isToLeave;
+    let wasSignaled = false;
+    const signal = (isToLeave: boolean): boolean => {
+      wasSignaled ||= isToLeave;
       return isToLeave;
     };
     await eachBatch({
@@ -222,13 +222,13 @@ export class ConsumerWork {
       commitOffsetsIfNecessary: async (given) =>
         await (given ? offsets.commit(true, offsetsOf(given.topics)) : offsets.commitOnRequest()),
       uncommittedOffsets: () => uncommittedIn(offsets),
-      isRunning: () => !telling(!this.#owner.isRunning()),
-      isStale: () => telling(task.isStale),
+      isRunning: () => !signal(!this.#owner.isRunning()),
+      isStale: () => signal(task.isStale),
       pause: () => this.#owner.pause(task),
     });
     const lastOffset = left.at(-1)!.offset;
     // If the batch went stale but the handler never noticed, it still processed the whole batch.
-    const isWhole = !task.isStale || !(task.comesAgain || isTold || task.next > from);
+    const isWhole = !task.isStale || !(task.comesAgain || wasSignaled || task.next > from);
     if (resolvesAll && isWhole) resolveOffset(lastOffset);
     await this.rest();
     // Redeliver the messages that the handler didn't resolve.

@@ -47,8 +47,8 @@ export class EventListeners<Events> {
     if (listeners === undefined || listeners.size === 0) return false;
     for (const listener of [...listeners]) {
       try {
-        const told = listener({ type, payload });
-        if (told instanceof Promise) told.catch((reason: unknown) => this.#failed(type, reason));
+        const result = listener({ type, payload });
+        if (result instanceof Promise) result.catch((reason: unknown) => this.#failed(type, reason));
       } catch (reason) {
         this.#failed(type, reason);
       }

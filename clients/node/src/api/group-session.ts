@@ -21,7 +21,7 @@ import { WorkedOffsets } from "./worked-offsets.ts";
 
 const EMPTY_MS = 3_000;
 
-type Told = ConsumerOptions["onPartitionsAssigned"];
+type RebalanceCallback = ConsumerOptions["onPartitionsAssigned"];
 
 export class GroupSession {
   readonly core: GroupConsumer;
@@ -198,7 +198,7 @@ export class GroupSession {
         }
         const { memberId } = this.core.identity;
         this.#events.emit(consumerEvents.GROUP_JOIN, { groupId, memberId, assigned: partitions });
-        this.#tell(onPartitionsAssigned, partitions, done);
+        this.#notify(onPartitionsAssigned, partitions, done);
       },
       revoked: (partitions, done) => {
         this.#events.emit(consumerEvents.REBALANCING, { groupId, revoked: partitions });
@@ -207,33 +207,33 @@ export class GroupSession {
       lost: (partitions, done) => {
         for (const partition of partitions) this.supply.abandon(partition);
         this.offsets.forget(partitions);
-        this.#tell(onPartitionsLost, partitions, done);
+        this.#notify(onPartitionsLost, partitions, done);
       },
     };
   }
 
   async #giveUp(
     partitions: readonly TopicPartition[],
-    told: Told,
+    callback: RebalanceCallback,
     done: () => void,
   ): Promise<void> {
     await this.supply.interrupt(partitions);
     // The next owner starts from this commit.
     await this.offsets.commitLast().catch(() => {});
-    await new Promise<void>((resolve) => this.#tell(told, partitions, resolve));
+    await new Promise<void>((resolve) => this.#notify(callback, partitions, resolve));
     this.offsets.forget(partitions);
     done();
   }
 
-  #tell(told: Told, partitions: readonly TopicPartition[], done: () => void): void {
-    const telling = async (): Promise<void> => {
+  #notify(callback: RebalanceCallback, partitions: readonly TopicPartition[], done: () => void): void {
+    const notifying = async (): Promise<void> => {
       try {
-        if (partitions.length > 0) await told?.(partitions);
+        if (partitions.length > 0) await callback?.(partitions);
       } catch (reason) {
         this.fail(reason instanceof Error ? reason : new Error(String(reason)));
       }
       done();
     };
-    void telling();
+    void notifying();
   }
 }

@@ -348,7 +348,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   /** Returns undefined if the consumer was stopped in the meantime. */
   async #begin(
     options: RunOptions,
-    heardBroken?: (reason: Error) => void,
+    onBroken?: (reason: Error) => void,
   ): Promise<Running | undefined> {
     if (this.#subscriptions.isEmpty) {
       throw new TypeError('subscribe first: await consumer.subscribe({ topics: ["orders"] })');
@@ -357,15 +357,15 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
       throw new TypeError("the consumer is already running: stop it first");
     const stops = this.#stops;
     await this.#stopping;
-    const cluster = await this.#lookAround().catch((reason: unknown) => {
+    const cluster = await this.#checkTopics().catch((reason: unknown) => {
       if (stops === this.#stops) throw reason;
     });
     if (cluster === undefined || stops !== this.#stops) return undefined;
     if (this.#running !== undefined)
       throw new TypeError("the consumer is already running: stop it first");
     const broken = (reason: Error): void => {
-      heardBroken?.(reason);
-      this.#crashed(reason, heardBroken === undefined);
+      onBroken?.(reason);
+      this.#crashed(reason, onBroken === undefined);
     };
     const session = new GroupSession(
       cluster,
@@ -400,7 +400,7 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
    * Connects and fetches metadata. Throws for an unauthorized or invalid topic, but only warns
    * about a missing one.
    */
-  async #lookAround(): Promise<Cluster> {
+  async #checkTopics(): Promise<Cluster> {
     const { names } = this.#subscriptions;
     const cluster = await this.#session.open();
     if (names.length === 0) return cluster;
@@ -453,9 +453,9 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
     this.#session.settings.logger.error(
       `the consumer left group ${groupId}: ${error.message}`,
     );
-    const isHeard = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
+    const hasListener = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
     // Without this, an application with no CRASH listener would keep running and read nothing.
-    if (!isHeard && isThrown) void Promise.reject(error);
+    if (!hasListener && isThrown) void Promise.reject(error);
   }
 
   #mustRun(called: string): GroupSession {

@@ -167,7 +167,7 @@ export class MessageSender implements TicketOwner {
       const share = (shares[index] ??= new PartitionShare(ticket, topic, index));
       const timestampMs = timestampOf(timestamp ?? nowMs);
       const list = headers === undefined ? undefined : headersOf(headers);
-      producer.write(queue, key, value, list, timestampMs, share.heard);
+      producer.write(queue, key, value, list, timestampMs, share.onDelivery);
     }
     if (this.#flushes > 0) producer.flush();
     return true;

@@ -3,7 +3,7 @@
 // Hot path: allocates one ticket per `send`, and one `PartitionShare` per partition it writes to.
 
 import type { ClientError } from "../client-error.ts";
-import type { DeliveryReport, Heard } from "../producer-batch.ts";
+import type { DeliveryReport, DeliveryCallback } from "../producer-batch.ts";
 import type { RecordMetadata } from "./messages-to-send.ts";
 
 export type TicketOwner = {
@@ -68,11 +68,11 @@ export class PartitionShare {
   readonly partition: number;
   baseOffset = -1;
   isPlaced = false;
-  readonly heard: Heard;
+  readonly onDelivery: DeliveryCallback;
 
   constructor(ticket: SendTicket, topicName: string, partition: number) {
     this.topicName = topicName;
     this.partition = partition;
-    this.heard = (delivery, count) => ticket.settle(delivery, this, count);
+    this.onDelivery = (delivery, count) => ticket.settle(delivery, this, count);
   }
 }

@@ -8,7 +8,7 @@ import { Cluster } from "../cluster.ts";
 import type { ClientOptions } from "../cluster.ts";
 import type { RequestReport } from "../connection.ts";
 import type { ClientSettings } from "./client-settings.ts";
-import { isHopeless, whyNotConnected } from "./connect-failure.ts";
+import { isHopeless, connectFailure } from "./connect-failure.ts";
 
 export class Session {
   readonly settings: ClientSettings;
@@ -72,7 +72,7 @@ export class Session {
       const isLate = ports.clock.monotonicMs() >= untilMs || attempt >= settings.attemptsMax;
       if (isLate || isHopeless(fault)) {
         cluster.close();
-        throw whyNotConnected(bootstrap, fault, settings);
+        throw connectFailure(bootstrap, fault, settings);
       }
       await new Promise<void>((resolve) => cluster.backOff(attempt, resolve));
     }

@@ -6,7 +6,7 @@ import type { OffsetToCommit } from "../group/group-offsets.ts";
 import type { TopicPartition } from "../group/topic-partition.ts";
 import { keyOf } from "../group/topic-partition.ts";
 
-type Worked = TopicPartition & { offset: number; committed: number };
+type PartitionOffsets = TopicPartition & { offset: number; committed: number };
 
 export type CommitPlan = {
   readonly isAutomatic: boolean;
@@ -21,7 +21,7 @@ export class WorkedOffsets {
   readonly #core: Pick<GroupConsumer, "commit">;
   readonly #monotonicMs: () => number;
   readonly #committed: (offsets: readonly OffsetToCommit[]) => void;
-  readonly #partitions = new Map<string, Worked>();
+  readonly #partitions = new Map<string, PartitionOffsets>();
   #plan: CommitPlan = { isAutomatic: false, intervalMs: undefined, messages: undefined };
   #sinceCommit = 0;
   #lastMs: number;

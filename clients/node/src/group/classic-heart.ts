@@ -22,23 +22,23 @@ type Owner = {
   alive(askedAtMs: number): void;
 };
 
-type HeartOptions = {
+type HeartbeatOptions = {
   readonly groupId: string;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
 };
 
-export class ClassicHeart {
+export class ClassicHeartbeat {
   private readonly cluster: Cluster;
   private readonly link: CoordinatorLink;
-  private readonly options: HeartOptions;
+  private readonly options: HeartbeatOptions;
   private readonly owner: Owner;
   private timer: TimerHandle | undefined;
   /** Incremented on every stop, so that responses to earlier heartbeats are ignored. */
   private life = 0;
   private failures = 0;
 
-  constructor(cluster: Cluster, link: CoordinatorLink, options: HeartOptions, owner: Owner) {
+  constructor(cluster: Cluster, link: CoordinatorLink, options: HeartbeatOptions, owner: Owner) {
     this.cluster = cluster;
     this.link = link;
     this.options = options;
@@ -98,13 +98,13 @@ export class ClassicHeart {
     });
   }
 
-  private ask(hear: (outcome: Outcome<HeartbeatResponse>, askedAtMs: number) => void): void {
+  private ask(onResponse: (outcome: Outcome<HeartbeatResponse>, askedAtMs: number) => void): void {
     const { groupId, sessionTimeoutMs } = this.options;
     const askedAtMs = this.cluster.ports.clock.monotonicMs();
     const body = { groupId, ...this.owner.identity() };
     const { requestTimeoutMs } = this.cluster.options;
     // A response after the session timeout would be useless.
     const timeoutMs = Math.min(requestTimeoutMs, sessionTimeoutMs);
-    this.link.call(heartbeatApi, body, (outcome) => hear(outcome, askedAtMs), { timeoutMs });
+    this.link.call(heartbeatApi, body, (outcome) => onResponse(outcome, askedAtMs), { timeoutMs });
   }
 }

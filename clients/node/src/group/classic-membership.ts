@@ -21,7 +21,7 @@ import {
 import type { Draft, Infer, Message, Shape } from "../../../../protocol/src/kafka/schema.ts";
 import type { ApiPair } from "../connection.ts";
 import type { ClientAssignor, LastAssignment } from "./assignors/assignor.ts";
-import { ClassicHeart } from "./classic-heart.ts";
+import { ClassicHeartbeat } from "./classic-heartbeat.ts";
 import { leaveClassicGroup } from "./classic-leave.ts";
 import { CONSUMER, readAssignment, subscriptionBytes } from "./consumer-protocol.ts";
 import { GroupLeader } from "./group-leader.ts";
@@ -57,7 +57,7 @@ const ANSWER_WITHIN_MS = 5_000;
 const nothing: LastAssignment = { partitions: [], generationId: NOT_IN_GROUP };
 
 export class ClassicMembership extends MemberBase<ClassicOptions> implements Membership {
-  private readonly heart: ClassicHeart;
+  private readonly heartbeat: ClassicHeartbeat;
   private readonly leader: GroupLeader;
   private readonly isCooperative: boolean;
   /** Assignment of the last completed generation. Kept after its partitions are revoked. */
@@ -77,7 +77,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const { cluster, link, observer } = around;
     this.isCooperative = options.assignors.every((assignor) => assignor.isCooperative);
     this.leader = new GroupLeader(cluster, options.assignors);
-    this.heart = new ClassicHeart(cluster, link, options, {
+    this.heartbeat = new ClassicHeartbeat(cluster, link, options, {
       identity: () => this.identity,
       refused: (errorCode) => this.heartbeatRefused(errorCode),
       alive: (askedAtMs) => observer.alive?.(this.identity, askedAtMs),
@@ -102,7 +102,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   }
 
   confirm(): void {
-    if (this.identity.generationId !== NOT_IN_GROUP) this.heart.confirm();
+    if (this.identity.generationId !== NOT_IN_GROUP) this.heartbeat.confirm();
   }
 
   commitRefused(errorCode: number, by: Identity): void {
@@ -202,7 +202,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     const { groupId, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs } = this.options;
     this.waitsFor = "coordinator";
     const turn = ++this.turn;
-    this.heart.stop();
+    this.heartbeat.stop();
     const reason = this.rejoinReason === "" ? null : (this.rejoinReason ?? null);
     this.joinedTopics = [...this.subscription()];
     const body = {
@@ -294,7 +294,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     }
     this.observer.decided?.(this.identity, [...this.owned.values()], partitions, askedAtMs);
     this.waitsFor = undefined;
-    this.heart.start();
+    this.heartbeat.start();
     this.advance();
   }
 
@@ -302,12 +302,12 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
     api: ApiPair<Q, R>,
     body: Draft<Message<Q>>,
     { turn, withinMs }: { readonly turn: number; readonly withinMs: number },
-    hear: (answer: Infer<Message<R>>) => void,
+    onResponse: (answer: Infer<Message<R>>) => void,
   ): void {
     const timeoutMs = Math.max(this.cluster.options.requestTimeoutMs, withinMs);
     const done = (outcome: Outcome<Infer<Message<R>>>): void => {
       if (turn !== this.turn || this.isOver) return;
-      if (outcome.ok) return hear(outcome.value);
+      if (outcome.ok) return onResponse(outcome.value);
       if (isForbidden(outcome)) return this.fail(outcome.detail, "not allowed to join this group");
       if (isUnsupported(outcome)) return this.fail("UNSUPPORTED_VERSION", outcome.detail);
       this.rejoinReason ??= "no response from the coordinator";
@@ -341,7 +341,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
 
   /** Handles removal from the group. Other members may already own our partitions. */
   private expel(reason: string, memberId: string): void {
-    this.heart.stop();
+    this.heartbeat.stop();
     this.leader.resign();
     this.identity = { ...this.identity, memberId, generationId: NOT_IN_GROUP };
     this.assigned = undefined;
@@ -363,7 +363,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
   protected end(): void {
     this.isOver = true;
     this.turn += 1;
-    this.heart.stop();
+    this.heartbeat.stop();
   }
 }
 

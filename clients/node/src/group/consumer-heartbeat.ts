@@ -26,18 +26,18 @@ type BodyOptions = {
 };
 
 /** Request fields, serialized for comparison. */
-type Said = { readonly topics: string; readonly pattern: string; readonly owned: string };
-const nothing: Said = { topics: "", pattern: "", owned: "" };
+type SentFields = { readonly topics: string; readonly pattern: string; readonly owned: string };
+const nothing: SentFields = { topics: "", pattern: "", owned: "" };
 
 /** Topic names, or a pattern for the coordinator to match (RE2/J syntax). */
-export type Wanted = { readonly topics: readonly string[]; readonly pattern: string | null };
+export type WantedTopics = { readonly topics: readonly string[]; readonly pattern: string | null };
 
 export class HeartbeatBody {
   private readonly cluster: Cluster;
   private readonly options: BodyOptions;
   /** Fields that the coordinator has acknowledged, or undefined if its state is unknown. */
-  private known: Said | undefined;
-  private sent: Said = nothing;
+  private known: SentFields | undefined;
+  private sent: SentFields = nothing;
   private hasHadPattern = false;
 
   constructor(cluster: Cluster, options: BodyOptions) {
@@ -45,15 +45,15 @@ export class HeartbeatBody {
     this.options = options;
   }
 
-  tellEverything(): void {
+  resendAll(): void {
     this.known = undefined;
   }
 
-  hasNews(wanted: Wanted, owned: readonly TopicPartition[]): boolean {
-    const said = saying(wanted, owned);
+  hasNews(wanted: WantedTopics, owned: readonly TopicPartition[]): boolean {
+    const fields = fieldsOf(wanted, owned);
     const { known } = this;
     return (
-      known?.topics !== said.topics || known.pattern !== said.pattern || known.owned !== said.owned
+      known?.topics !== fields.topics || known.pattern !== fields.pattern || known.owned !== fields.owned
     );
   }
 
@@ -64,12 +64,12 @@ export class HeartbeatBody {
 
   next(
     { memberId, generationId }: Identity,
-    wanted: Wanted,
+    wanted: WantedTopics,
     owned: readonly TopicPartition[],
   ): Draft<typeof ConsumerGroupHeartbeatRequest> {
     const { groupId, groupInstanceId, serverAssignor, rebalanceTimeoutMs, rackId } = this.options;
     const { known } = this;
-    this.sent = saying(wanted, owned);
+    this.sent = fieldsOf(wanted, owned);
     const { topics, pattern } = this.sent;
     // Omit the pattern unless we ever had one, because version 0 doesn't support the field.
     this.hasHadPattern ||= pattern !== "";
@@ -94,7 +94,7 @@ export class HeartbeatBody {
   }
 }
 
-function saying({ topics, pattern }: Wanted, owned: readonly TopicPartition[]): Said {
+function fieldsOf({ topics, pattern }: WantedTopics, owned: readonly TopicPartition[]): SentFields {
   const ownedText = [...owned].sort(comparePartitions).map(keyOf).join();
   return { topics: topics.join(), pattern: pattern ?? "", owned: ownedText };
 }

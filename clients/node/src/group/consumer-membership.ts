@@ -12,7 +12,7 @@ import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ConsumerGroupHeartbeatResponse } from "../../../../protocol/src/kafka/messages/68-consumer-group-heartbeat.ts";
 import type { TimerHandle } from "../../../../protocol/src/ports.ts";
-import type { Wanted } from "./consumer-heartbeat.ts";
+import type { WantedTopics } from "./consumer-heartbeat.ts";
 import { heartbeatApi, HeartbeatBody } from "./consumer-heartbeat.ts";
 import { coordinatorBusy, coordinatorMoved, isForbidden, memberExpelled } from "./member-errors.ts";
 import type { MemberSurroundings } from "./member-base.ts";
@@ -78,7 +78,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
   suspend(): void {
     if (this.isSuspended) return;
     this.isSuspended = true;
-    this.sayGoodbye(() => {});
+    this.sendLeave(() => {});
     this.expel();
   }
 
@@ -91,7 +91,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
   leave(done: () => void): void {
     const wasIn = !this.isOver;
     this.end();
-    if (wasIn) this.sayGoodbye(done);
+    if (wasIn) this.sendLeave(done);
     else done();
     this.identity = { ...this.identity, generationId: NOT_IN_GROUP };
   }
@@ -147,7 +147,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     return this.body.hasNews(this.wanted(), [...this.owned.values()]);
   }
 
-  private wanted(): Wanted {
+  private wanted(): WantedTopics {
     return { topics: this.subscription(), pattern: this.pattern() };
   }
 
@@ -155,7 +155,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
 
   private join(): void {
     this.identity = { ...this.identity, generationId: JOIN_EPOCH };
-    this.body.tellEverything();
+    this.body.resendAll();
     this.beatSoon();
   }
 
@@ -175,11 +175,11 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.link.call(heartbeatApi, body, (outcome) => {
       if (life !== this.life) return;
       this.isBeating = false;
-      this.heard(outcome, askedAtMs);
+      this.onResponse(outcome, askedAtMs);
     });
   }
 
-  private heard(outcome: Outcome<ConsumerGroupHeartbeatResponse>, askedAtMs: number): void {
+  private onResponse(outcome: Outcome<ConsumerGroupHeartbeatResponse>, askedAtMs: number): void {
     if (!outcome.ok) {
       if (isForbidden(outcome)) return this.fail(outcome.detail, "not allowed to join this group");
       if (outcome.fault === "refused" && !this.link.isKnown) return this.retryLater();
@@ -199,14 +199,14 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.observer.alive?.(this.identity, askedAtMs);
     if (assignment !== null) {
       this.target.set(assignment.topicPartitions);
-      this.tellDecided(askedAtMs);
+      this.reportAssignment(askedAtMs);
     }
     if (this.wantsBeat) this.beat();
     else this.wait(this.heartbeatIntervalMs);
     this.advance();
   }
 
-  private tellDecided(askedAtMs: number): void {
+  private reportAssignment(askedAtMs: number): void {
     const assigned = this.target.known();
     this.observer.decided?.(this.identity, [...this.owned.values()], assigned, askedAtMs);
   }
@@ -223,7 +223,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
 
   private retryLater(): void {
     this.failures += 1;
-    this.body.tellEverything();
+    this.body.resendAll();
     // Cap the backoff at the heartbeat interval, so that the session doesn't expire.
     const { retryBackoffMs } = this.cluster.options;
     const longestMs = this.heartbeatIntervalMs === 0 ? Infinity : this.heartbeatIntervalMs;
@@ -231,7 +231,7 @@ export class ConsumerMembership extends MemberBase<ConsumerOptions> implements M
     this.wait(delayMs);
   }
 
-  private sayGoodbye(done: () => void): void {
+  private sendLeave(done: () => void): void {
     const { groupId, groupInstanceId } = this.options;
     const { memberId, generationId } = this.identity;
     if (generationId === NOT_IN_GROUP) return done();

@@ -36,19 +36,19 @@ export function subscriptionBytes(
   return writer.finish();
 }
 
-type Told = { readonly memberId: string; readonly groupInstanceId: string | null };
+type MemberIds = { readonly memberId: string; readonly groupInstanceId: string | null };
 
-export function readSubscription(member: Told, bytes: Uint8Array): Outcome<GroupMember> {
+export function readSubscription(member: MemberIds, bytes: Uint8Array): Outcome<GroupMember> {
   return reading("subscription", () => {
-    const told = decodeSubscription(bytes);
+    const decoded = decodeSubscription(bytes);
     return {
       memberId: member.memberId,
       instanceId: member.groupInstanceId,
-      topics: told.topics,
-      owned: flattened(told.ownedPartitions),
-      generationId: told.generationId,
-      userData: told.userData,
-      rackId: told.rackId === "" ? null : told.rackId,
+      topics: decoded.topics,
+      owned: flattened(decoded.ownedPartitions),
+      generationId: decoded.generationId,
+      userData: decoded.userData,
+      rackId: decoded.rackId === "" ? null : decoded.rackId,
     };
   });
 }

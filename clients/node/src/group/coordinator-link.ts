@@ -20,7 +20,7 @@ const BATCHED_FROM_VERSION = 4;
 
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 
-type Found = (outcome: Outcome<number>) => void;
+type LookupCallback = (outcome: Outcome<number>) => void;
 type CoordinatorCall = { readonly timeoutMs?: number; readonly parked?: boolean };
 
 export class CoordinatorLink {
@@ -30,7 +30,7 @@ export class CoordinatorLink {
   private readonly slot: ConnectionSlot;
   private readonly parkingSlot: ConnectionSlot;
   private nodeId: number | undefined;
-  private waiting: Found[] = [];
+  private waiting: LookupCallback[] = [];
   /** The broker whose last lookup failed or went stale. It may be cut off from the cluster. */
   private inVain: SocketAddress | undefined;
   private asked: SocketAddress | undefined;
@@ -56,13 +56,13 @@ export class CoordinatorLink {
     this.find((found) => {
       if (!found.ok) return done(found);
       const slot = parked ? this.parkingSlot : this.slot;
-      const hear = (outcome: Outcome<Infer<Message<R>>>): void => {
+      const onResponse = (outcome: Outcome<Infer<Message<R>>>): void => {
         // An unsupported request doesn't mean that the coordinator moved.
         const isRefusal = !outcome.ok && outcome.fault === "refused";
         if (!outcome.ok && !isRefusal && this.nodeId === found.value) this.forget();
         done(outcome);
       };
-      this.cluster.callBroker(found.value, api, body, hear, { ...options, slot });
+      this.cluster.callBroker(found.value, api, body, onResponse, { ...options, slot });
     });
   }
 
@@ -84,20 +84,20 @@ export class CoordinatorLink {
     this.cluster.closeSlot(this.parkingSlot);
   }
 
-  private find(found: Found): void {
+  private find(found: LookupCallback): void {
     if (this.nodeId !== undefined) return found(success(this.nodeId));
     this.waiting.push(found);
     if (this.waiting.length > 1) return;
     const { id, keyType } = this;
     const body = (version: number): Draft<typeof FindCoordinatorRequest> =>
       version >= BATCHED_FROM_VERSION ? { keyType, coordinatorKeys: [id] } : { key: id, keyType };
-    const hear = (outcome: Outcome<Infer<typeof FindCoordinatorResponse>>): void => {
+    const onResponse = (outcome: Outcome<Infer<typeof FindCoordinatorResponse>>): void => {
       const answer = outcome.ok ? this.learn(outcome.value) : outcome;
       this.inVain = answer.ok ? undefined : this.asked;
       for (const found of this.waiting.splice(0)) found(answer);
     };
     // A closed client calls back synchronously.
-    this.asked = this.cluster.callAny(findApi, body, hear, { notAt: this.inVain });
+    this.asked = this.cluster.callAny(findApi, body, onResponse, { notAt: this.inVain });
   }
 
   private learn(response: Infer<typeof FindCoordinatorResponse>): Outcome<number> {

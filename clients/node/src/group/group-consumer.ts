@@ -28,8 +28,8 @@ import { GroupOffsets } from "./group-offsets.ts";
 import type { OffsetsInTransaction } from "./offsets-in-transaction.ts";
 import type { Identity, Membership, MembershipObserver, ReleaseKind } from "./membership.ts";
 import { mayCommit } from "./membership.ts";
-import type { Polled, Wanted } from "./poll-desk.ts";
-import { PollDesk } from "./poll-desk.ts";
+import type { Polled, PollSource } from "./poll-desk.ts";
+import { PollScheduler } from "./poll-desk.ts";
 import { StartPositions } from "./start-positions.ts";
 import { Subscription } from "./subscription.ts";
 import type { SubscriptionChoice } from "./subscription.ts";
@@ -71,7 +71,7 @@ export class GroupConsumer {
   private readonly commits: ConsumerCommits;
   private readonly reader: AssignedReader;
   private readonly starts: StartPositions;
-  private readonly polls: PollDesk;
+  private readonly polls: PollScheduler;
   private autoCommitDueMs = 0;
   private failure: ClientError | undefined;
   private isClosed = false;
@@ -87,7 +87,7 @@ export class GroupConsumer {
     this.observer = observer;
     this.options = resolveOptions(options);
     this.listener = listener;
-    this.polls = new PollDesk(cluster.ports.clock, this.options.maxPollIntervalMs, {
+    this.polls = new PollScheduler(cluster.ports.clock, this.options.maxPollIntervalMs, {
       failure: () => this.failure,
       overdue: () => this.membership.suspend(),
     });
@@ -183,7 +183,7 @@ export class GroupConsumer {
     this.polls.maybeSettle();
   }
 
-  private enterPoll<T>(maxWaitMs: number, wanted: Wanted<T>, done: Polled<T>): void {
+  private enterPoll<T>(maxWaitMs: number, wanted: PollSource<T>, done: Polled<T>): void {
     this.polls.arrive();
     this.maybeAutoCommit();
     if (!this.isClosed) this.join();
@@ -319,12 +319,12 @@ export class GroupConsumer {
       if (this.listener.lost === undefined) return done();
       return this.listener.lost(partitions, done);
     }
-    const tell = (): void => {
+    const notify = (): void => {
       if (this.listener.revoked === undefined) return done();
       this.listener.revoked(partitions, done);
     };
-    if (!this.options.autoCommit) return tell();
-    this.commit(undefined, { persistent: false }, tell);
+    if (!this.options.autoCommit) return notify();
+    this.commit(undefined, { persistent: false }, notify);
   }
 
   private takeOver(partitions: readonly TopicPartition[], done: () => void): void {

@@ -222,9 +222,9 @@ export class GroupOffsets {
       asked.map(({ topic }) => [this.cluster.topic(topic)?.topicId ?? ZERO_UUID, topic]),
     );
     const committed = new Map<string, OffsetToCommit>();
-    for (const told of topics) {
-      const topic = told.name === "" && "topicId" in told ? names.get(told.topicId) : told.name;
-      for (const { partitionIndex: partition, errorCode: error, ...rest } of told.partitions) {
+    for (const reply of topics) {
+      const topic = reply.name === "" && "topicId" in reply ? names.get(reply.topicId) : reply.name;
+      for (const { partitionIndex: partition, errorCode: error, ...rest } of reply.partitions) {
         if (error !== ErrorCode.NONE) return failure("refused", describeError(error).name);
         if (topic === undefined || rest.committedOffset < 0n) continue;
         const offset = Number(rest.committedOffset);

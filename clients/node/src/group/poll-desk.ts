@@ -8,9 +8,9 @@ import type { ClientError } from "../client-error.ts";
 export type Polled<T> = (handed: readonly T[], failure: ClientError | undefined) => void;
 
 /** The source of a poll's results. */
-export type Wanted<T> = { readonly isThere: () => boolean; readonly hand: () => readonly T[] };
+export type PollSource<T> = { readonly isThere: () => boolean; readonly hand: () => readonly T[] };
 
-type Pending = {
+type PendingPoll = {
   readonly isServed: () => boolean;
   /**
    * Takes the available results (none unless `isAll`), and returns a function that delivers them.
@@ -27,11 +27,11 @@ export type PollOwner = {
   overdue(): void;
 };
 
-export class PollDesk {
+export class PollScheduler {
   readonly #clock: Clock;
   readonly #maxPollIntervalMs: number;
   readonly #owner: PollOwner;
-  #pending: Pending | undefined;
+  #pending: PendingPoll | undefined;
   /** Work that is waiting for the next poll. */
   readonly #gated: ((finished: () => void) => void)[] = [];
   #listenerWorks = false;
@@ -57,14 +57,14 @@ export class PollDesk {
     this.#due = undefined;
   }
 
-  enter<T>(maxWaitMs: number, { isThere, hand }: Wanted<T>, done: Polled<T>): void {
+  enter<T>(maxWaitMs: number, { isThere, hand }: PollSource<T>, done: Polled<T>): void {
     const take = (isAll: boolean) => {
       const failure = this.#owner.failure();
       const handed = isAll ? hand() : [];
       return () => done(handed, failure);
     };
     const isLate = this.#isClosed || maxWaitMs <= 0;
-    const pending: Pending = { isServed: isThere, take, timer: undefined, isLate };
+    const pending: PendingPoll = { isServed: isThere, take, timer: undefined, isLate };
     this.#pending = pending;
     this.#runGated();
     if (this.maybeSettle() || pending.isLate) return;

@@ -16,13 +16,13 @@ import type { Identity } from "./membership.ts";
 import type { SubscriptionChoice } from "./subscription.ts";
 import type { TopicPartition } from "./topic-partition.ts";
 
-type Told = (partitions: readonly TopicPartition[]) => Promise<void> | void;
+type RebalanceCallback = (partitions: readonly TopicPartition[]) => Promise<void> | void;
 
 /** Each callback runs during a poll, which awaits it. If a callback throws, the poll rejects. */
 export type PromisingListener = {
-  readonly assigned?: Told;
-  readonly revoked?: Told;
-  readonly lost?: Told;
+  readonly assigned?: RebalanceCallback;
+  readonly revoked?: RebalanceCallback;
+  readonly lost?: RebalanceCallback;
 };
 
 const ITERATOR_POLL_MS = 1_000;
@@ -42,9 +42,9 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
   ) {
     this.closed = closed;
     const core: RebalanceListener = {
-      assigned: (partitions, done) => this.tell(listener.assigned, partitions, done),
-      revoked: (partitions, done) => this.tell(listener.revoked, partitions, done),
-      lost: (partitions, done) => this.tell(listener.lost, partitions, done),
+      assigned: (partitions, done) => this.notify(listener.assigned, partitions, done),
+      revoked: (partitions, done) => this.notify(listener.revoked, partitions, done),
+      lost: (partitions, done) => this.notify(listener.lost, partitions, done),
     };
     this.core = new GroupConsumer(cluster, options, core);
   }
@@ -154,10 +154,10 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     this.closed();
   }
 
-  private tell(told: Told | undefined, partitions: readonly TopicPartition[], done: () => void) {
+  private notify(callback: RebalanceCallback | undefined, partitions: readonly TopicPartition[], done: () => void) {
     const calling = async (): Promise<void> => {
       try {
-        await told?.(partitions);
+        await callback?.(partitions);
       } catch (reason) {
         this.broken ??= { reason };
       }

@@ -12,7 +12,7 @@ const AGAIN_MS = 200;
 export class TargetAssignment {
   private readonly cluster: Cluster;
   private readonly learnt: () => void;
-  private told: ById = [];
+  private target: ById = [];
   private isTaken = true;
   private isAsking = false;
 
@@ -27,20 +27,20 @@ export class TargetAssignment {
     return !this.isTaken;
   }
 
-  set(told: ById): void {
-    this.told = told;
+  set(target: ById): void {
+    this.target = target;
     this.isTaken = false;
   }
 
   forget(): void {
-    this.told = [];
+    this.target = [];
     this.isTaken = true;
   }
 
   /** Returns the new target once all its topic names are known, otherwise undefined. */
   take(): readonly TopicPartition[] | undefined {
     if (this.isTaken) return undefined;
-    const isWhole = this.told.every(({ topicId }) => this.nameOf(topicId) !== undefined);
+    const isWhole = this.target.every(({ topicId }) => this.nameOf(topicId) !== undefined);
     this.isTaken = isWhole;
     if (!isWhole && !this.isAsking) this.ask();
     return isWhole ? this.known() : undefined;
@@ -53,7 +53,7 @@ export class TargetAssignment {
 
   known(): readonly TopicPartition[] {
     return flattened(
-      this.told.flatMap(({ topicId, partitions }) => {
+      this.target.flatMap(({ topicId, partitions }) => {
         const topic = this.nameOf(topicId);
         return topic === undefined ? [] : [{ topic, partitions }];
       }),

@@ -17,14 +17,14 @@ const moved: ReadonlySet<number> = new Set([
 ]);
 
 /** Receives an attempt's Kafka error code, or undefined if the outcome is unknown. */
-export type Heard = (code: number | undefined) => void;
+export type AttemptCallback = (code: number | undefined) => void;
 
 /** Fails with `refused` after a permanent error, or with `unknown` when the retries run out. */
 export function insist(
   cluster: Cluster,
   link: CoordinatorLink,
   about: string,
-  ask: (heard: Heard) => void,
+  ask: (attempted: AttemptCallback) => void,
   done: (failure: ClientError | undefined, code: number | undefined) => void,
 ): void {
   const untilMs = cluster.ports.clock.monotonicMs() + GIVE_UP_AFTER_MS;

@@ -22,7 +22,7 @@ import type { ProducerOptions } from "../producer.ts";
 import { Producer } from "../producer.ts";
 import { nameOf } from "../record-input.ts";
 import { RecordRouter } from "../record-router.ts";
-import type { Heard } from "./insistence.ts";
+import type { AttemptCallback } from "./insistence.ts";
 import { codeOf, insist } from "./insistence.ts";
 import * as apis from "./transaction-apis.ts";
 
@@ -142,10 +142,10 @@ export class TransactionalProducer {
       return { transactionalId, transactionTimeoutMs, ...(this.isNamed ? this.identity : {}) };
     };
     this.askCoordinator(
-      (heard) => {
+      (attempted) => {
         this.link.call(apis.initProducerId, body, (outcome) => {
           if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) this.become(outcome.value);
-          heard(codeOf(outcome, ({ errorCode }) => errorCode));
+          attempted(codeOf(outcome, ({ errorCode }) => errorCode));
         });
       },
       (failure) => done(failure),
@@ -167,14 +167,14 @@ export class TransactionalProducer {
     if (refusal !== undefined)
       return delivered({ kind: "refused", code: refusal }, partition ?? -1);
     this.underWay += 1;
-    const hear: Delivered = (delivery, index) => {
+    const onDelivered: Delivered = (delivery, index) => {
       if (delivery.kind !== "ok") {
         this.fail(new ClientError(delivery.kind, nameOf(delivery.code), `${topic}-${index}`));
       }
       delivered(delivery, index);
       this.settle(undefined, 1);
     };
-    this.router.send(topic, record, hear, partition);
+    this.router.send(topic, record, onDelivered, partition);
   }
 
   /** Registers `count` records about to be written. Returns an error if they must not be. */
@@ -222,9 +222,9 @@ export class TransactionalProducer {
       })),
     };
     this.askCoordinator(
-      (heard) =>
+      (attempted) =>
         this.link.call(apis.addPartitions, body, (outcome) =>
-          heard(
+          attempted(
             codeOf(outcome, ({ resultsByTopicV3AndBelow: results }) =>
               worstOf(
                 results.flatMap(({ resultsByPartition }) =>
@@ -268,9 +268,9 @@ export class TransactionalProducer {
     if (this.isBumping || this.added.has(key)) return done(undefined);
     const body = { transactionalId: this.transactionalId, ...this.identity, groupId };
     this.askCoordinator(
-      (heard) =>
+      (attempted) =>
         this.link.call(apis.addOffsets, body, (outcome) =>
-          heard(codeOf(outcome, ({ errorCode }) => errorCode)),
+          attempted(codeOf(outcome, ({ errorCode }) => errorCode)),
         ),
       (failure) => {
         if (failure === undefined) this.added.set(key, true);
@@ -286,9 +286,9 @@ export class TransactionalProducer {
       name: topic,
       partitions,
     }));
-    const ask = (heard: Heard): void => {
+    const ask = (attempted: AttemptCallback): void => {
       const by = identity();
-      if (by === undefined) return heard(ErrorCode.UNKNOWN_MEMBER_ID);
+      if (by === undefined) return attempted(ErrorCode.UNKNOWN_MEMBER_ID);
       const body = (version: number): Draft<typeof apis.bumpingApis.commitOffsets.request> => ({
         transactionalId: this.transactionalId,
         groupId,
@@ -304,7 +304,7 @@ export class TransactionalProducer {
         );
         // Retry if the member has joined a newer generation in the meantime.
         const isOld = identity()?.generationId !== by.generationId;
-        heard(code === ErrorCode.ILLEGAL_GENERATION && isOld ? undefined : code);
+        attempted(code === ErrorCode.ILLEGAL_GENERATION && isOld ? undefined : code);
       });
     };
     insist(this.cluster, link, `offsets of group ${groupId}`, ask, done);
@@ -326,15 +326,15 @@ export class TransactionalProducer {
   private endIdle(isCommit: boolean, wasCommit: boolean, done: Done): void {
     const over = (failure: ClientError | undefined): void => {
       this.state = "idle";
-      const told = this.fence ?? this.failure ?? failure;
-      if (isCommit && told === undefined) for (const { committed } of this.read) committed();
-      done(wasCommit ? told : this.fence);
+      const reported = this.fence ?? this.failure ?? failure;
+      if (isCommit && reported === undefined) for (const { committed } of this.read) committed();
+      done(wasCommit ? reported : this.fence);
     };
     if (!this.isBegun) return over(undefined);
     const { transactionalId, apis: protocol } = this;
     const body = { transactionalId, ...this.identity, committed: isCommit };
     this.askCoordinator(
-      (heard) =>
+      (attempted) =>
         this.link.call(protocol.end, body, (outcome) => {
           if (outcome.ok && outcome.value.errorCode === ErrorCode.NONE) {
             if (this.isBumping) this.become(outcome.value);
@@ -342,7 +342,7 @@ export class TransactionalProducer {
             // a newer producer with this id, so renew only if there really are gaps.
             else this.mustRenew = !isCommit && (this.isNamed || this.producer.hasGaps);
           }
-          heard(codeOf(outcome, ({ errorCode }) => errorCode));
+          attempted(codeOf(outcome, ({ errorCode }) => errorCode));
         }),
       (failure, code) => {
         if (failure === undefined) return over(undefined);
@@ -358,7 +358,7 @@ export class TransactionalProducer {
   }
 
   private askCoordinator(
-    ask: (heard: Heard) => void,
+    ask: (attempted: AttemptCallback) => void,
     done: (failure: ClientError | undefined, code: number | undefined) => void,
   ): void {
     insist(this.cluster, this.link, this.transactionalId, ask, (failure, code) => {

@@ -25,7 +25,7 @@ function staged(partitions = 4) {
     return { topic: "orders", partition, at: "latest" as const };
   });
   const asked = (broker: FakeBroker, name: string): number =>
-    broker.heard.filter((request) => request.name === name).length;
+    broker.received.filter((request) => request.name === name).length;
   return { stage, brokers, requests, wanted, asked };
 }
 

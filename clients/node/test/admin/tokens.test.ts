@@ -71,14 +71,14 @@ describe("delegation tokens", () => {
       hasCode("DELEGATION_TOKEN_NOT_FOUND"),
     );
     assert.deepEqual(await admin.describeDelegationTokens(), []);
-    await assert.rejects(as(byToken).connect(), /login has failed/);
+    await assert.rejects(as(byToken).connect(), /authentication failed/);
   });
 
   it("reject a principal without a type", async () => {
     await using admin = as(ann);
     await assert.rejects(
       admin.createDelegationToken({ renewers: ["bob"] }),
-      /"bob" is no principal: write User:bob/,
+      /"bob" is not a principal: write User:bob/,
     );
   });
 

@@ -30,11 +30,11 @@ describe("options", () => {
   for (const [options, problem] of [
     [{ brokers: ["localhost"] }, /write it like "localhost:9092"/],
     [{ brokers: "kafka://a:1/x" }, /write it like "a:1"/],
-    [{ brokers: "localhost:99999" }, /they go from 1 to 65535/],
+    [{ brokers: "localhost:99999" }, /it has to be from 1 to 65535/],
     [{ brokers: [] }, /name at least one/],
     [{ broker: "a:1" }, /no option broker; did you mean brokers\?/],
     [{ brokers: "a:1", sasl: { mechanism: "kerberos" } }, /mechanism has to be one of plain/],
-    [{ brokers: "a:1", ssl: { cert: "x" } }, /a certificate needs its key/],
+    [{ brokers: "a:1", ssl: { cert: "x" } }, /set both cert and key/],
   ] as const) {
     it(`are rejected by the constructor: ${JSON.stringify(options)}`, () => {
       assert.throws(() => new Kafka(options as unknown as KafkaOptions), problem);
@@ -49,13 +49,13 @@ describe("connect", () => {
     await new Promise((resolve) => server.close(resolve));
     const error = await refusal({ brokers: free });
     assert.equal(error.code, "ECONNREFUSED");
-    assert.match(error.message, /nothing listens at 127\.0\.0\.1:\d+ .*start the broker/);
+    assert.match(error.message, /nothing is listening at 127\.0\.0\.1:\d+ .*start the broker/);
   });
 
   it("detects an HTTP server and a port without TLS", async (t) => {
     const brokers = await listening(t, createHttpServer());
-    assert.match((await refusal({ brokers })).message, /an HTTP server answers there/);
-    assert.match((await refusal({ brokers, ssl: true })).message, /speaks no TLS: leave out ssl/);
+    assert.match((await refusal({ brokers })).message, /this is an HTTP server/);
+    assert.match((await refusal({ brokers, ssl: true })).message, /doesn't use TLS: remove the ssl option/);
   });
 
   it("times out if the server never responds", async (t) => {
@@ -66,7 +66,7 @@ describe("connect", () => {
     );
     t.after(() => sockets.forEach((socket) => socket.destroy()));
     const error = await refusal({ brokers, connectionTimeout: 50 });
-    assert.match(error.message, /does not answer within 50 ms/);
+    assert.match(error.message, /didn't respond within 50 ms/);
   });
 
   it("skips an unreachable bootstrap broker", async (t) => {

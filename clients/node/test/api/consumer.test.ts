@@ -326,7 +326,7 @@ describe("pause, resume and seek", () => {
     goOn();
     await until("the end", () => values.at(-1) === "5");
     assert.deepEqual(values, ["0", "1", "2", "3", "1", "2", "3", "4", "5"]);
-    assert.throws(() => consumer.seek({ topic, partition: 1, offset: 0 }), /not this consumer's/);
+    assert.throws(() => consumer.seek({ topic, partition: 1, offset: 0 }), /not assigned to this consumer/);
     assert.throws(() => consumer.seek({ topic, partition: 0, offset: -1 }), /from 0 on, not -1/);
   });
 });
@@ -353,7 +353,7 @@ describe("assign", () => {
     await consumer.subscribe({ topic: "a" });
     assert.throws(
       () => consumer.assign([{ topic: "a", partition: 0 }]),
-      /either subscribe or assign/,
+      /only once, and not after subscribe/,
     );
   });
 });
@@ -411,7 +411,7 @@ for (const protocol of ["classic", "consumer"] as const) {
     it("hand over partitions without losing or repeating a message", async () => {
       const topic = await newTopic(4);
       const values: string[] = [];
-      const told: string[] = [];
+      const events: string[] = [];
       const member = async (name: string): Promise<KafkaConsumer> => {
         const consumer = consumerOf(`${topic}-${protocol}`, {
           protocol,
@@ -419,7 +419,7 @@ for (const protocol of ["classic", "consumer"] as const) {
           partitionAssigners: ["cooperative-sticky"],
           onPartitionsRevoked: async (partitions) => {
             await new Promise((resolve) => setImmediate(resolve));
-            told.push(`${name} gives ${partitions.length}`);
+            events.push(`${name} gives ${partitions.length}`);
           },
         });
         await consumer.subscribe({ topics: [new RegExp(`^${topic}$`)], fromBeginning: true });
@@ -441,7 +441,7 @@ for (const protocol of ["classic", "consumer"] as const) {
         "both have two",
         () => first.assignment().length === 2 && second.assignment().length === 2,
       );
-      assert.deepEqual(told, ["first gives 2"]);
+      assert.deepEqual(events, ["first gives 2"]);
       await first.disconnect();
       await sending;
       await until("all of it", () => values.length >= 2_000);

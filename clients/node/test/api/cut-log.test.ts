@@ -60,7 +60,7 @@ for (const { cutAt, worked, committed } of [
     await until(() => goOn !== undefined);
     partition.cutTo(cutAt);
     for (const text of ["D", "E"]) partition.append(batchOf(text));
-    const isAsked = () => broker.heard.some(({ name }) => name === "OffsetForLeaderEpoch");
+    const isAsked = () => broker.received.some(({ name }) => name === "OffsetForLeaderEpoch");
     await until(isAsked);
     stage.pass(100);
     goOn!();

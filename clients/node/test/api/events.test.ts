@@ -14,15 +14,15 @@ after(async () => await node.stop());
 describe("events", () => {
   it("report connects, disconnects and requests of an admin client and a producer", async () => {
     const kafka = new Kafka({ brokers: node.bootstrapServers });
-    const heard: string[] = [];
+    const received: string[] = [];
     const requests: RequestReport[] = [];
     const [admin, producer] = [kafka.admin(), kafka.producer()];
-    admin.on(admin.events.CONNECT, ({ type }) => heard.push(type));
-    admin.on(admin.events.DISCONNECT, ({ type }) => heard.push(type));
+    admin.on(admin.events.CONNECT, ({ type }) => received.push(type));
+    admin.on(admin.events.DISCONNECT, ({ type }) => received.push(type));
     admin.on(admin.events.REQUEST, ({ payload }) => requests.push(payload));
     await admin.connect();
     await admin.createTopics({ topics: [{ topic: "events", numPartitions: 1 }] });
-    producer.on(producer.events.CONNECT, ({ type }) => heard.push(type));
+    producer.on(producer.events.CONNECT, ({ type }) => received.push(type));
     const forget = producer.on("producer.network.request", ({ payload }) => requests.push(payload));
     await producer.connect();
     await producer.send({ topic: "events", messages: [{ value: "a" }] });
@@ -33,7 +33,7 @@ describe("events", () => {
     await producer.disconnect();
     await admin.deleteTopics({ topics: ["events"] });
     await admin.disconnect();
-    assert.deepEqual(heard, ["admin.connect", "producer.connect", "admin.disconnect"]);
+    assert.deepEqual(received, ["admin.connect", "producer.connect", "admin.disconnect"]);
     const names = new Set(requests.map(({ apiName }) => apiName));
     for (const name of ["ApiVersions", "Metadata", "CreateTopics", "Produce", "DeleteTopics"]) {
       assert.ok(names.has(name), name);
@@ -47,6 +47,6 @@ describe("events", () => {
   it("reject an unknown event name immediately", () => {
     const producer = new Kafka({ brokers: node.bootstrapServers }).producer();
     const wrong = "producer.connected" as "producer.connect";
-    assert.throws(() => producer.on(wrong, () => {}), /there is no event .*producer\.connect/);
+    assert.throws(() => producer.on(wrong, () => {}), /unknown event .*producer\.connect/);
   });
 });

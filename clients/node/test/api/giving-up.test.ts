@@ -27,17 +27,17 @@ function staged() {
       await new Promise<void>((resolve) => setImmediate(resolve));
       if (reason !== undefined) return Object.assign(reason, { seconds });
     }
-    throw new Error("it waits still");
+    throw new Error("the send is still pending");
   };
   return { stage, broker, producer, refused };
 }
 
 for (const [what, topic] of [
   ["a known topic", "t"],
-  ["one that was never written to", "other"],
+  ["a topic that was never written to", "other"],
 ] as const) {
   for (const isSilent of [true, false]) {
-    const how = isSilent ? "does not answer" : "is gone";
+    const how = isSilent ? "doesn't respond" : "is down";
     test(`retries for about two minutes if the broker ${how}: ${what}`, async () => {
       const { stage, broker, producer, refused } = staged();
       await stage.settled(producer.send({ topic: "t", messages: [{ value: "first" }] }));
@@ -54,7 +54,7 @@ test("fails immediately without permission to write", async () => {
   const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
   broker.spoil = ({ name }) => (name === "InitProducerId" ? { errorCode } : undefined);
   const { seconds, message } = await refused("t");
-  assert.match(message, /^CLUSTER_AUTHORIZATION_FAILED: .* needs the operation/);
+  assert.match(message, /^CLUSTER_AUTHORIZATION_FAILED: .* needs IDEMPOTENT_WRITE permission/);
   assert.ok(seconds < 3, `${seconds} s`);
 });
 

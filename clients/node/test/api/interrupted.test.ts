@@ -90,10 +90,10 @@ describe("stopping during startup", () => {
     it(`works after ${answers} responses`, async () => {
       const consumer = kafka.consumer({ groupId: "beginning" });
       await consumer.subscribe({ topic: "not-there-yet" });
-      let heard = 0;
+      let received = 0;
       const stopped = new Promise<void>((resolve) => {
         consumer.on("consumer.network.request", () => {
-          if (++heard === answers) resolve(consumer.disconnect());
+          if (++received === answers) resolve(consumer.disconnect());
         });
       });
       await consumer.run({ eachMessage: () => {} });
@@ -143,8 +143,8 @@ describe("a failing listener", () => {
     await consumer.run({ eachMessage: () => {} });
     await until("all of it", async () => (await committed(topic)) === 10);
     await consumer.disconnect();
-    assert.match(logged.join(), /a listener to consumer.end_batch_process has failed: .*at once/);
-    assert.match(logged.join(), /a listener to consumer.commit_offsets has failed: .*later/);
+    assert.match(logged.join(), /a listener for consumer.end_batch_process failed: .*at once/);
+    assert.match(logged.join(), /a listener for consumer.commit_offsets failed: .*later/);
   });
 });
 

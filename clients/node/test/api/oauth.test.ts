@@ -16,11 +16,11 @@ import { TokenIssuer } from "../../../../test/support/token-issuer.ts";
 
 const MODULE = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
-type Asked = { readonly authorization: string | undefined; readonly body: string };
+type TokenRequest = { readonly authorization: string | undefined; readonly body: string };
 
 /** Starts an OAuth server that responds with the result of `answer`. */
 async function tokenServer(t: TestContext, answer: () => { status?: number; body: string }) {
-  const asked: Asked[] = [];
+  const asked: TokenRequest[] = [];
   const server = createServer((request, response) => {
     let body = "";
     request.on("data", (chunk) => (body += String(chunk)));
@@ -74,7 +74,7 @@ describe("a token configured by client properties", () => {
     assert.deepEqual(await admin.listTopics(), []);
     unlinkSync(token!);
     const late = new Kafka({ ...options, retry: { retries: 0 } }).admin();
-    await assert.rejects(late.connect(), /there is no token to log in with: ENOENT/);
+    await assert.rejects(late.connect(), /the token provider failed: ENOENT/);
   });
 
   it("is fetched from an OAuth server once, and reused while it's valid", async (t) => {

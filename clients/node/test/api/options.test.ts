@@ -28,7 +28,7 @@ describe("kafka.producer()", () => {
   for (const [options, problem] of [
     [{ transactionTimeout: 1e12 }, /transactionTimeout has to be a number from 1 to/],
     [{ transactionalId: "" }, /transactionalId is empty/],
-    [{ retry: { retries: "5" } }, /retries has to be a number from 0 on/],
+    [{ retry: { retries: "5" } }, /retries has to be a number of at least 0/],
   ] as const) {
     it(`rejects ${JSON.stringify(options)}`, () => {
       assert.throws(() => kafka.producer(options as unknown as ProducerOptions), problem);

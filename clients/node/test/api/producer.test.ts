@@ -161,7 +161,7 @@ describe("send", () => {
       const ends = await Promise.allSettled(sent);
       const failures = ends.filter((end) => end.status === "rejected");
       assert.ok(failures.length > 50 && failures.length < 95, `${failures.length}`);
-      assert.match(String(failures[0]?.reason), /BUFFER_FULL: .*await what send\(\) returns/);
+      assert.match(String(failures[0]?.reason), /BUFFER_FULL: .*await send\(\) before sending more/);
       assert.equal((await texts(topic)).length, 100 - failures.length);
     });
   });
@@ -175,7 +175,7 @@ describe("send", () => {
     await sent;
     assert.deepEqual(await texts(topic), ["late"]);
     const error = await refused(producer.send({ topic, messages: [{ value: "x" }] }));
-    assert.match(error.message, /connect\(\) makes it work again/);
+    assert.match(error.message, /call connect\(\) to use it again/);
     await producer.connect();
     await producer.disconnect();
   });
@@ -267,14 +267,14 @@ describe("invalid input", () => {
     await withProducer({ retry: { retries: 2 } }, async (producer) => {
       const send = (to: string, message: unknown) =>
         producer.send({ topic: to, messages: [{ value: "fine" }, message as Message] });
-      await assert.rejects(send(topic, {}), /messages\[1\].* has no value; null is one/);
+      await assert.rejects(send(topic, {}), /messages\[1\].* value is missing; use null/);
       await assert.rejects(send(topic, { value: { a: 1 } }), /JSON\.stringify/);
-      await assert.rejects(send(topic, { value: "", key: 7 }), /key has to be text or bytes/);
-      await assert.rejects(send(topic, { value: "", headers: { a: 1 } }), /the header a has to be/);
+      await assert.rejects(send(topic, { value: "", key: 7 }), /key has to be a string or bytes/);
+      await assert.rejects(send(topic, { value: "", headers: { a: 1 } }), /header a has to be/);
       await assert.rejects(send(topic, { value: "", timestamp: "soon" }), /timestamp has to be/);
       assert.deepEqual(await texts(topic), []);
       const nowhere = await refused(send(topic, { value: "", partition: 3 }));
-      assert.match(nowhere.message, /has the partitions 0 to 2, and 3 was asked for/);
+      assert.match(nowhere.message, /has partitions 0 to 2, but the message is for partition 3/);
       const missing = await refused(send("missing", { value: "" }));
       assert.equal(missing.code, "UNKNOWN_TOPIC_OR_PARTITION");
       assert.match(missing.message, /create it first/);

@@ -70,7 +70,7 @@ function staged(
       poll();
     }
   };
-  const asked = (name: string) => broker.heard.filter((each) => each.name === name).length;
+  const asked = (name: string) => broker.received.filter((each) => each.name === name).length;
   const failed = () => failure;
   return {
     stage,
@@ -98,7 +98,7 @@ test("rewinds to the truncation point, warns, and reads the replacement records"
   until(() => read.length === 7);
   assert.deepEqual(read.slice(4), ["C", "D", "E"]);
   assert.deepEqual(warnings, [
-    "a new leader of t-0 lacks records that were read up to offset 4: reading goes on at 2",
+    "the log of t-0 was truncated after it was read up to offset 4: continuing at offset 2",
   ]);
   assert.deepEqual(cuts, [2]);
 });
@@ -136,7 +136,7 @@ test("detects a truncation that happened before it resumed at a committed offset
   write("B", "C", "D", "E");
   until(() => read.length === 4);
   assert.deepEqual(read, ["B", "C", "D", "E"]);
-  assert.match(warnings.join(), /t-0 .* offset 3: reading goes on at 1/);
+  assert.match(warnings.join(), /t-0 .* offset 3: continuing at offset 1/);
 });
 
 for (const [offsetReset, next] of [
@@ -154,7 +154,7 @@ for (const [offsetReset, next] of [
     until(() => warnings.length > 0);
     assert.match(
       warnings.join(),
-      new RegExp(`t-0 .* offset 2: .* at ${next}, as offsetReset says`),
+      new RegExp(`t-0 .* offset 2: .* at offset ${next}, according to offsetReset`),
     );
     write("D");
     until(() => read.at(-1) === "D");
@@ -174,7 +174,7 @@ test("fails with both offsets if offsetReset is none", () => {
   write("B");
   until(() => failed() !== undefined);
   assert.equal(failed()!.code, "LOG_TRUNCATION");
-  assert.match(failed()!.message, /t-0 .* offset 2: .* at 1/);
+  assert.match(failed()!.message, /t-0 .* offset 2: .* at offset 1/);
 });
 
 test("retries a leader that isn't ready, and reads nothing until it responds", () => {

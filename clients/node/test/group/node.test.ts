@@ -59,7 +59,7 @@ async function newTopic(partitions: number, records = 0): Promise<string> {
 type Member = {
   readonly consumer: PromisingGroupConsumer;
   readonly values: string[];
-  readonly told: string[];
+  readonly events: string[];
   done: Promise<void>;
   stop: boolean;
 };
@@ -79,9 +79,9 @@ function join(
   options: Partial<GroupConsumerOptions> & { readonly groupId: string },
   from = client,
 ): Member {
-  const told: string[] = [];
+  const events: string[] = [];
   const note = (what: string) => (partitions: readonly TopicPartition[]) =>
-    void told.push(`${what} ${partitions.map(keyOf).sort().join(",")}`);
+    void events.push(`${what} ${partitions.map(keyOf).sort().join(",")}`);
   const listener: PromisingListener = {
     assigned: note("+"),
     revoked: note("-"),
@@ -89,7 +89,7 @@ function join(
   };
   const consumer = from.groupConsumer({ ...quickly, ...options }, listener);
   consumer.subscribe(topics);
-  const member: Member = { consumer, values: [], told, stop: false, done: Promise.resolve() };
+  const member: Member = { consumer, values: [], events, stop: false, done: Promise.resolve() };
   const run = async (): Promise<void> => {
     while (!member.stop) {
       for (const { value } of await consumer.poll(20)) {
@@ -149,7 +149,7 @@ for (const [name, way] of ways) {
     await until(() => areShared([4], one));
     if (name === "cooperative-sticky" || way.protocol === "consumer") {
       // Partitions that the member kept were never revoked.
-      const revoked = one.told.filter((line) => line.startsWith("-")).join();
+      const revoked = one.events.filter((line) => line.startsWith("-")).join();
       for (const key of kept) assert.ok(!before.has(key) || !revoked.includes(key), revoked);
     }
     await leave(one);
@@ -177,7 +177,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       const second = client.groupConsumer({ ...quick, ...options });
       second.subscribe([topic]);
       got = await second.poll(60_000);
-      assert.equal(got[0]!.offset, 4, "what was not committed comes again");
+      assert.equal(got[0]!.offset, 4, "uncommitted records are redelivered");
       const at = { topic, partition: 0 };
       await second.commit([{ ...at, offset: 9, metadata: "by hand" }]);
       const committed = await second.committed([at]);
@@ -265,8 +265,8 @@ for (const protocol of ["classic", "consumer"] as const) {
       await until(() => areShared([2], eager));
       assert.equal((await lazy.consumer.poll(100)).length, 0);
       assert.ok(
-        lazy.told.some((line) => line.startsWith("!")),
-        lazy.told.join("; "),
+        lazy.events.some((line) => line.startsWith("!")),
+        lazy.events.join("; "),
       );
       lazy.stop = false;
       const polling = async (): Promise<void> => {

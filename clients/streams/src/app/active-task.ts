@@ -5,7 +5,7 @@ import { readFetched } from "../../../node/src/fetched-records.ts";
 import type { HandedBatches } from "../../../node/src/group/assigned-reader.ts";
 import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
-import type { Heard } from "../../../node/src/producer-batch.ts";
+import type { DeliveryCallback } from "../../../node/src/producer-batch.ts";
 import type { ChangelogRecord, StoreDefinition } from "../state/store-definition.ts";
 import { openReadOnly } from "../state/store-definition.ts";
 import { LengthPrefixedReader, LengthPrefixedWriter } from "../state/encoding.ts";
@@ -44,7 +44,7 @@ export class ActiveTask {
   /** Of the changelogs, behind what was written since the last commit. */
   readonly #changelogOffsets = new Map<string, number>();
   readonly #consumed = new Map<string, number>();
-  readonly #listeners = new Map<string, Heard>();
+  readonly #listeners = new Map<string, DeliveryCallback>();
   readonly #updater: StateUpdater;
   readonly counts = new TaskMetrics();
   #task: Task | undefined;
@@ -360,7 +360,7 @@ export class ActiveTask {
     collector.send({ topic, partition, key, value, timestamp, headers }, this.#listenerOf(store));
   }
 
-  #listenerOf(store: string): Heard {
+  #listenerOf(store: string): DeliveryCallback {
     let listener = this.#listeners.get(store);
     if (listener === undefined) {
       listener = this.#services.collector.listenerFor((offset, count) => {

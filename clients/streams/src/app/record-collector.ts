@@ -4,7 +4,7 @@
 import { ClientError } from "../../../node/src/client-error.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { partitionOfKey, StickyPartitions } from "../../../node/src/partitioner.ts";
-import type { Heard } from "../../../node/src/producer-batch.ts";
+import type { DeliveryCallback } from "../../../node/src/producer-batch.ts";
 import type { PartitionQueue } from "../../../node/src/producer-queue.ts";
 import { Producer } from "../../../node/src/producer.ts";
 import { nameOf } from "../../../node/src/record-input.ts";
@@ -32,7 +32,7 @@ export class RecordCollector implements Collector {
   readonly #topics = new Map<string, TopicQueues>();
   #producer: Producer | undefined;
   readonly #awaitingMetadata = new Map<string, OutgoingStreamRecord[]>();
-  readonly #listener: Heard;
+  readonly #listener: DeliveryCallback;
 
   constructor(cluster: Cluster, streamsProducer: StreamsProducer) {
     this.#cluster = cluster;
@@ -41,7 +41,7 @@ export class RecordCollector implements Collector {
   }
 
   /** For records whose place somebody wants to know. */
-  listenerFor(placed: OffsetListener): Heard {
+  listenerFor(placed: OffsetListener): DeliveryCallback {
     return (delivery, count) => {
       if (delivery.kind === "ok") {
         placed(delivery.offset, count);
@@ -61,7 +61,7 @@ export class RecordCollector implements Collector {
     );
   }
 
-  send(record: OutgoingStreamRecord, listener: Heard = this.#listener): void {
+  send(record: OutgoingStreamRecord, listener: DeliveryCallback = this.#listener): void {
     const { topic, key, value } = record;
     const length = (key?.byteLength ?? 0) + (value?.byteLength ?? 0);
     if (length > RECORD_BYTES_MAX) {
@@ -95,7 +95,7 @@ export class RecordCollector implements Collector {
   #write(
     { topic, key, value, headers, timestamp }: OutgoingStreamRecord,
     index: number,
-    listener: Heard,
+    listener: DeliveryCallback,
   ): void {
     const queue = this.#queueOf(topic, index);
     this.#topics.get(topic)!.count += 1;

@@ -138,10 +138,10 @@ describe("balance", () => {
   it("range: assigns contiguous ranges, with the extra partitions going to the first members", () => {
     const members = [member("m2", ["a", "b"]), member("m1", ["a", "b"]), member("m3", ["b"])];
     const assigned = range.assign(members, new Map([...Object.entries({ a: 3, b: 4 })]));
-    const told = (id: string) => assigned.get(id)!.map(keyOf).join(" ");
-    assert.equal(told("m1"), "a-0 a-1 b-0 b-1");
-    assert.equal(told("m2"), "a-2 b-2");
-    assert.equal(told("m3"), "b-3");
+    const shown = (id: string) => assigned.get(id)!.map(keyOf).join(" ");
+    assert.equal(shown("m1"), "a-0 a-1 b-0 b-1");
+    assert.equal(shown("m2"), "a-2 b-2");
+    assert.equal(shown("m3"), "b-3");
   });
 
   it("range and round-robin: static members come first, by instance id", () => {

@@ -32,7 +32,7 @@ function laidOut(layout: Layout): {
   return { counts, racks };
 }
 
-const told = (assigned: Assignments): Record<string, string> =>
+const shown = (assigned: Assignments): Record<string, string> =>
   Object.fromEntries([...assigned].map(([id, list]) => [id, list.map(keyOf).sort().join(" ")]));
 
 const matches = (members: readonly GroupMember[], racks: PartitionRacks, assigned: Assignments) =>
@@ -55,7 +55,7 @@ describe("range", () => {
   it("assigns same-rack partitions first, and the rest in order", () => {
     const { counts, racks } = laidOut({ t: [["r1"], ["r0"], ["r1"], ["r0"], ["r2"]] });
     const members = [member("a", "r0", ["t"]), member("b", "r1", ["t"])];
-    const assigned = told(range.assign(members, counts, racks));
+    const assigned = shown(range.assign(members, counts, racks));
     assert.deepEqual(assigned, { a: "t-1 t-3 t-4", b: "t-0 t-2" });
   });
 
@@ -65,7 +65,7 @@ describe("range", () => {
       u: [["r1"], ["r0"], ["r0"], ["r1"]],
     });
     const members = [member("a", "r0", ["t", "u"]), member("b", "r1", ["t", "u"])];
-    const assigned = told(range.assign(members, counts, racks));
+    const assigned = shown(range.assign(members, counts, racks));
     assert.deepEqual(assigned, { a: "t-1 t-2 u-1 u-2", b: "t-0 t-3 u-0 u-3" });
   });
 
@@ -79,7 +79,7 @@ describe("range", () => {
     });
     const members = [member("b", "r1", ["t"]), member("a", "r0", ["t"])];
     const assigned = range.assign(members, counts, racks);
-    assert.deepEqual(told(assigned), { a: "t-0 t-1", b: "t-2" });
+    assert.deepEqual(shown(assigned), { a: "t-0 t-1", b: "t-2" });
   });
 });
 
@@ -94,10 +94,10 @@ describe("sticky", () => {
         return { ...member(id, rackId, ["t"]), owned: last.partitions, generationId: 1, userData };
       };
       const members = [holding("a", "r0", 0, 1), holding("b", "r1", 2, 3)];
-      const free = told(sticky.assign(members, counts, racks));
+      const free = shown(sticky.assign(members, counts, racks));
       if (assignor === sticky) assert.deepEqual(free, { a: "t-0 t-2", b: "t-1 t-3" });
       // The partitions are revoked first, and reassigned in the next rebalance.
-      else assert.deepEqual(told(assignor.assign(members, counts, racks)), { a: "t-0", b: "t-3" });
+      else assert.deepEqual(shown(assignor.assign(members, counts, racks)), { a: "t-0", b: "t-3" });
     }
   });
 
@@ -115,7 +115,7 @@ describe("sticky", () => {
           const last = { partitions: assigned.get(each.memberId)!, generationId: 1 };
           return { ...each, userData: sticky.userDataFor!(last) };
         });
-        assert.deepEqual(told(sticky.assign(again, counts, racks)), told(assigned));
+        assert.deepEqual(shown(sticky.assign(again, counts, racks)), shown(assigned));
       }),
     );
   });
@@ -124,7 +124,7 @@ describe("sticky", () => {
     const { counts, racks } = laidOut({ a: [["r1"], ["r0"]], b: [["r0"]] });
     const members = [member("x", "r0", ["a"]), member("y", "r1", ["a"]), member("z", "r0", ["b"])];
     const assigned = sticky.assign(members, counts, racks);
-    assert.deepEqual(told(assigned), { x: "a-1", y: "a-0", z: "b-0" });
+    assert.deepEqual(shown(assigned), { x: "a-1", y: "a-0", z: "b-0" });
     assert.equal(matches(members, racks, assigned), 3);
   });
 });
