@@ -1,4 +1,4 @@
-// A little service: it reads orders, and writes an invoice for each customer's third one.
+// A small service that reads orders and writes an invoice after every third order of a customer.
 import { Kafka } from "gofka/client";
 
 const kafka = new Kafka({

@@ -2,7 +2,7 @@
 // that the simulator controls all scheduling; promising-transactional-producer.ts wraps it.
 //
 //   transaction-apis.ts   request versions for each protocol
-//   insistence.ts         retries
+//   retry.ts              retries
 //   ../producer.ts        batching and sending records
 //
 // Any failure dooms the transaction: ending it then aborts it and reports the cause. A newer
@@ -22,8 +22,8 @@ import type { ProducerOptions } from "../producer.ts";
 import { Producer } from "../producer.ts";
 import { nameOf } from "../record-input.ts";
 import { RecordRouter } from "../record-router.ts";
-import type { AttemptCallback } from "./insistence.ts";
-import { codeOf, insist } from "./insistence.ts";
+import type { AttemptCallback } from "./retry.ts";
+import { codeOf, insist } from "./retry.ts";
 import * as apis from "./transaction-apis.ts";
 
 export type TransactionalOptions = Omit<ProducerOptions, "acks" | "idempotent"> & {
