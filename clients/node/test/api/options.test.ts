@@ -13,7 +13,7 @@ describe("kafka.consumer()", () => {
     [{ sessionTimeout: Infinity }, /sessionTimeout has to be a number from 1 to/],
     [{ maxWaitTimeInMs: "500" }, /maxWaitTimeInMs has to be a number from 0 to/],
     [{ offsetReset: "first" }, /offsetReset has to be earliest, latest, none or by_duration/],
-    [{ partitionAssigners: ["roundRobin"] }, /each element one of range, roundrobin/],
+    [{ partitionAssigners: ["roundRobin"] }, /each element is one of range, roundrobin/],
     [{ partitionAssigners: [] }, /partitionAssigners is empty/],
     [{ retry: { retires: 5 } }, /retry has no option retires; did you mean retries\?/],
   ] as const) {
