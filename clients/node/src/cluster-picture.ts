@@ -58,7 +58,10 @@ export class ClusterPicture {
       this.brokers.set(nodeId, { host, port });
       racks.set(nodeId, rack);
     }
-    const partitionOf = (reported: PartitionMetadata, known: PartitionInfo | undefined): PartitionInfo => {
+    const partitionOf = (
+      reported: PartitionMetadata,
+      known: PartitionInfo | undefined,
+    ): PartitionInfo => {
       const leaderEpoch = hasEpochs ? reported.leaderEpoch : -1;
       const replicas = reported.replicaNodes.map((node) => racks.get(node));
       const itsRacks = new Set(replicas.filter((rack) => typeof rack === "string"));
@@ -83,7 +86,10 @@ export class ClusterPicture {
       const isSame = topicId !== ZERO_UUID && former.get(name)?.topicId === topicId;
       const known = isSame ? former.get(name)?.partitions : undefined;
       const infos = partitions.map((reported) => {
-        return [reported.partitionIndex, partitionOf(reported, known?.get(reported.partitionIndex))] as const;
+        return [
+          reported.partitionIndex,
+          partitionOf(reported, known?.get(reported.partitionIndex)),
+        ] as const;
       });
       this.#topics.set(name, { name, topicId, partitions: new Map(infos) });
     }

@@ -181,9 +181,7 @@ export class Cluster {
     if (this.over) return done(failure("stopped", "the client is closed"));
     const address = this.picture.brokers.get(nodeId);
     if (address === undefined)
-      return done(
-        failure("stopped", `there is no broker ${nodeId} in the cluster metadata`),
-      );
+      return done(failure("stopped", `there is no broker ${nodeId} in the cluster metadata`));
     this.connectionTo(address, slot).request(api, body, done, options);
   }
 

@@ -354,7 +354,8 @@ export class ClientConnection {
 
   private answer(frame: Uint8Array): void {
     const next = this.waiting[0];
-    if (next === undefined) throw new WireError("the broker sent a response with no request pending", 0);
+    if (next === undefined)
+      throw new WireError("the broker sent a response with no request pending", 0);
     const reader = new Reader(frame);
     const correlationId = readResponseHeader(reader, next.apiKey, next.version);
     if (correlationId !== next.correlationId) {
@@ -373,7 +374,10 @@ export class ClientConnection {
     this.goOn();
   }
 
-  private report({ apiKey, name, version, correlationId, sentMs }: PendingRequest, size: number): void {
+  private report(
+    { apiKey, name, version, correlationId, sentMs }: PendingRequest,
+    size: number,
+  ): void {
     const { reported } = this.options;
     if (reported === undefined) return;
     const apiName = name.slice(0, -"Request".length);

@@ -60,7 +60,8 @@ export function compareLogs(
       if (answer === undefined) return undecided;
       const { errorCode, leaderEpoch, endOffset } = answer;
       // Leave permanent errors for the fetch to report.
-      if (errorCode !== ErrorCode.NONE) return describeError(errorCode).retriable ? undecided : same;
+      if (errorCode !== ErrorCode.NONE)
+        return describeError(errorCode).retriable ? undecided : same;
       if (leaderEpoch < 0 || endOffset < 0) return { kind: "cut", end: undefined };
       return endOffset >= offset ? same : { kind: "cut", end: { offset: endOffset, leaderEpoch } };
     });

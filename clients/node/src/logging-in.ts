@@ -57,7 +57,9 @@ export class LoggingIn {
     this.#owner.say(handshakeApi, { mechanism }, ({ errorCode, mechanisms }) => {
       if (errorCode === ErrorCode.NONE) return this.#talk(this.#login.begin(), undefined);
       const there = mechanisms.length === 0 ? "none" : mechanisms.join(", ");
-      this.#owner.refused(`the broker doesn't support ${mechanism}; available mechanisms: ${there}`);
+      this.#owner.refused(
+        `the broker doesn't support ${mechanism}; available mechanisms: ${there}`,
+      );
     });
   }
 

@@ -66,7 +66,8 @@ export class ClientLogin {
     return (answer) => {
       if (answer === undefined) return { say: client.first() };
       if (isProving) {
-        const problem = "the broker failed to prove that it knows the password: it may be an impostor";
+        const problem =
+          "the broker failed to prove that it knows the password: it may be an impostor";
         return client.isProven(answer) ? "done" : { problem };
       }
       const rounds = client.rounds(answer);

@@ -14,7 +14,12 @@ import type { Content } from "../../../protocol/src/kafka/record-batch.ts";
 import { recordsAt } from "../../../protocol/src/kafka/record-batch.ts";
 import type { PartitionQueue } from "./producer-queue.ts";
 import { emptyQueue, identify, isSame, openBatch } from "./producer-queue.ts";
-import type { DeliveryReport, DeliveryCallback, OutgoingRecord, ProducerIdentity } from "./producer-batch.ts";
+import type {
+  DeliveryReport,
+  DeliveryCallback,
+  OutgoingRecord,
+  ProducerIdentity,
+} from "./producer-batch.ts";
 import type { Verdict } from "./produce-verdict.ts";
 import {
   hasLost,

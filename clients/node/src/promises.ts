@@ -179,7 +179,9 @@ export class PromisingProducer {
   send(topic: string, input: RecordInput): Promise<Sent> {
     const { partition } = input;
     const record = recordOf(input, this.cluster.ports.clock);
-    const sent = deliveryOf(topic, (delivered) => this.router.send(topic, record, delivered, partition));
+    const sent = deliveryOf(topic, (delivered) =>
+      this.router.send(topic, record, delivered, partition),
+    );
     this.underWay.add(sent);
     const forget = () => void this.underWay.delete(sent);
     sent.then(forget, forget);

@@ -73,7 +73,10 @@ export class FakeFetches {
     else this.after(maxWaitMs, finish);
   }
 
-  private change(session: Map<string, FetchPosition>, { topics, forgottenTopicsData }: FetchRequest): void {
+  private change(
+    session: Map<string, FetchPosition>,
+    { topics, forgottenTopicsData }: FetchRequest,
+  ): void {
     for (const { topic, topicId, partitions } of forgottenTopicsData) {
       for (const index of partitions) {
         session.delete(`${this.broker.nameOf(topic, topicId)}-${index}`);
@@ -88,7 +91,11 @@ export class FakeFetches {
     }
   }
 
-  private read({ topic, index, offset, leaderEpoch }: FetchPosition, rackId: string, errorCode?: number) {
+  private read(
+    { topic, index, offset, leaderEpoch }: FetchPosition,
+    rackId: string,
+    errorCode?: number,
+  ) {
     if (errorCode !== undefined) return { errorCode, records: nothing };
     const { broker } = this;
     const refusal = broker.refusalOf(topic, index, leaderEpoch);

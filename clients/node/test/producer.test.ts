@@ -38,7 +38,9 @@ function stageWith(options: ProducerOptions = {}, client: Partial<ClientOptions>
 }
 
 const produced = (broker: FakeBroker) =>
-  broker.received.filter(({ name }) => name === "Produce").map(({ body }) => body as ProduceRequest);
+  broker.received
+    .filter(({ name }) => name === "Produce")
+    .map(({ body }) => body as ProduceRequest);
 const numbers = (count: number) => Array.from({ length: count }, (_, at) => String(at));
 const offsets = (deliveries: DeliveryReport[]) =>
   deliveries.map((delivery) => (delivery.kind === "ok" ? delivery.offset : delivery.kind));

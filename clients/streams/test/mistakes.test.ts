@@ -120,6 +120,9 @@ describe("a mistake in a program", () => {
     const misspelt = untyped({ silentAfter: 1 });
     assert.throws(() => new TopologyTestDriver(builder.build(), misspelt), /mean silentAfterMs/);
     const driver = new TopologyTestDriver(builder.build());
-    assert.throws(() => driver.pipe("in", untyped("x")), /pipe\("in", record\) takes an options object/);
+    assert.throws(
+      () => driver.pipe("in", untyped("x")),
+      /pipe\("in", record\) takes an options object/,
+    );
   });
 });

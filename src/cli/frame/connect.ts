@@ -90,7 +90,10 @@ export async function connectWith(options: KafkaOptions): Promise<AdminRequests>
 const names: readonly (readonly [RegExp, string])[] = [
   [/^\w+: /, ""],
   [/check the address$/, "name others with --bootstrap-server"],
-  [/it may require TLS \(ssl: true\)/, "it may require TLS (security.protocol=SSL in --command-config)"],
+  [
+    /it may require TLS \(ssl: true\)/,
+    "it may require TLS (security.protocol=SSL in --command-config)",
+  ],
   [/or authentication \(sasl\)/, "or authentication (SASL_SSL, SASL_PLAINTEXT)"],
   [/: set ssl$/, ": set security.protocol=SSL in a file for --command-config"],
   [

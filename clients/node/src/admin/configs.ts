@@ -172,7 +172,10 @@ type ChangedConfigs = ConfigResource & { readonly configs: readonly ConfigChange
 /**
  * Changes for one request. `nodeId` is the broker they belong to, or undefined for the controller.
  */
-type ConfigRequest = { readonly nodeId: number | undefined; readonly part: readonly ChangedConfigs[] };
+type ConfigRequest = {
+  readonly nodeId: number | undefined;
+  readonly part: readonly ChangedConfigs[];
+};
 type AlterReply = {
   readonly responses: readonly IncrementalAlterConfigsResponse["responses"][number][];
 };

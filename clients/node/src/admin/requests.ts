@@ -134,7 +134,9 @@ export class AdminRequests {
   }
 
   /** Calls `ask` once for each live broker, and returns its result or error. */
-  async everyBroker<A>(ask: (nodeId: number) => Promise<A>): Promise<Map<number, ResultOrError<A>>> {
+  async everyBroker<A>(
+    ask: (nodeId: number) => Promise<A>,
+  ): Promise<Map<number, ResultOrError<A>>> {
     const { brokers } = await this.metadata([]);
     const answers = brokers.map(async ({ nodeId }) => {
       return [nodeId, await ask(nodeId).catch(asClientError)] as const;
@@ -285,7 +287,11 @@ export class AdminRequests {
   }
 }
 
-const NO_BROKER = new ClientError("refused", "LEADER_NOT_AVAILABLE", "no broker is currently serving it");
+const NO_BROKER = new ClientError(
+  "refused",
+  "LEADER_NOT_AVAILABLE",
+  "no broker is currently serving it",
+);
 
 function asClientError(error: unknown): ClientError {
   if (error instanceof ClientError) return error;

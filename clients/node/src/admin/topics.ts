@@ -100,7 +100,7 @@ export type ChangeOptions = {
   /** Checks the request without applying it. */
   readonly validateOnly?: boolean;
   /** Reports progress: the number of topics handled so far. */
-  readonly told?: (count: number) => void;
+  readonly onProgress?: (count: number) => void;
 };
 
 const createApi = { request: CreateTopicsRequest, response: CreateTopicsResponse };
@@ -110,7 +110,7 @@ const partitionsApi = { request: CreatePartitionsRequest, response: CreatePartit
 export async function createTopics(
   requests: AdminRequests,
   plans: readonly NewTopicPlan[],
-  { validateOnly = false, told }: ChangeOptions = {},
+  { validateOnly = false, onProgress }: ChangeOptions = {},
 ): Promise<CreatedTopic[]> {
   const created: CreatedTopic[] = [];
   const weightOf = ({ partitions, assignment }: NewTopicPlan): number =>
@@ -137,7 +137,7 @@ export async function createTopics(
         error: errorIn(each, each.name),
       });
     }
-    told?.(created.length);
+    onProgress?.(created.length);
   }
   return created;
 }
@@ -147,7 +147,7 @@ export type ChangedTopic = { readonly topic: string; readonly error: ClientError
 export async function deleteTopics(
   requests: AdminRequests,
   names: readonly string[],
-  { told }: Pick<ChangeOptions, "told"> = {},
+  { onProgress }: Pick<ChangeOptions, "onProgress"> = {},
 ): Promise<ChangedTopic[]> {
   const deleted: ChangedTopic[] = [];
   const { timeoutMs } = requests;
@@ -161,7 +161,7 @@ export async function deleteTopics(
       const topic = each.name ?? "";
       deleted.push({ topic, error: errorIn(each, topic) });
     }
-    told?.(deleted.length);
+    onProgress?.(deleted.length);
   }
   return deleted;
 }

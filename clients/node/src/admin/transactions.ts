@@ -123,8 +123,13 @@ export async function describeTransactions(
   requests: AdminRequests,
   transactionalIds: readonly string[],
 ): Promise<DescribedTransaction[]> {
-  type TransactionReply = DescribeTransactionsResponse["transactionStates"][number] & { coordinator: number };
-  const ask = async (nodeId: number, some: readonly string[]): Promise<readonly TransactionReply[]> => {
+  type TransactionReply = DescribeTransactionsResponse["transactionStates"][number] & {
+    coordinator: number;
+  };
+  const ask = async (
+    nodeId: number,
+    some: readonly string[],
+  ): Promise<readonly TransactionReply[]> => {
     const body = { transactionalIds: some };
     const answer = await requests.broker(nodeId, describeApi, body, { mayRepeat: true });
     const reported = new Map(answer.transactionStates.map((each) => [each.transactionalId, each]));

@@ -7,10 +7,8 @@ import type { DeliveryReport } from "../producer-batch.ts";
 import { nameOf } from "../record-input.ts";
 
 const advice: Readonly<Record<string, string>> = {
-  TOPIC_AUTHORIZATION_FAILED:
-    "the user needs WRITE permission on the topic",
-  CLUSTER_AUTHORIZATION_FAILED:
-    "the user needs IDEMPOTENT_WRITE permission on the cluster",
+  TOPIC_AUTHORIZATION_FAILED: "the user needs WRITE permission on the topic",
+  CLUSTER_AUTHORIZATION_FAILED: "the user needs IDEMPOTENT_WRITE permission on the cluster",
   MESSAGE_TOO_LARGE:
     "a message is larger than the topic's max.message.bytes: compress it, make it smaller, or raise the limit",
   UNKNOWN_TOPIC_OR_PARTITION:

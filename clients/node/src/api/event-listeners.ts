@@ -48,7 +48,8 @@ export class EventListeners<Events> {
     for (const listener of [...listeners]) {
       try {
         const result = listener({ type, payload });
-        if (result instanceof Promise) result.catch((reason: unknown) => this.#failed(type, reason));
+        if (result instanceof Promise)
+          result.catch((reason: unknown) => this.#failed(type, reason));
       } catch (reason) {
         this.#failed(type, reason);
       }

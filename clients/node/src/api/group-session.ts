@@ -225,7 +225,11 @@ export class GroupSession {
     done();
   }
 
-  #notify(callback: RebalanceCallback, partitions: readonly TopicPartition[], done: () => void): void {
+  #notify(
+    callback: RebalanceCallback,
+    partitions: readonly TopicPartition[],
+    done: () => void,
+  ): void {
     const notifying = async (): Promise<void> => {
       try {
         if (partitions.length > 0) await callback?.(partitions);

@@ -450,10 +450,12 @@ export class KafkaConsumer implements AsyncIterable<ReceivedMessage> {
   #crashed(error: Error, isThrown: boolean): void {
     const { groupId } = this.#options;
     void this.stop();
-    this.#session.settings.logger.error(
-      `the consumer left group ${groupId}: ${error.message}`,
-    );
-    const hasListener = this.#listeners.emit(consumerEvents.CRASH, { error, groupId, restart: false });
+    this.#session.settings.logger.error(`the consumer left group ${groupId}: ${error.message}`);
+    const hasListener = this.#listeners.emit(consumerEvents.CRASH, {
+      error,
+      groupId,
+      restart: false,
+    });
     // Without this, an application with no CRASH listener would keep running and read nothing.
     if (!hasListener && isThrown) void Promise.reject(error);
   }

@@ -188,7 +188,11 @@ export class KafkaTransaction {
 
   #mustBeActive(): void {
     if (this.#isActive && !this.#cluster.isClosed) return;
-    throw new ClientError("refused", "INVALID_TXN_STATE", "the transaction has ended: start a new one");
+    throw new ClientError(
+      "refused",
+      "INVALID_TXN_STATE",
+      "the transaction has ended: start a new one",
+    );
   }
 }
 

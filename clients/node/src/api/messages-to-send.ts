@@ -154,8 +154,7 @@ function isContent(value: unknown): value is Content | null {
 }
 
 function wrongValue(value: unknown): string {
-  if (value === undefined)
-    return "the value is missing; use null for a tombstone";
+  if (value === undefined) return "the value is missing; use null for a tombstone";
   if (typeof value === "object")
     return "the value has to be a string or bytes; use JSON.stringify for an object";
   return `the value has to be a string or bytes, not ${typeof value}`;

@@ -64,7 +64,8 @@ export class Subscriptions {
   }
 
   assign(partitions: readonly Assignment[]): void {
-    if (!this.isEmpty) throw new TypeError("assign() can be called only once, and not after subscribe()");
+    if (!this.isEmpty)
+      throw new TypeError("assign() can be called only once, and not after subscribe()");
     if (partitions.length === 0) throw new TypeError("assign needs partitions");
     for (const { offset } of partitions) if (offset !== undefined) offsetOf(offset);
     this.assigned = partitions.map((each) => ({ ...each, partition: Number(each.partition) }));

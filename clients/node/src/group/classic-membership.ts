@@ -279,7 +279,7 @@ export class ClassicMembership extends MemberBase<ClassicOptions> implements Mem
       const read = readAssignment(assignment);
       if (!read.ok) return this.fail("corrupt", read.detail);
       const assignor = this.options.assignors.find(({ name }) => name === protocolName);
-      assignor?.told?.(read.value.userData);
+      assignor?.onAssignment?.(read.value.userData);
       this.synced(read.value.partitions, askedAtMs);
     });
   }

@@ -53,7 +53,9 @@ export class HeartbeatBody {
     const fields = fieldsOf(wanted, owned);
     const { known } = this;
     return (
-      known?.topics !== fields.topics || known.pattern !== fields.pattern || known.owned !== fields.owned
+      known?.topics !== fields.topics ||
+      known.pattern !== fields.pattern ||
+      known.owned !== fields.owned
     );
   }
 

@@ -154,7 +154,11 @@ export class PromisingGroupConsumer implements AsyncIterable<ConsumedRecord> {
     this.closed();
   }
 
-  private notify(callback: RebalanceCallback | undefined, partitions: readonly TopicPartition[], done: () => void) {
+  private notify(
+    callback: RebalanceCallback | undefined,
+    partitions: readonly TopicPartition[],
+    done: () => void,
+  ) {
     const calling = async (): Promise<void> => {
       try {
         await callback?.(partitions);

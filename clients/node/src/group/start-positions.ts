@@ -118,7 +118,8 @@ export class StartPositions {
     }
     const warn = (offset: number, why = ""): void =>
       this.cluster.options.warn?.(`${about}: continuing at offset ${offset}${why}`);
-    if (end === undefined) return this.reset(partition, (to) => warn(to, ", according to offsetReset"));
+    if (end === undefined)
+      return this.reset(partition, (to) => warn(to, ", according to offsetReset"));
     warn(end.offset);
     this.reader.seek(partition, end.offset, end.leaderEpoch);
   }

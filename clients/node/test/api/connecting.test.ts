@@ -55,7 +55,10 @@ describe("connect", () => {
   it("detects an HTTP server and a port without TLS", async (t) => {
     const brokers = await listening(t, createHttpServer());
     assert.match((await refusal({ brokers })).message, /this is an HTTP server/);
-    assert.match((await refusal({ brokers, ssl: true })).message, /doesn't use TLS: remove the ssl option/);
+    assert.match(
+      (await refusal({ brokers, ssl: true })).message,
+      /doesn't use TLS: remove the ssl option/,
+    );
   });
 
   it("times out if the server never responds", async (t) => {

@@ -326,8 +326,14 @@ describe("pause, resume and seek", () => {
     goOn();
     await until("the end", () => values.at(-1) === "5");
     assert.deepEqual(values, ["0", "1", "2", "3", "1", "2", "3", "4", "5"]);
-    assert.throws(() => consumer.seek({ topic, partition: 1, offset: 0 }), /not assigned to this consumer/);
-    assert.throws(() => consumer.seek({ topic, partition: 0, offset: -1 }), /non-negative integer, not -1/);
+    assert.throws(
+      () => consumer.seek({ topic, partition: 1, offset: 0 }),
+      /not assigned to this consumer/,
+    );
+    assert.throws(
+      () => consumer.seek({ topic, partition: 0, offset: -1 }),
+      /non-negative integer, not -1/,
+    );
   });
 });
 

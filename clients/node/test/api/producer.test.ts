@@ -161,7 +161,10 @@ describe("send", () => {
       const ends = await Promise.allSettled(sent);
       const failures = ends.filter((end) => end.status === "rejected");
       assert.ok(failures.length > 50 && failures.length < 95, `${failures.length}`);
-      assert.match(String(failures[0]?.reason), /BUFFER_FULL: .*await send\(\) before sending more/);
+      assert.match(
+        String(failures[0]?.reason),
+        /BUFFER_FULL: .*await send\(\) before sending more/,
+      );
       assert.equal((await texts(topic)).length, 100 - failures.length);
     });
   });

@@ -84,7 +84,7 @@ export class TaskAssignor implements ClientAssignor {
     return Buffer.from(JSON.stringify({ version: VERSION, standby, warmup }));
   }
 
-  told(userData: Uint8Array | null): void {
+  onAssignment(userData: Uint8Array | null): void {
     const data = read(userData) as Readonly<Record<string, unknown>> | undefined;
     this.#options.standbysAssigned(textsIn(data?.["standby"]), textsIn(data?.["warmup"]));
   }

@@ -61,7 +61,7 @@ export const command = verb({
     const isDry = args.has("--dry-run");
     const created = await createTopics(await call.requests(), plans, {
       validateOnly: isDry,
-      told: (count) => progress(`${count} of ${plans.length} topics`),
+      onProgress: (count) => progress(`${count} of ${plans.length} topics`),
     });
     const known = (count: number): number | null => (count < 0 ? null : count);
     const isThere = args.has("--if-not-exists");

@@ -37,7 +37,7 @@ export const command = verb({
     const deleted = await deleteTopics(
       requests,
       toDelete.map(({ name }) => name),
-      { told: (count) => progress(`${count} of ${toDelete.length} topics`) },
+      { onProgress: (count) => progress(`${count} of ${toDelete.length} topics`) },
     );
     // Brokers return results in any order.
     return showChanges(

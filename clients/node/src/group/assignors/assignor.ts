@@ -45,7 +45,7 @@ export interface ClientAssignor {
   /** Returns the user data to put in a member's assignment. Called after `assign`. */
   userDataTo?(memberId: string): Uint8Array | null;
   /** Receives the user data in this member's assignment. */
-  told?(userData: Uint8Array | null): void;
+  onAssignment?(userData: Uint8Array | null): void;
 }
 
 /**
