@@ -32,7 +32,7 @@ const sentences: readonly (readonly [RegExp, StartRefusedCode])[] = [
     "DIRECTORY_UNUSABLE",
   ],
   [/ belongs to (?:node|cluster) |meta\.properties cannot be used|log\.dirs/, "DIRECTORY_UNUSABLE"],
-  [/ lies in both /, "DIRECTORY_UNUSABLE"],
+  [/ exists in both /, "DIRECTORY_UNUSABLE"],
 ];
 
 function codeOf(message: string): StartRefusedCode {

@@ -1,4 +1,4 @@
-// The ACLs of an image, by the ids that they are removed by.
+// The security state in a metadata image: ACLs, SCRAM credentials and delegation tokens.
 
 import type { AccessControlEntryRecord } from "../../protocol/src/kafka/records/metadata/18-access-control-entry-record.ts";
 import type { Acl } from "../security/acl.ts";
@@ -6,7 +6,9 @@ import { textOf } from "../security/acl.ts";
 
 export class AclBook {
   readonly #byId = new Map<string, AccessControlEntryRecord>();
-  /** How many say the same; made when somebody asks, which the controller alone does. */
+  /**
+   * Number of ACLs with the same content. Built on first use, because only the controller needs it.
+   */
   #counts: Map<string, number> | undefined;
 
   get size(): number {
@@ -34,7 +36,7 @@ export class AclBook {
     this.#count(acl, -1);
   }
 
-  /** Whether one says just this. */
+  /** Whether an identical ACL exists. */
   has(acl: Acl): boolean {
     if (this.#counts === undefined) {
       this.#counts = new Map();

@@ -1,5 +1,5 @@
-// Control records of the metadata log: who leads a term, who votes, where a snapshot begins and ends.
-// Batches of their own, in Kafka's form (KIP-595, KIP-630, KIP-853).
+// Control records of the metadata log: leader changes, voter sets, and snapshot headers and
+// footers. Each is its own batch, in Kafka's format (KIP-595, KIP-630, KIP-853).
 
 import { writeUuid, ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import { buildBatch, isControl, readInt16 } from "../../protocol/src/kafka/record-batch.ts";
@@ -26,8 +26,9 @@ export type BatchPlace = {
 };
 
 /**
- * A voter is its disk as much as its number: a node that lost its disk has lost its votes too, and is
- * not the voter it was (KIP-853). Null: not known yet, so that the number has to do.
+ * A voter is identified by its node id and its disk. A node that lost its disk has also lost its
+ * votes, so it's a different voter (KIP-853). While `directoryId` is null, only the node id is
+ * compared.
  */
 export type Voter = {
   readonly nodeId: number;
@@ -41,7 +42,7 @@ export type VoterSet = readonly Voter[];
 
 const ENDPOINTS_MAX = 16;
 
-/** Whether it can be written down: not everything that another node asks for can. */
+/** Whether the voter can be encoded. Another node may request one that can't. */
 export function isWritableVoter({ nodeId, directoryId, endpoints }: Voter): boolean {
   const isId = directoryId === null || writeUuid(new Uint8Array(16), 0, directoryId);
   const isSane = nodeId >= 0 && nodeId <= 0x7fff_ffff && endpoints.length <= ENDPOINTS_MAX;
@@ -67,7 +68,7 @@ export function votersBatch(place: BatchPlace, voters: VoterSet): Uint8Array {
   );
 }
 
-/** The voters that the batch at `at` brings; null when it is another kind of batch. */
+/** The voters in the batch at `at`, or null if it isn't a voters batch. */
 export function votersIn(bytes: Uint8Array, at: number): VoterSet | null {
   if (controlTypeOf(bytes, at) !== ControlType.VOTERS) return null;
   for (const { value } of recordsOf(bytes, at)) {
@@ -127,7 +128,7 @@ function controlBatch(
   return buildBatch([{ key, value, timestampMs }], options);
 }
 
-/** What the first record of a control batch is; undefined for other batches. */
+/** The type of a control batch's first record, or undefined for other batches. */
 export function controlTypeOf(bytes: Uint8Array, at: number): number | undefined {
   if (!isControl(bytes, at)) return undefined;
   for (const { key } of recordsOf(bytes, at)) {

@@ -1,4 +1,4 @@
-// Features of a cluster, and the levels that this software knows of each (KIP-584).
+// Cluster features, and the levels of each that this release supports (KIP-584).
 
 import { GOFKA_VERSION } from "../../protocol/src/kafka/records/metadata/12-feature-level-record.ts";
 import type { BrokerRegistration, MetadataImage } from "./image.ts";
@@ -14,20 +14,23 @@ export type FeatureRange = {
 /** 4.3-IV0. */
 export const latestMetadataVersion = 30;
 
-/** KIP-890: at 2 the epoch of a producer is bumped at the end of each of its transactions. */
+/** At level 2, a producer's epoch is bumped at the end of each transaction (KIP-890). */
 export const TRANSACTION_VERSION = "transaction.version";
 export const latestTransactionVersion = 2;
 
 export const latestGofkaVersion = 2;
-/** Of nodes that do not tell, and of clusters where nothing is written of it: Gofka 0.1.0. */
+/** The level of Gofka 0.1.0. Assumed for nodes and clusters that don't record one. */
 const firstGofkaVersion = 1;
 
-/** Tests have nodes that know less. */
+/** Tests lower `gofkaVersionMax` to simulate older nodes. */
 export function latestGofkaVersionOf({ gofkaVersionMax }: { gofkaVersionMax: number }): number {
   return Math.min(latestGofkaVersion, gofkaVersionMax);
 }
 
-/** Groups may speak the consumer protocol at 1 (KIP-848). What the metadata is written in does not differ. */
+/**
+ * group.version 1 enables the consumer protocol (KIP-848). The metadata format is the same at every
+ * level.
+ */
 export const supportedFeatures: readonly FeatureRange[] = [
   { name: GOFKA_VERSION, minVersion: firstGofkaVersion, maxVersion: latestGofkaVersion },
   { name: "group.version", minVersion: 0, maxVersion: 1 },
@@ -36,8 +39,8 @@ export const supportedFeatures: readonly FeatureRange[] = [
 ];
 
 /**
- * Told at registration only: this release writes the broker's epoch into the marks of its data directories. A mark
- * without one is then of an older copy.
+ * Sent only at registration. It says that this release writes the broker epoch into its data
+ * directories' marks, so a mark without an epoch indicates an older copy.
  */
 export const epochMarks: FeatureRange = { name: "gofka.epoch.marks", minVersion: 1, maxVersion: 1 };
 
@@ -52,12 +55,14 @@ export function isSupported(feature: string, level: number): boolean {
   );
 }
 
-/** Finalized levels; a feature at level 0 is not there. */
+/** Finalized feature levels. Features at level 0 are omitted. */
 export function finalizedLevels(image: MetadataImage): ReadonlyMap<string, number> {
   return new Map([[GOFKA_VERSION, firstGofkaVersion], ...image.features()]);
 }
 
-/** Nodes of before take transactional batches for others, and know no coordinator. */
+/**
+ * Older nodes treat transactional batches as ordinary ones, and have no transaction coordinator.
+ */
 export const TRANSACTIONS_FROM_GOFKA_VERSION = 2;
 
 export function hasTransactions(image: MetadataImage): boolean {
@@ -68,7 +73,7 @@ export function levelOf(image: MetadataImage, feature: string): number {
   return finalizedLevels(image).get(feature) ?? 0;
 }
 
-/** The levels that a broker told of when it registered; none where it does not know the feature. */
+/** The range of levels that a broker registered. 0 to 0 if it doesn't know the feature. */
 export function rangeOf(
   { features }: Pick<BrokerRegistration, "features">,
   feature: string,
@@ -79,10 +84,10 @@ export function rangeOf(
   return { min: only, max: only };
 }
 
-/** Levels of metadata.version that brought something new into the metadata (`didMetadataChange`). */
+/** Levels of metadata.version that changed the metadata format (`didMetadataChange`). */
 const changedAt: readonly number[] = [8, 11, 13, 14, 15, 17, 23, 30];
 
-/** Whether metadata of the level `from` may hold what `to`, which is lower, does not know. */
+/** Whether downgrading from level `from` to `to` could lose metadata. */
 export function losesMetadata(from: number, to: number): boolean {
   return changedAt.some((level) => level > to && level <= from);
 }

@@ -1,5 +1,6 @@
-// What committed records change, told as history: the image is moved forward record by record, and what was there before
-// is compared with what is there then. Partitions of a topic that go the same way in one batch are told as one.
+// Derives history events from committed records, by applying them one at a time and comparing the
+// image before and after. A topic's partitions that change the same way in one batch become a
+// single event.
 
 import { brokerDefinitionOf } from "../config/known-keys.ts";
 import type {
@@ -15,7 +16,7 @@ import { ResourceType } from "./image.ts";
 
 type RecordOf<K extends MetadataRecord["kind"]> = Extract<MetadataRecord, { kind: K }>["value"];
 type Way = Pick<PartitionsChanged, "leader" | "inSync" | "replicas">;
-/** `of`: the place of its record in the delta. */
+/** `of` is the index of the record in the delta. */
 type Noted = { readonly of: number } & (
   | { readonly topic: string; readonly index: number; readonly way: Way }
   | { readonly happening: Happening }
@@ -33,18 +34,18 @@ const kinds: ReadonlySet<MetadataRecord["kind"]> = new Set([
   "UnfenceBrokerRecord",
 ]);
 
-/** Whether it is worth telling why they were written. */
+/** Whether the records produce history events, and so need a reason attached. */
 export function makeHistory(records: readonly MetadataRecord[]): boolean {
   return records.some(({ kind }) => kinds.has(kind));
 }
 
-/** Of records whose writer did not say: the time is not known. */
+/** For records written without a reason. Their time is unknown. */
 const unexplained = { writtenAtMs: 0, because: "", askedBy: "" };
 
 /**
- * Moves the image forward by a delta of whole batches, and tells what that has changed. `offsets` are those of its
- * records in the metadata log: an event has that of the record behind which it was complete. `beforeEach` is called while
- * the image is as it was.
+ * Applies a delta of whole batches to the image, and returns the resulting events. `offsets` are
+ * the records' offsets in the metadata log, and each event gets the offset of the record that
+ * completes it. `beforeEach` is called before each record is applied.
  */
 export function advanceAndTell(
   image: MetadataImage,
@@ -129,7 +130,7 @@ function note(image: MetadataImage, record: MetadataRecord, of: number, noted: N
   }
 }
 
-/** Undefined: neither who leads nor who is to have it has changed. */
+/** Returns undefined if the leader, ISR and replicas are all unchanged. */
 function wayOf(
   before: PartitionRegistration | undefined,
   after: PartitionRegistration | undefined,
@@ -161,7 +162,7 @@ function settingChanged(
   value: SettingChanged["value"],
 ): SettingChanged {
   const of = resources[resourceType] ?? "other";
-  // What is not known here may be a secret of somebody's plugin.
+  // An unknown key may be a plugin's secret.
   const definition = brokerDefinitionOf(key);
   const isSecret = of === "broker" && (definition === undefined || definition.type === "password");
   const shown = (text: string | null): string | null =>
@@ -189,7 +190,7 @@ function nodeOf({ kind, value }: MetadataRecord): number | undefined {
   }
 }
 
-/** Partitions that went the same way are one; all else stays as it is. */
+/** Merges identical changes to a topic's partitions. Other events are unchanged. */
 function grouped(noted: readonly Noted[]): readonly Happening[] {
   const happenings: Happening[] = [];
   const ways = new Map<string, { topic: string; way: Way; indexes: number[] }>();

@@ -1,10 +1,10 @@
-// The metadata image: what the committed metadata records add up to. The controller, every broker
-// actor and every front door hold one each and move it forward by the same records, so that a front
-// door answers Metadata without asking anyone.
+// The metadata image is the state that the committed metadata records add up to. The controller,
+// every broker actor and every front door each hold one and apply the same records to it, so a
+// front door can answer Metadata requests on its own.
 //
-// The image is changed in place and never shared between actors. What it hands out (topics,
-// partitions, brokers) is read-only, and an object once handed out does not change: a change of a
-// partition puts a new object in its place.
+// An image is updated in place and never shared between actors. The topics, partitions and brokers
+// that it returns are read-only. A partition or broker object never changes: an update replaces it
+// with a new one.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
@@ -14,13 +14,13 @@ import { ScramBook } from "./scram-book.ts";
 import { TokenBook } from "./token-book.ts";
 import { isInternalTopic, mayCollide, unifiedTopicName } from "./topic-names.ts";
 
-/** A change of the image: committed records in order, up to and including `lastOffset`. */
+/** Committed records in order, up to and including `lastOffset`. */
 export type MetadataDelta = {
   readonly records: readonly MetadataRecord[];
   readonly lastOffset: number;
 };
 
-/** A whole image, as the records that make it up from nothing. Crosses workers as it is. */
+/** The records that rebuild a whole image from scratch. Can be sent between workers as is. */
 export type MetadataSnapshot = {
   readonly records: readonly MetadataRecord[];
   readonly lastOffset: number;
@@ -36,13 +36,13 @@ export type TopicState = {
   readonly name: string;
   readonly topicId: string;
   readonly isInternal: boolean;
-  /** Dense: the partition with index i is at i. */
+  /** Indexed by partition id, without gaps. */
   readonly partitions: readonly PartitionRegistration[];
 };
 
 /**
- * `ConfigResource.Type`. `TOPIC_WISH` is Gofka's own and hidden from clients: the controller's notes about a topic, by its id.
- * Earlier releases store and ignore it.
+ * `ConfigResource.Type`. `TOPIC_TARGET` is Gofka's own and hidden from clients. It holds the
+ * controller's targets for a topic, keyed by topic id. Earlier releases store and ignore it.
  */
 export const ResourceType = {
   TOPIC: 2,
@@ -62,7 +62,10 @@ function unknownTopic(topicId: string): string {
   return `topic ${topicId} is not known`;
 }
 
-/** A change of leader is a new leader epoch; any change is a new partition epoch (PartitionRegistration.merge). */
+/**
+ * A leader change bumps the leader epoch, and any change bumps the partition epoch
+ * (PartitionRegistration.merge).
+ */
 export function changedPartition(
   old: PartitionRegistration,
   change: RecordOf<"PartitionChangeRecord">,
@@ -86,7 +89,7 @@ export function changedPartition(
 }
 
 export class MetadataImage {
-  /** The offset of the last record applied; -1 when nothing has been. */
+  /** The offset of the last applied record, or -1. */
   lastOffset = -1;
   /** The first id of the next block of producer ids. */
   nextProducerId = 0;
@@ -97,7 +100,7 @@ export class MetadataImage {
   readonly #producerIds = { brokerId: -1, brokerEpoch: -1 };
   readonly #topicsByName = new Map<string, MutableTopic>();
   readonly #topicsById = new Map<string, MutableTopic>();
-  /** Unified name -> names, for names that hold a `.` or `_`. */
+  /** Unified name -> names, for names that contain `.` or `_`. */
   readonly #collisions = new Map<string, Set<string>>();
   readonly #brokers = new Map<number, BrokerRegistration>();
   readonly #features = new Map<string, number>();
@@ -122,7 +125,7 @@ export class MetadataImage {
     return this.#topicsById.get(topicId);
   }
 
-  /** All topics, sorted by name. The same array until a topic comes or goes. */
+  /** All topics, sorted by name. Returns the same array until a topic is created or deleted. */
   topics(): readonly TopicState[] {
     this.#sortedTopics ??= [...this.#topicsByName.values()].sort((a, b) =>
       a.name < b.name ? -1 : a.name > b.name ? 1 : 0,
@@ -138,7 +141,7 @@ export class MetadataImage {
     return this.#partitionCount;
   }
 
-  /** A topic of another name that would share this one's metric names. */
+  /** A differently named topic whose metric names would collide with this one's. */
   collidingTopic(name: string): string | undefined {
     const names = this.#collisions.get(unifiedTopicName(name));
     return names === undefined ? undefined : [...names].find((other) => other !== name);
@@ -148,12 +151,12 @@ export class MetadataImage {
     return this.#brokers;
   }
 
-  /** Finalized levels; a feature at level 0 is not there. */
+  /** Finalized feature levels. Features at level 0 are omitted. */
   features(): ReadonlyMap<string, number> {
     return this.#features;
   }
 
-  /** The dynamic configs of one resource; a broker name of "" means every broker. */
+  /** The dynamic configs of one resource. The broker name "" holds the cluster defaults. */
   configsOf(type: number, name: string): ConfigValues {
     return this.#configs.get(`${type}/${name}`)?.values ?? noConfigs;
   }
@@ -166,7 +169,7 @@ export class MetadataImage {
       .sort();
   }
 
-  // ------------------------------------------------------------------ moving forward
+  // ------------------------------------------------------------------ applying records
 
   /** Applies a delta, or a snapshot onto an empty image. */
   advance(change: MetadataDelta | MetadataSnapshot): void {
@@ -175,8 +178,8 @@ export class MetadataImage {
   }
 
   /**
-   * Why a record cannot follow what has been applied; undefined when it can. Of a log that somebody
-   * else has written this is to be asked first.
+   * Returns the reason that a record can't be applied, if any. Call this first when replaying an
+   * untrusted log.
    */
   problemOf(record: MetadataRecord): string | undefined {
     switch (record.kind) {
@@ -197,7 +200,7 @@ export class MetadataImage {
         const topic = this.#topicsById.get(topicId);
         if (topic === undefined) return unknownTopic(topicId);
         const isThere = topic.partitions[partitionId] !== undefined;
-        return isThere ? undefined : `a change of partition ${partitionId}, which is not there`;
+        return isThere ? undefined : `a change to partition ${partitionId}, which doesn't exist`;
       }
       case "RemoveTopicRecord": {
         const { topicId } = record.value;
@@ -217,10 +220,10 @@ export class MetadataImage {
     return this.#brokers.has(brokerId) ? undefined : `broker ${brokerId} is not registered`;
   }
 
-  /** One committed record. Kinds that this image keeps nothing of are passed over. */
+  /** Applies one committed record. Kinds that the image doesn't track are ignored. */
   apply(record: MetadataRecord): void {
     const problem = this.problemOf(record);
-    assert(problem === undefined, `a metadata record makes no sense: ${problem}`);
+    assert(problem === undefined, `invalid metadata record: ${problem}`);
     switch (record.kind) {
       case "TopicRecord":
         return this.#addTopic(record.value);
@@ -345,9 +348,9 @@ export class MetadataImage {
     });
   }
 
-  // ------------------------------------------------------------------ the whole of it
+  // ------------------------------------------------------------------ snapshots
 
-  /** The records that make this image from nothing, in an order that `apply` can follow. */
+  /** The records that rebuild this image, in an order that `apply` accepts. */
   snapshot(): MetadataSnapshot {
     const records: MetadataRecord[] = [];
     for (const [name, featureLevel] of this.#features) {

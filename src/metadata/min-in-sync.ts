@@ -1,11 +1,13 @@
-// How many replicas of a partition have to be in sync before it takes a write with `acks=all`. Leaders and
-// the controller both go by it: who may lead after a failure follows from what leaders have waited for.
+// Rules about a partition's replicas that brokers, the controller and health checks must agree on.
 
 import type { PartitionRegistration } from "./image.ts";
 
 /**
- * `configured`: min.insync.replicas of the topic. Above the replication factor it counts as the factor.
- * Replicas that are still being added do not raise that: a topic stays writable while it gets them.
+ * The number of in-sync replicas that an `acks=all` write requires. The controller uses the same
+ * rule to decide which replicas are eligible after a failure.
+ *
+ * `configured` is the topic's min.insync.replicas, which is capped at the replication factor.
+ * Replicas that are still being added don't count, so a topic stays writable while it grows.
  */
 export function minInSyncOf(
   { replicas, addingReplicas }: Pick<PartitionRegistration, "replicas" | "addingReplicas">,

@@ -1,12 +1,14 @@
-// Which brokers get another copy of partitions that are to have more replicas: those with the fewest, in racks
-// that have none yet. Who is to lead is spread over all of them, so that nodes that have come later also get
-// their share. For the controller's own topics, and for whoever asks for replicas by hand.
+// Additional replicas go to the brokers with the fewest, preferring racks that have no copy yet.
+// Preferred leaders are rebalanced too, so that newer nodes get their share. Used by the controller
+// and the command line.
 
 export type ReplicaPlace = { readonly brokerId: number; readonly rack: string | null };
 
 type Replicas = readonly number[];
 
-/** The same partitions with `factor` replicas, or as many as there are places; none loses one. */
+/**
+ * Grows each partition to `factor` replicas, or to the number of brokers. Never removes a replica.
+ */
 export function withMoreReplicas(
   partitions: readonly Replicas[],
   places: readonly ReplicaPlace[],
@@ -29,7 +31,7 @@ export function withMoreReplicas(
 }
 
 class Load {
-  /** Replicas, and partitions of which one is the first, by broker. */
+  /** Replica counts and preferred leader counts, by broker. */
   readonly held = new Counts();
   readonly #led = new Counts();
 
@@ -54,7 +56,9 @@ class Load {
       )?.brokerId;
   }
 
-  /** The one that leads the fewest comes first, if that makes things more even. */
+  /**
+   * Moves the replica that leads the fewest partitions to the front, if that improves the balance.
+   */
   ledByAnother(replicas: Replicas): Replicas {
     const [first = -1, ...others] = replicas;
     const least = others.reduce(

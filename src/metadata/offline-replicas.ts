@@ -1,5 +1,5 @@
-// Which replicas lie in a data directory that their broker can't use: it failed, or wasn't mounted at the start
-// (`KRaftMetadataCache.isReplicaInOfflineDir` of Kafka, KIP-858).
+// A replica is offline if its broker can't use its data directory, because that failed or wasn't
+// mounted at startup (Kafka's `KRaftMetadataCache.isReplicaInOfflineDir`, KIP-858).
 
 import { ZERO_UUID } from "../../protocol/src/base/uuid.ts";
 import type { BrokerRegistration, PartitionRegistration } from "./image.ts";

@@ -1,14 +1,15 @@
-// The client quotas of an image, and which of them holds for whom. A quota is a number for an entity: a user, a
-// client id, both, or an address. Where an entity has no name it is the default for all that have none of their own.
+// The client quotas in a metadata image, and the lookup of the quota that applies to a client. A
+// quota belongs to an entity: a user, a client id, both, or an IP address. An entity without a name
+// is the default for all that have no quota of their own.
 
 import type { ClientQuotaRecord } from "../../protocol/src/kafka/records/metadata/14-client-quota-record.ts";
 
 export const entityTypes = ["user", "client-id", "ip"] as const;
 export type EntityType = (typeof entityTypes)[number];
-/** Null: the default. What is left out does not matter to the quota. */
+/** Null means the default entity. Omitted types don't affect the quota. */
 export type QuotaEntity = { readonly [type in EntityType]?: string | null };
 
-/** `QuotaConfig` of Kafka. */
+/** Kafka's `QuotaConfig`. */
 export const userQuotas = [
   "producer_byte_rate",
   "consumer_byte_rate",
@@ -25,17 +26,17 @@ export type EntityQuotas = {
   readonly values: ReadonlyMap<string, number>;
 };
 
-/** A limit, and who shares it. */
+/** A rate limit, and a key for the clients that share it. */
 export type Limit = { readonly perSecond: number; readonly sharedBy: string };
 
 export class QuotaBook {
-  /** Another one after each change. */
+  /** Incremented on every change. */
   generation = 0;
   readonly #entities = new Map<string, { entity: QuotaEntity; values: Map<string, number> }>();
-  /** How many entities have one of that name. */
+  /** Number of entities that have each quota. */
   readonly #counts = new Map<string, number>();
 
-  /** In the order in which they came to be, which is the same on every node. */
+  /** In creation order, which is the same on every node. */
   all(): Iterable<EntityQuotas> {
     return this.#entities.values();
   }
@@ -44,7 +45,7 @@ export class QuotaBook {
     return this.#entities.get(keyOf(entity))?.values.get(name);
   }
 
-  /** Whether anybody has such a quota. */
+  /** Whether any entity has this quota. */
   has(name: QuotaName): boolean {
     return (this.#counts.get(name) ?? 0) > 0;
   }
@@ -70,7 +71,10 @@ export class QuotaBook {
     }
   }
 
-  /** The most exact one wins (KIP-55). One of a user alone is shared by all client ids of that user, and so on. */
+  /**
+   * The most specific entity wins (KIP-55). A user's quota is shared by all of that user's client
+   * ids, and so on.
+   */
   limitOf(name: UserQuota, user: string, clientId: string): Limit | undefined {
     const both = JSON.stringify([user, clientId]);
     const ofUser = JSON.stringify([user]);
@@ -110,7 +114,7 @@ export function partsOf(entity: QuotaEntity): ClientQuotaRecord["entity"] {
   });
 }
 
-/** Undefined: of a type that is not known. */
+/** Returns undefined for an unknown entity type. */
 function entityOf(parts: ClientQuotaRecord["entity"]): QuotaEntity | undefined {
   const isKnown = parts.every(({ entityType }) => isEntityType(entityType));
   if (!isKnown || parts.length === 0) return undefined;

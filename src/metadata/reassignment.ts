@@ -1,5 +1,5 @@
-// A partition gets other replicas in two steps: the new ones are added and copy what there is; when all
-// of them are in sync, those that are to go are dropped (`PartitionReassignmentReplicas`, KIP-455).
+// A reassignment has two steps. The new replicas are added and copy the log. Once they're all in
+// sync, the old ones are removed (`PartitionReassignmentReplicas`, KIP-455).
 
 import type { PartitionRegistration } from "./image.ts";
 
@@ -14,7 +14,10 @@ export function isReassigned({ addingReplicas, removingReplicas }: Assignment): 
   return addingReplicas.length + removingReplicas.length > 0;
 }
 
-/** With all that is being added; whoever asked for that before and is not in sync yet is still awaited. */
+/**
+ * Starts a reassignment to `target`. Replicas that are still being added stay pending if `target`
+ * includes them.
+ */
 export function towards(current: Assignment, target: Replicas): Assignment {
   const { replicas, addingReplicas } = current;
   const settled = replicas.filter((brokerId) => !addingReplicas.includes(brokerId));
@@ -26,7 +29,7 @@ export function towards(current: Assignment, target: Replicas): Assignment {
   };
 }
 
-/** As it was before anything was added. */
+/** The assignment before any replicas were added. */
 export function reverted({ replicas, addingReplicas }: Assignment): Assignment {
   return {
     replicas: replicas.filter((brokerId) => !addingReplicas.includes(brokerId)),
@@ -36,8 +39,8 @@ export function reverted({ replicas, addingReplicas }: Assignment): Assignment {
 }
 
 /**
- * What the assignment is once `isr` is in sync: the same while somebody is still awaited. `minInSync`:
- * min.insync.replicas of the topic.
+ * Completes the reassignment if `isr` allows it, and otherwise returns it unchanged. `minInSync` is
+ * the topic's min.insync.replicas.
  */
 export function settled(assignment: Assignment, isr: Replicas, minInSync: number): Assignment {
   const { replicas, addingReplicas, removingReplicas } = assignment;
@@ -45,10 +48,10 @@ export function settled(assignment: Assignment, isr: Replicas, minInSync: number
   const staying = replicas.filter((brokerId) => !removingReplicas.includes(brokerId));
   const isInSync = (brokerId: number): boolean => isr.includes(brokerId);
   if (!staying.some(isInSync) || !addingReplicas.every(isInSync)) return assignment;
-  // Where there will be fewer, dropping the others must not leave fewer in sync than there could be.
+  // If the replica count shrinks, wait until all remaining replicas are in sync.
   const becomesLess = addingReplicas.length < removingReplicas.length;
   if (becomesLess && !staying.every(isInSync)) return assignment;
-  // What has been acknowledged would be on fewer disks than it takes, for those who go delete what they have.
+  // Removed replicas delete their data, which must not leave acknowledged records on too few disks.
   const isTooFew = staying.filter(isInSync).length < Math.min(minInSync, staying.length);
   if (removingReplicas.length > 0 && isTooFew) return assignment;
   return { replicas: staying, addingReplicas: [], removingReplicas: [] };

@@ -1,6 +1,6 @@
-// Replays a metadata log that somebody else has written, record by record, to an image. Nothing in it
-// is trusted: what makes no sense is told and not applied. Records of a metadata transaction count
-// when it has ended, all at once (KIP-868).
+// Replays an untrusted metadata log into an image, one record at a time. Invalid records are
+// reported instead of applied. The records of a metadata transaction are applied together when it
+// ends (KIP-868).
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
@@ -19,16 +19,16 @@ export class Replay {
   readonly image = new MetadataImage();
   /** Ids of topics that were deleted. */
   readonly removedTopics = new Set<string>();
-  /** Kinds, or numbers of types not known here, of records that have left nothing in the image. */
+  /** Record kinds and unknown type ids that were skipped. */
   readonly passedOver = new Set<string>();
-  /** Of the transaction that has begun and not ended. */
+  /** The records of the open transaction. */
   #pending: MetadataRecord[] | undefined;
 
   get isInTransaction(): boolean {
     return this.#pending !== undefined;
   }
 
-  /** The next record of the log. What is wrong with it, when it cannot follow. */
+  /** Applies the next record. Returns an error message if it's invalid. */
   next(bytes: Uint8Array): string | undefined {
     const decoded = decode(bytes);
     if (!decoded.ok) return decoded.detail;
@@ -37,12 +37,12 @@ export class Replay {
     const pending = this.#pending;
     switch (record.kind) {
       case "BeginTransactionRecord":
-        if (pending !== undefined) return "a transaction begins within another one";
+        if (pending !== undefined) return "a transaction starts inside another one";
         this.#pending = [];
         return undefined;
       case "AbortTransactionRecord":
       case "EndTransactionRecord":
-        if (pending === undefined) return "a transaction ends that has not begun";
+        if (pending === undefined) return "a transaction ends without having started";
         this.#pending = undefined;
         return record.kind === "EndTransactionRecord" ? this.#applyAll(pending) : undefined;
       default:
@@ -52,7 +52,7 @@ export class Replay {
     }
   }
 
-  /** A record from before the place where the replay began: what it deleted stays deleted. */
+  /** Scans a record from before the replay's start, only to remember deleted topics. */
   before(bytes: Uint8Array): void {
     const decoded = decode(bytes);
     if (decoded.ok && decoded.value.kind === "RemoveTopicRecord") {
@@ -60,7 +60,7 @@ export class Replay {
     }
   }
 
-  /** A type may be new and say nothing of what is kept here. A known one in a new version may not. */
+  /** An unknown record type can be skipped safely. An unknown version of a known type can't. */
   #passOver({ type, version }: UnknownMetadataRecord): string | undefined {
     const kind = metadataRecordKindOf(type);
     if (kind !== undefined) return `${kind} of version ${version}, which a newer release wrote`;

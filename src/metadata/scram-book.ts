@@ -1,14 +1,14 @@
-// The SCRAM credentials of an image: of each user one for each mechanism.
+// SCRAM credentials. Each user has at most one per mechanism.
 
 import type { UserScramCredentialRecord } from "../../protocol/src/kafka/records/metadata/11-user-scram-credential-record.ts";
 
-/** `ScramMechanism` of Kafka's requests and records. */
+/** Kafka's `ScramMechanism` codes, as used in requests and records. */
 export const ScramCode = { "SCRAM-SHA-256": 1, "SCRAM-SHA-512": 2 } as const;
 
 export class ScramBook {
   readonly #users = new Map<string, Map<number, UserScramCredentialRecord>>();
 
-  /** In the order in which they came to be, which is the same on every node. */
+  /** In creation order, which is the same on every node. */
   *values(): Iterable<UserScramCredentialRecord> {
     for (const credentials of this.#users.values()) yield* credentials.values();
   }
@@ -17,7 +17,7 @@ export class ScramBook {
     return [...this.#users.keys()];
   }
 
-  /** All that a user has; empty: there is no such user. */
+  /** All of a user's credentials. Empty for an unknown user. */
   of(name: string): readonly UserScramCredentialRecord[] {
     return [...(this.#users.get(name)?.values() ?? [])];
   }
@@ -26,7 +26,7 @@ export class ScramBook {
     return this.#users.get(name)?.get(mechanism);
   }
 
-  /** Any one for the mechanism; the same until it is removed. */
+  /** An arbitrary credential for the mechanism. Stays the same until it's removed. */
   first(mechanism: number): UserScramCredentialRecord | undefined {
     for (const credential of this.values()) {
       if (credential.mechanism === mechanism) return credential;

@@ -1,6 +1,6 @@
-// Snapshots of the metadata image, Kafka's `<end offset>-<epoch>.checkpoint`: a header, batches of
-// metadata records, a footer (KIP-630). A file without its footer, or with a wrong checksum anywhere,
-// is no snapshot.
+// Snapshot files of the metadata image, in Kafka's `<end offset>-<epoch>.checkpoint` format: a
+// header, batches of metadata records, and a footer (KIP-630). A file with a missing footer or any
+// bad checksum is invalid.
 
 import { joined } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -26,13 +26,13 @@ import {
 } from "./control-records.ts";
 
 export const SNAPSHOT_FILE_SUFFIX = ".checkpoint";
-/** Set aside because it could not be read; kept for whoever looks into it. */
+/** Appended to the name of an unreadable snapshot, which is kept for investigation. */
 export const DAMAGED_SUFFIX = ".damaged";
 
-/** A larger one is read by nobody: it has to be in memory whole. */
+/** Larger snapshots aren't read, because they have to fit in memory. */
 export const SNAPSHOT_BYTES_MAX = 1024 * 1024 * 1024;
 
-/** Everything below `endOffset` is in it; the last of that was of `epoch`. */
+/** A snapshot contains everything below `endOffset`. `epoch` is that of its last entry. */
 export type SnapshotId = { readonly endOffset: number; readonly epoch: number };
 
 const BATCH_BYTES = 1024 * 1024;
@@ -42,14 +42,14 @@ export function snapshotName({ endOffset, epoch }: SnapshotId): string {
   return `${digits(endOffset, 20)}-${digits(epoch, 10)}${SNAPSHOT_FILE_SUFFIX}`;
 }
 
-/** Null when the name is not a snapshot's. */
+/** Returns null if the name isn't a snapshot's. */
 export function snapshotIdOf(name: string): SnapshotId | null {
   const match = /^(?<end>\d{20})-(?<epoch>\d{10})\.checkpoint$/.exec(name)?.groups;
   const endOffset = Number(match?.["end"]);
   return Number.isSafeInteger(endOffset) ? { endOffset, epoch: Number(match?.["epoch"]) } : null;
 }
 
-/** `voters`: who votes where it ends; null when that is not a matter of the log. */
+/** `voters` is the voter set at the snapshot's end, or null if the log doesn't define one. */
 export function encodeSnapshot(
   { epoch }: SnapshotId,
   records: readonly Uint8Array[],
@@ -88,7 +88,7 @@ function* groupsOf(records: readonly Uint8Array[]): Generator<readonly Uint8Arra
   if (group.length > 0) yield group;
 }
 
-/** The metadata records, as views of `bytes`; also of snapshots that Kafka wrote. */
+/** Returns the metadata records as views into `bytes`. Also reads snapshots that Kafka wrote. */
 export function decodeSnapshot(
   bytes: Uint8Array,
   { epoch }: SnapshotId,
@@ -99,7 +99,7 @@ export function decodeSnapshot(
   for (let at = 0; at < bytes.length;) {
     const size = batchSizeAt(bytes, at);
     if (size <= 0 || !isCrcRight(bytes, at)) return corrupt(`no whole batch at byte ${at}`);
-    // The checksum does not cover these two.
+    // The checksum doesn't cover these two fields.
     if (baseOffsetOf(bytes, at) !== baseOffset || leaderEpochOf(bytes, at) !== epoch) {
       return corrupt(`the batch at byte ${at} does not follow the one before it`);
     }
@@ -119,7 +119,7 @@ export function decodeSnapshot(
   return last === ControlType.SNAPSHOT_FOOTER ? success(records) : corrupt("it has no footer");
 }
 
-/** Of a snapshot that can be decoded: the voters it carries. */
+/** The voters in a valid snapshot. */
 export function snapshotVoters(bytes: Uint8Array): VoterSet | null {
   for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {
     const voters = votersIn(bytes, at);

@@ -1,5 +1,5 @@
-// The delegation tokens of an image (KIP-48). What a client shows is not here: it is made of the id and a secret that each
-// node has in its settings.
+// Delegation tokens (KIP-48). The HMAC that clients present isn't stored. Each node derives it from
+// the token id and the secret key in its settings.
 
 import type { DelegationTokenRecord } from "../../protocol/src/kafka/records/metadata/10-delegation-token-record.ts";
 
@@ -25,7 +25,7 @@ export class TokenBook {
   }
 }
 
-/** From then on nobody can log in with it. */
+/** The time after which the token can no longer be used to log in. */
 export function endOf({ maxTimestamp, expirationTimestamp }: Token): number {
   return Math.min(maxTimestamp, expirationTimestamp);
 }

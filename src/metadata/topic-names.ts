@@ -1,9 +1,9 @@
-// What makes a topic name legal, and which names belong to the broker itself.
+// Validation of topic names, and the names of internal topics.
 
 const legalCharacters = /^[a-zA-Z0-9._-]+$/;
 export const topicNameLengthMax = 249;
 
-/** Where groups keep their offsets and their state. */
+/** Holds committed offsets and group state. */
 export const OFFSETS_TOPIC = "__consumer_offsets";
 export const TRANSACTIONS_TOPIC = "__transaction_state";
 export const SHARE_STATE_TOPIC = "__share_group_state";
@@ -19,7 +19,7 @@ export function isInternalTopic(name: string): boolean {
   return internalTopics.has(name);
 }
 
-/** Why a name is refused, in Kafka's words (`Topic.validate`); undefined when it is legal. */
+/** Validates a topic name. Returns an error in Kafka's wording (`Topic.validate`), or undefined. */
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return "Topic name is invalid: the empty string is not allowed";
   if (name === "." || name === "..") return `Topic name is invalid: '${name}' is not allowed`;
@@ -36,8 +36,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * Two names that differ in `.` and `_` alone give metrics of the same name, so the second of them is
- * refused (`Topic.unifyCollisionChars`). Names with the same unified form collide.
+ * Names that differ only in `.` and `_` would produce the same metric names, so the second one is
+ * rejected (`Topic.unifyCollisionChars`). Two names collide if their unified forms are equal.
  */
 export function unifiedTopicName(name: string): string {
   return name.replaceAll(".", "_");

@@ -1,13 +1,14 @@
-// How many replicas a topic should have by the cluster's settings, for health checks and metrics.
-
 export type ReplicaSettings = {
   readonly defaultFactor: number;
-  /** `min.insync.replicas` of the topic, and whether the topic sets it itself. */
+  /** The topic's `min.insync.replicas`, and whether the topic overrides it. */
   readonly minInSync: number;
   readonly isMinInSyncOwn: boolean;
 };
 
-/** A topic that sets `min.insync.replicas=1` itself has chosen to do with any number. */
+/**
+ * The number of replicas that a topic should have, for health checks and metrics. A topic that sets
+ * `min.insync.replicas=1` itself has opted out, so one is enough.
+ */
 export function wantedReplicas(settings: ReplicaSettings): number {
   const { defaultFactor, minInSync, isMinInSyncOwn } = settings;
   return isMinInSyncOwn && minInSync === 1 ? 1 : Math.max(defaultFactor, minInSync);

@@ -1,5 +1,5 @@
-// `bootstrap.checkpoint`: what `kafka-storage format` says to a cluster that has not begun yet, which is the
-// level that its metadata is to have (`BootstrapDirectory` of Kafka, KIP-778).
+// `kafka-storage format` writes `bootstrap.checkpoint`, which holds the metadata.version for a new
+// cluster (Kafka's `BootstrapDirectory`, KIP-778).
 
 import { need } from "../../../protocol/src/base/outcome.ts";
 import { Replay } from "../../metadata/replay.ts";
@@ -10,10 +10,10 @@ import { tryDisk } from "../../runtime/routine.ts";
 import type { LogDirectoryProtocol } from "./messages.ts";
 
 const BOOTSTRAP_FILE = "bootstrap.checkpoint";
-/** A handful of features. */
+/** The file holds only a few features. */
 const BOOTSTRAP_BYTES_MAX = 64 * 1024;
 
-/** The level of `metadata.version`; null where the directory does not say. */
+/** Returns the level of `metadata.version`, or null if the directory doesn't specify one. */
 export function* readFormattedLevel(
   directory: string,
   out: Pick<Outbox<LogDirectoryProtocol>, "log">,
@@ -21,7 +21,8 @@ export function* readFormattedLevel(
   const path = `${directory}/${BOOTSTRAP_FILE}`;
   const read = yield* tryDisk("read", { path, position: 0, length: BOOTSTRAP_BYTES_MAX });
   if (!read.ok && read.fault === "ENOENT") return null;
-  // It counts for a cluster that begins, and never again: one that may not be read is not passed over.
+  // Fail on a read error instead of skipping the file, because it's used only once, when the
+  // cluster is created.
   const bytes = need(read);
   if (bytes.length === 0) return null;
   const decoded = decodeSnapshot(bytes, { endOffset: 0, epoch: 0 });

@@ -1,5 +1,5 @@
-// Which partitions lie in a data directory, told from the names of its folders and the small files in
-// them, so that a directory written by another Kafka opens here.
+// Partitions are found by their directory names and the small files inside, so that a data
+// directory written by Kafka can be opened.
 
 import type { DirectoryEntry } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -15,11 +15,11 @@ import {
   readTopicId,
 } from "../../storage/data-directory/partition-directory.ts";
 
-/** Names that Kafka, this node or a file system puts beside the partitions. */
+/** Names that Kafka, Gofka or the file system may put next to the partition directories. */
 const KNOWN_NAMES =
   /^(\.lock.*|\.kafka_cleanshutdown|gofka-boot|bootstrap\.checkpoint|lost\+found|.*-checkpoint(-\d+)?|.*\.tmp|.*-(delete|future|stray))$/;
 
-/** The first name that has no business in a Kafka data directory. */
+/** The first name that doesn't belong in a Kafka data directory. */
 export function firstForeignName(entries: readonly DirectoryEntry[]): string | undefined {
   const foreign = entries.find(
     ({ name, isDirectory }) =>
@@ -29,13 +29,13 @@ export function firstForeignName(entries: readonly DirectoryEntry[]): string | u
 }
 
 export type FoundDirectory = {
-  /** The data directory it lies in. */
+  /** The data directory that contains it. */
   readonly home: string;
   readonly topic: string;
   readonly index: number;
-  /** From `partition.metadata`; null when the file is missing. */
+  /** From `partition.metadata`. Null if the file is missing. */
   readonly topicId: string | null;
-  /** The latest leader epoch its log holds; -1 when none is known. */
+  /** The latest leader epoch in its log, or -1 if unknown. */
   readonly latestEpoch: number;
 };
 
@@ -54,7 +54,7 @@ export function* findDirectories(
   return found;
 }
 
-/** From `leader-epoch-checkpoint`; -1 when it is missing or empty. */
+/** Reads `leader-epoch-checkpoint`. Returns -1 if it's missing or empty. */
 function* readLatestEpoch(directory: string): Routine<number> {
   const path = `${directory}/${LEADER_EPOCH_FILE}`;
   const read = yield* tryDisk("read", { path, position: 0, length: LEADER_EPOCH_BYTES_MAX });

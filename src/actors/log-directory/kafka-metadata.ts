@@ -1,10 +1,10 @@
-// Reads Kafka's own metadata log, `__cluster_metadata-0`, as a Kafka node left it: the newest snapshot
-// that is whole, and the log from there to its last whole batch. A single node cannot tell how far the
-// quorum had committed; Kafka syncs what it appends there before anyone is told, so all that is whole
-// counts. Nothing in that directory is ever changed.
+// Reads Kafka's own metadata log, `__cluster_metadata-0`: the newest intact snapshot, then the log
+// up to its last complete batch. That directory is never modified. A single node can't know how far
+// the quorum had committed, but Kafka syncs each append before acknowledging it, so every complete
+// batch is used.
 //
-// What is torn off at the end was never finished. Bytes that went bad with whole batches behind them
-// are another matter: what these build on is not known, and the whole log is refused.
+// A torn tail was never finished and is ignored. Damage followed by complete batches is different:
+// those batches depend on unknown records, so the whole log is rejected.
 
 import type { FaultCode } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
@@ -33,9 +33,9 @@ export type KafkaMetadata =
   | {
       readonly state: "read";
       readonly replay: Replay;
-      /** Where what was read ends. */
+      /** The offset after the last record read. */
       readonly endOffset: number;
-      /** What was amiss and did not matter. */
+      /** Harmless problems that were found. */
       readonly notes: readonly string[];
     };
 
@@ -44,7 +44,7 @@ export function* readKafkaMetadata(directory: string): Routine<KafkaMetadata> {
   if (!listed.ok && listed.fault === "ENOENT") return { state: "absent" };
   const read = yield* attempt(readAll(directory, need(listed)));
   if (read.ok) return read.value;
-  // What may be there for the next start is not given up: it is taken over once and never again.
+  // Fail on errors that may be temporary, because the import happens only once.
   if (!damage.has(read.fault)) need(read);
   return { state: "unusable", why: read.detail };
 }
@@ -65,7 +65,7 @@ function* readAll(directory: string, entries: readonly DirectoryEntry[]): Routin
   return { state: "read", replay, endOffset, notes };
 }
 
-/** In the order of their offsets, which is that of their names. */
+/** Sorted by name, and so by offset. */
 function segmentsOf(entries: readonly DirectoryEntry[]): readonly MetadataSegment[] {
   return entries.flatMap(({ name, sizeBytes }) => {
     const baseOffset = offsetOfFileName(name, LOG_SUFFIX);
@@ -75,7 +75,7 @@ function segmentsOf(entries: readonly DirectoryEntry[]): readonly MetadataSegmen
 
 type Begun = { readonly replay: Replay; readonly endOffset: number };
 
-/** Null when there is none that can be used. */
+/** Returns null if there's no usable snapshot. */
 function* newestSnapshot(
   directory: string,
   entries: readonly DirectoryEntry[],

@@ -1,6 +1,6 @@
-// The log-directory actor reads what the data directories say of themselves before anything else is
-// opened, refuses what is not ours to touch (preparation.ts), and leaves the mark of a clean stop in each
-// when all is closed.
+// The log directory actor. It validates the data directories before anything else is opened
+// (preparation.ts), scans them for data to import, and leaves a clean shutdown mark in each once
+// everything is closed.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { randomUuid } from "../../../protocol/src/base/uuid.ts";
@@ -34,7 +34,7 @@ import { takeStock } from "./stock.ts";
 
 export type LogDirectorySettings = {
   readonly directories: readonly string[];
-  /** Where metadata logs are kept. Often the first. */
+  /** The directory that holds the metadata log. Usually the first one. */
   readonly metadataDirectory: string;
 };
 
@@ -48,13 +48,16 @@ type Self = LogDirectoryProtocol & {
 class LogDirectory implements Handlers<Self> {
   private readonly directories: readonly string[];
   private readonly metadataDirectory: string;
-  /** Those that could be read at the start. */
+  /** The directories that were readable at startup. */
   private inUse: readonly string[];
-  /** Where a disk operation has failed: the next start is not to think that all is there. */
+  /**
+   * Directories in which a disk operation has failed. The next start must not assume that they're
+   * complete.
+   */
   private readonly doubtful = new Set<string>();
-  /** Epochs of the runs that left the directories as this run found them. */
+  /** The broker epoch found in each directory at startup. */
   private readonly epochsFound = new Map<string, number>();
-  /** Epoch of this run; undefined until the cluster knows of it. */
+  /** This run's broker epoch. Undefined until the broker is registered. */
   private brokerEpoch: number | undefined;
   private readonly out: Outbox<Self>;
   private readonly environment: Environment;
@@ -124,7 +127,7 @@ class LogDirectory implements Handlers<Self> {
 
   private *markClean(except: readonly string[]): Routine<null> {
     for (const path of this.inUse.filter((each) => !except.includes(each))) {
-      // A run that the cluster never knew of has added nothing to what it found.
+      // A run that never registered has added nothing, so it keeps the epoch that it found.
       const brokerEpoch = this.brokerEpoch ?? this.epochsFound.get(path) ?? DOUBTFUL_EPOCH;
       const mark = encodeCleanShutdown({ brokerEpoch });
       yield* replaceFile(`${path}/${CLEAN_SHUTDOWN_FILE}`, mark);

@@ -1,6 +1,6 @@
-// What the log-directory actor hears: the public face of actors/log-directory. It lives on worker 0 and
-// keeps what the data directories tell of themselves: whose they are, whether the last stop was clean, and
-// what a node before this one has left in it.
+// The log directory actor's messages. It runs on worker 0 and manages the data directories' own
+// metadata: which node and cluster they belong to, whether the last shutdown was clean, and what a
+// previous broker left in them.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ConfigValues } from "../../metadata/image.ts";
@@ -19,47 +19,49 @@ export function logDirectoryRef(): ActorRef<LogDirectoryProtocol> {
 
 export type LogDirectoryFacts = {
   readonly path: string;
-  /** "": it could not be read. */
+  /** Empty if the directory couldn't be read. */
   readonly directoryId: string;
-  /** The node stopped in good order; the mark has been taken away for this run. */
+  /** True if the previous run shut down cleanly. Its mark has been removed for this run. */
   readonly cleanStart: boolean;
-  /** Nothing that was written in it is lost: a clean stop, or the system that had it in memory still runs. */
+  /** True if no write was lost, because the shutdown was clean or the OS kept running. */
   readonly hasAllWritten: boolean;
-  /** Broker epoch of the run that left it so. An older copy that was put in its place has an earlier one. */
+  /** The broker epoch of the run that last used it. A restored older copy has a lower one. */
   readonly brokerEpoch: number;
-  /** Why nothing in it is served; null: it is. */
+  /** Why the directory is offline, or null if it's in use. */
   readonly failure: string | null;
 };
 
 export type DirectoryFacts = {
   readonly clusterId: string;
-  /** The node's own: of the first directory. */
+  /** The node's directory id, which is that of its first directory. */
   readonly directoryId: string;
-  /** Of all directories. */
+  /** This and `hasAllWritten` are true only if they hold for every directory. */
   readonly cleanStart: boolean;
   readonly hasAllWritten: boolean;
   readonly directories: readonly LogDirectoryFacts[];
 };
 
-/** A topic that another Kafka has written. */
+/** A topic that Kafka has written. */
 export type FoundTopic = {
   readonly name: string;
-  /** Null when nobody tells. */
+  /** Null if unknown. */
   readonly topicId: string | null;
   readonly partitionCount: number;
-  /** The latest leader epoch that Kafka's metadata or any of its logs know; -1 when none is known. */
+  /**
+   * The latest leader epoch in Kafka's metadata or in any of the topic's logs, or -1 if unknown.
+   */
   readonly latestLeaderEpoch: number;
-  /** Null: what it was configured to is not known. */
+  /** Null if the topic's configs are unknown. */
   readonly configs: ConfigValues | null;
 };
 
-/** What Kafka's metadata log says besides topics. */
+/** Everything in Kafka's metadata log other than topics. */
 export type FoundCluster = {
-  /** The finalized level of `metadata.version`; null when there is none. */
+  /** The finalized level of `metadata.version`, or null if it isn't set. */
   readonly metadataVersion: number | null;
-  /** Below it all producer ids may be in use. */
+  /** Producer ids below this one may be in use. */
   readonly nextProducerId: number;
-  /** Dynamic configs of this broker, and those of all brokers. */
+  /** This broker's dynamic configs, and the cluster defaults. */
   readonly ownConfigs: ConfigValues;
   readonly allBrokersConfigs: ConfigValues;
   readonly acls: readonly AccessControlEntryRecord[];
@@ -70,43 +72,56 @@ export type FoundCluster = {
 
 export type Stock = {
   readonly topics: readonly FoundTopic[];
-  /** Null when there is no metadata log of Kafka's that can be used. */
+  /** Null if there's no usable Kafka metadata. */
   readonly cluster: FoundCluster | null;
 };
 
 export type StockRequest = {
   readonly nodeId: number;
-  /** Several nodes begin without topics: none of them could tell what the others have. */
+  /** A multi-node cluster imports no topics, because no node knows what the others have. */
   readonly isAlone: boolean;
 };
 
 export type NewIdentity = {
   readonly nodeId: number;
-  /** Of a directory that is new; null: any. */
+  /** The cluster id for a new directory. Null generates one. */
   readonly clusterId: string | null;
-  /** A directory of another cluster is refused. */
+  /**
+   * Whether the cluster id was set explicitly. If so, a directory of another cluster is rejected.
+   */
   readonly isNamed: boolean;
-  /** A new directory may be of a new cluster. */
+  /** Whether a new directory may start a new cluster. */
   readonly begins: boolean;
-  /** The node is part of a cluster, whose metadata says which copy of a partition is current. */
+  /**
+   * Whether the node is part of a cluster, whose metadata says which copy of a partition is
+   * current.
+   */
   readonly hasOthers: boolean;
-  /** No other node can supply the metadata if this one has lost it. */
+  /** If true, no other node can supply the metadata should this one lose it. */
   readonly isOnlyVoter: boolean;
 };
 
 export type LogDirectoryProtocol = {
-  /** `refused` with one clear sentence when the directory is another node's or unreadable. */
-  /** `clusterId`: of a directory that is new; null: any. */
+  /**
+   * Fails with `refused` and a clear message if a directory is unreadable or belongs to another
+   * node.
+   */
   prepare: Call<NewIdentity, Outcome<DirectoryFacts>>;
-  /** What there is to take over: asked when the metadata log of this node knows of no cluster yet. */
+  /** Finds the data to import. Called while this node's metadata log has no cluster yet. */
   takeStock: Call<StockRequest, Outcome<Stock>>;
   /**
-   * The cluster knows how this run has found its directories. If the process is killed from now on, nothing that
-   * it has written is lost; `hasOthers`: another node could lead in its place, and has to be told so.
+   * The broker has registered with the state of its directories. From now on, killing the process
+   * loses nothing that it has written. With `hasOthers`, a boot mark records that, because another
+   * node could lead instead.
    */
   registered: Cast<{ brokerEpoch: number; hasOthers: boolean }>;
-  /** A disk operation has failed: what was written in this directory may not be there when it is read again. */
+  /**
+   * A disk operation has failed, so writes to this directory may be missing when it's read again.
+   */
   mayLackWrites: Cast<{ directory: string }>;
-  /** After everything else has been closed cleanly; `except`: what is in these has not been. */
+  /**
+   * Writes the clean shutdown marks once everything else is closed. Skips the directories in
+   * `except`.
+   */
   markClean: Call<{ except: readonly string[] }, Outcome<null>>;
 };

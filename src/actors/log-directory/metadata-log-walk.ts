@@ -1,5 +1,6 @@
-// Walks the segments of a metadata log from its first batch to its last whole one and replays what
-// lies behind a snapshot. Offsets of a Raft log have no gaps, so a batch is in its place or it is not.
+// The walk reads a metadata log's segments from the first batch to the last complete one, and
+// replays the records after the snapshot. A Raft log has no offset gaps, so each batch must start
+// exactly where the previous one ended.
 
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { Replay } from "../../metadata/replay.ts";
@@ -29,16 +30,16 @@ export type MetadataSegment = {
 type Place = { readonly segment: number; readonly position: number };
 
 const READ_BYTES = 1024 * 1024;
-/** Far above Kafka's largest batch there (8 MiB): what says it has more is none. */
+/** Far above Kafka's maximum of 8 MiB. A larger size means that the bytes aren't a batch. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024;
 
 export class MetadataLogWalk {
   readonly #directory: string;
   readonly #segments: readonly MetadataSegment[];
-  /** What lies before it is in the snapshot. */
+  /** Records before this offset are in the snapshot. */
   readonly #from: number;
   readonly #replay: Replay;
-  /** What the next batch begins with. */
+  /** The expected base offset of the next batch. */
   #nextOffset: number;
   #epoch = -1;
 
@@ -55,7 +56,7 @@ export class MetadataLogWalk {
     this.#nextOffset = segments[0]?.baseOffset ?? from;
   }
 
-  /** Where the log ends. A log that is damaged is a fault. */
+  /** Returns the log's end offset. Raises a fault if the log is damaged. */
   *run(notes: string[]): Routine<number> {
     const from = this.#from;
     if (this.#nextOffset > from) {
@@ -72,7 +73,7 @@ export class MetadataLogWalk {
     return Math.max(from, this.#nextOffset);
   }
 
-  /** Takes every batch that is in its place. Where the first one stands that is not. */
+  /** Replays consecutive valid batches, and returns the position at which they end. */
   *#readBatches(segment: number, from: number): Routine<number> {
     const { name, sizeBytes } = this.#segments[segment]!;
     const path = `${this.#directory}/${name}`;
@@ -101,7 +102,10 @@ export class MetadataLogWalk {
     return position;
   }
 
-  /** By its header; its bytes need not all be there. Undefined when it is none, or out of place. */
+  /**
+   * Reads the size from a batch header, even if the batch isn't fully loaded. Returns undefined if
+   * the header is invalid or out of sequence.
+   */
   #sizeInPlace(bytes: Uint8Array, at: number, bytesLeft: number): number | undefined {
     if (bytesLeft < recordsAt) return undefined;
     if (bytes.length - at < recordsAt) return recordsAt;
@@ -136,20 +140,20 @@ export class MetadataLogWalk {
     }
   }
 
-  /** Where to go on; undefined at the end of the log. */
+  /** Returns the position to continue at, or undefined at the end of the log. */
   *#behindBadBytes(bad: Place, notes: string[]): Routine<Place | undefined> {
     const { name } = this.#segments[bad.segment]!;
-    const what = `${name} holds no batch of offset ${this.#nextOffset} at byte ${bad.position}`;
+    const what = `${name} holds no batch with offset ${this.#nextOffset} at byte ${bad.position}`;
     const found = yield* this.#nextWhole(bad);
     if (found === undefined) {
-      notes.push(`${what}, and no whole one behind: the log ends there`);
+      notes.push(`${what}, and no complete batch follows: the log ends there`);
       return undefined;
     }
     const { baseOffset, place } = found;
     const isSamePlace = place.segment === bad.segment && place.position === bad.position;
     const isRefusedAgain = isSamePlace && baseOffset === this.#nextOffset;
     if (baseOffset > Math.max(this.#from, this.#nextOffset) || isRefusedAgain) {
-      need(failure("corrupt", `${what}, but a whole one of offset ${baseOffset} behind`));
+      need(failure("corrupt", `${what}, but a complete batch at offset ${baseOffset} follows`));
     }
     this.#nextOffset = baseOffset;
     return place;

@@ -1,8 +1,8 @@
-// Before anything else is opened: what each data directory says of itself, and whether the node may have
-// it. All are of one node and one cluster, each has an id of its own, and none holds what another does.
+// Validates the data directories before anything else is opened. They must all belong to this node
+// and one cluster, have distinct ids, and hold no partition twice.
 //
-// The first keeps the node's own identity, and one of them may keep the metadata log: without these there
-// is no node. Any other that cannot be read is left out: its partitions are offline, the rest goes on.
+// The first directory holds the node's identity, and one may hold the metadata log. The node can't
+// start without those. Any other unreadable directory is skipped, and its partitions are offline.
 
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised } from "../../../protocol/src/base/outcome.ts";
@@ -40,20 +40,19 @@ import type {
   NewIdentity,
 } from "./messages.ts";
 
-/** meta.properties is a few lines; anything larger is not one. */
 const METADATA_LOG = "gofka-metadata-0";
 
 const WHOSE =
   "a node that joins a cluster needs the id of that cluster: set gofka.cluster.id (gofka cluster status " +
-  "and kafka-cluster.sh cluster-id tell it)";
+  "and kafka-cluster.sh cluster-id print it)";
 
 type Found = {
   readonly path: string;
   readonly entries: readonly DirectoryEntry[];
-  /** Null: the directory is new. */
+  /** Null if the directory is new. */
   readonly properties: MetaProperties | null;
 };
-/** A directory that can't be read, or was left by a power cut. */
+/** The state of a directory that is unreadable, or was left by a power failure. */
 const doubtful = {
   cleanStart: false,
   hasAllWritten: false,
@@ -124,7 +123,7 @@ export class Preparation {
     return { path, failure: detail };
   }
 
-  /** What is not this node's, or not of this cluster, or no data directory at all. */
+  /** Rejects directories of another node or cluster, and those that aren't data directories. */
   #refuseStrangers(found: readonly Found[], { nodeId, clusterId, isNamed, begins }: NewIdentity) {
     const ids = new Map<string, string>();
     for (const { path, entries, properties } of found) {
@@ -154,7 +153,7 @@ export class Preparation {
       if (twin !== undefined) {
         throw refusal(
           `${path} and ${twin} have the same directory.id: one is a copy of the other; ` +
-            "take one of them out of log.dirs",
+            "remove one of them from log.dirs",
         );
       }
       ids.set(properties.directoryId, path);
@@ -165,11 +164,14 @@ export class Preparation {
     if (one === undefined || other === undefined) return;
     throw refusal(
       `${one.path} belongs to cluster ${one.properties?.clusterId} and ${other.path} to cluster ` +
-        `${other.properties?.clusterId}; take one of them out of log.dirs`,
+        `${other.properties?.clusterId}; remove one of them from log.dirs`,
     );
   }
 
-  /** With its metadata log out of sight a node would begin anew, as a cluster without topics. */
+  /**
+   * If its metadata log is in the wrong directory, the node would start a new cluster without
+   * topics.
+   */
   #refuseLostMetadata(found: readonly Found[]): void {
     const holds = ({ entries }: Found): boolean =>
       entries.some(({ name }) => name === METADATA_LOG);
@@ -178,12 +180,15 @@ export class Preparation {
     if (holder === undefined || isElsewhere) return;
     if (found.some((each) => each.path === this.#metadataDirectory && holds(each))) return;
     throw refusal(
-      `the metadata log is in ${holder.path} and is looked for in ${this.#metadataDirectory}: ` +
+      `the metadata log is in ${holder.path} but is expected in ${this.#metadataDirectory}: ` +
         `name ${holder.path} first in log.dirs, or set metadata.log.dir to it`,
     );
   }
 
-  /** A single node would found a new cluster, without its configs and ACLs, and with half of its partitions empty. */
+  /**
+   * A single node would create a new cluster, without its configs and ACLs, and with half of its
+   * partitions empty.
+   */
   #refuseEmptyMountPoint(found: readonly Found[]): void {
     const first = found.find(({ path }) => path === this.#metadataDirectory);
     const used = found.find(({ properties, entries }) => {
@@ -220,7 +225,7 @@ export class Preparation {
     return { path, directoryId, ...doubtful, failure: detail };
   }
 
-  /** meta.properties made whole, or new; and the mark of a clean stop taken away for this run. */
+  /** Creates or completes meta.properties, and removes the clean shutdown mark for this run. */
   *#makeOwn({ path, entries, properties }: Found, nodeId: number, clusterId: string) {
     let directoryId = properties?.directoryId ?? "";
     if (directoryId === "") {
@@ -233,9 +238,9 @@ export class Preparation {
   }
 
   /**
-   * The process before may have died on its first start, and left names that only the page cache has: what
-   * is told of the directory from now on must not go with them. The directory's own name is a thing of its
-   * parent's, and so on upwards; these may not be ours to open.
+   * Syncs the directory and its ancestors. The previous process may have died during its first
+   * start and left names that are only in the page cache, and later data must not be lost with
+   * them. We may lack permission to open the ancestors.
    */
   *#keepNames(directory: string): Routine<void> {
     yield* disk("syncDirectory", { path: directory });
@@ -268,7 +273,10 @@ function* lookInto(path: string): Routine<Found> {
   return { path, entries, properties: decoded.value };
 }
 
-/** One partition in two directories of a single node: an administrator has copied it, and has to choose (Kafka stops, too). */
+/**
+ * Rejects a partition that is in two directories of a single node. An administrator has copied it
+ * and has to choose (Kafka stops too).
+ */
 function* refuseTwice(found: readonly Found[]): Routine<void> {
   const holders = new Map<string, string>();
   for (const { path, entries } of found) {
@@ -282,14 +290,17 @@ function* refuseTwice(found: readonly Found[]): Routine<void> {
       const topicId = yield* readTopicId(`${path}/${name}`);
       if (topicId === undefined || topicId !== (yield* readTopicId(`${holder}/${name}`))) continue;
       throw refusal(
-        `partition ${name} lies in both ${holder} and ${path}; remove or move away the one that is ` +
+        `partition ${name} exists in both ${holder} and ${path}; remove or move away the one that is ` +
           "not up to date",
       );
     }
   }
 }
 
-/** The mark of a clean stop, which goes before the first write of this run. Null: there is none. */
+/**
+ * Reads and removes the clean shutdown mark before this run's first write. Returns null if there
+ * isn't one.
+ */
 function* takeCleanMark(
   directory: string,
   entries: readonly DirectoryEntry[],

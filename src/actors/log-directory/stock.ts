@@ -1,6 +1,6 @@
-// What lies in a data directory for a new cluster to take over: the topics of Kafka's own metadata log
-// with all that it says of them, those that only their directories tell of, and what the directory was
-// formatted with.
+// Scans the data directories for what a new cluster should import: the topics and other state in
+// Kafka's metadata log, topics known only from their directories, and the metadata.version that the
+// directory was formatted with.
 
 import type { ConfigValues, TopicState } from "../../metadata/image.ts";
 import { MetadataImage, ResourceType } from "../../metadata/image.ts";
@@ -61,7 +61,7 @@ export function* takeStock(options: StockOptions, out: Logger): Routine<Stock> {
     const known = knownTopic(topic, configs, found, nodeId, out);
     if (known !== undefined) topics.push(known);
   }
-  // Of the rest the metadata has never heard.
+  // The remaining directories aren't in Kafka's metadata.
   topics.push(...topicsOf(byName));
   return { topics, cluster: clusterOf(replay.image, nodeId, formatted) };
 }
@@ -76,7 +76,7 @@ function tell(path: string, metadata: KafkaMetadata, out: Logger): void {
   }
   const { replay, endOffset, notes } = metadata;
   for (const note of notes)
-    out.log("warn", "problem found in Kafka's metadata log", { path, note });
+    out.log("warn", "found a problem in Kafka's metadata log", { path, note });
   const kinds = [...replay.passedOver];
   if (kinds.length > 0) {
     out.log("warn", "did not import some kinds of records from Kafka's metadata log", {
@@ -102,7 +102,7 @@ function byTopic(directories: readonly FoundDirectory[]): Map<string, FoundDirec
   return byName;
 }
 
-/** Undefined when nothing of the topic was ever to be here. */
+/** Returns undefined if none of the topic's partitions belongs on this node. */
 function knownTopic(
   { name, topicId, partitions }: TopicState,
   configs: ConfigValues,
@@ -110,7 +110,8 @@ function knownTopic(
   nodeId: number,
   out: Logger,
 ): FoundTopic | undefined {
-  // One without an id was made just before a crash, and is of the topic that has the name.
+  // A directory without a topic id was created just before a crash, and belongs to the topic with
+  // that name.
   const own = directories.filter((found) => found.topicId === null || found.topicId === topicId);
   const here = new Set(own.map(({ index }) => index));
   const elsewhere = partitions.filter(
@@ -140,7 +141,7 @@ function knownTopic(
   };
 }
 
-/** Topics that only their directories tell of. */
+/** Topics known only from their directories. */
 function topicsOf(byName: ReadonlyMap<string, readonly FoundDirectory[]>): readonly FoundTopic[] {
   return [...byName].map(([name, own]) => ({
     name,

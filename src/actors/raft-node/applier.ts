@@ -1,7 +1,7 @@
-// Tells the state machine what is committed, in log order: first the snapshot the node started from,
-// then every entry, from memory when it was appended in this life, else from disk. A snapshot that came
-// from the leader begins all of it anew. What must be told
-// after an entry (a proposal's answer, a change of leadership) waits in the same queue.
+// Delivers committed entries to the controller in log order: first the snapshot that the node
+// started from, then every entry, from memory if this run appended it and from disk otherwise. A
+// snapshot from the leader restarts the sequence. Notifications that must follow an entry, such as
+// a proposal's reply or a leadership change, wait in the same queue.
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
@@ -25,7 +25,7 @@ const READS_MAX = 10;
 
 export type StartingImage = { readonly id: SnapshotId; readonly records: readonly Uint8Array[] };
 
-/** A batch appended in this life. */
+/** A batch that this run has appended. */
 type Appended = {
   readonly baseOffset: number;
   readonly nextOffset: number;
@@ -41,10 +41,10 @@ export class Applier {
   readonly #out: Pick<Outbox<RaftNodeProtocol>, "tell">;
   readonly #log: Log;
   readonly #meter: Pick<RaftMeter, "appended" | "committed"> | undefined;
-  /** The next offset to tell of. */
+  /** The next offset to deliver. */
   #next: number;
   readonly #steps: Step[] = [];
-  /** Ascending, without gaps; not told of yet. */
+  /** Batches not delivered yet, in order and without gaps. */
   #appended: Appended[] = [];
 
   constructor(
@@ -69,30 +69,31 @@ export class Applier {
     this.#steps.push({ commitEnd: end });
   }
 
-  /** After everything committed so far has been told. */
+  /** Queues a callback to run once everything committed so far has been delivered. */
   afterwards(tell: () => void): void {
     this.#steps.push({ tell });
   }
 
   appended(batch: Appended): void {
     this.#meter?.appended(batch);
-    // A leader whose disk was full may have told of what it did not keep, and be sent it again.
+    // A leader whose disk was full may have delivered entries that it didn't store, and then
+    // receive them again.
     if (batch.nextOffset > this.#next) this.#appended.push(batch);
   }
 
-  /** The log is empty and begins behind this snapshot. Nobody is being told anything. */
+  /** Restarts after a snapshot that replaced the log. Must not be called while `run` is active. */
   beginWith(image: StartingImage): void {
     this.#appended = [];
     this.#next = image.id.endOffset;
     this.#steps.push({ image });
   }
 
-  /** The log has been cut back to `end`. */
+  /** Drops the batches that were truncated from the log. */
   cutBack(end: number): void {
     this.#appended = this.#appended.filter(({ nextOffset }) => nextOffset <= end);
   }
 
-  /** Tells all there is to tell. One of these runs at a time. */
+  /** Works through the queue. Only one such routine runs at a time. */
   *run(): Routine<void> {
     for (let step = this.#steps.shift(); step !== undefined; step = this.#steps.shift()) {
       if ("tell" in step) step.tell();
@@ -113,7 +114,7 @@ export class Applier {
     const { entries, nextOffset } = inMemory
       ? this.#fromMemory(commitEnd)
       : yield* this.#fromDisk(Math.min(commitEnd, first?.baseOffset ?? Infinity));
-    assert(nextOffset > this.#next, "telling what is committed makes progress");
+    assert(nextOffset > this.#next, "delivering committed entries makes progress");
     this.#next = nextOffset;
     const lastOffset = nextOffset - 1;
     this.#out.tell(controllerRef(), "committed", { snapshot: false, entries, lastOffset });
@@ -132,7 +133,8 @@ export class Applier {
 
   *#fromDisk(end: number): Routine<{ entries: CommittedEntry[]; nextOffset: number }> {
     let bytes = yield* this.#log.read(this.#next, READ_BYTES, end, true);
-    // When the end of the log is cut off meanwhile nothing is read. What is committed is still there.
+    // A read returns nothing if the log is truncated meanwhile. Committed entries are still there,
+    // so retry.
     for (let more = READS_MAX; bytes.length === 0 && more > 0; more--) {
       bytes = yield* this.#log.read(this.#next, READ_BYTES, end, true);
     }
@@ -147,7 +149,7 @@ export class Applier {
   }
 }
 
-/** The records of the batch at `at` from offset `from` on; a control batch has none. */
+/** Adds the records of the batch at `at`, starting at offset `from`. Skips control batches. */
 export function addEntries(
   entries: CommittedEntry[],
   bytes: Uint8Array,

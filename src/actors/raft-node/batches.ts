@@ -1,6 +1,5 @@
-// Entries of the metadata log between bytes and steps: what the steps have to know of a batch, and those
-// batches that are still at hand because they were appended a moment ago. What a peer has sent is
-// believed only as far as its checksum goes.
+// Converts between encoded batches of the metadata log and the form that the Raft core uses, and
+// caches recently appended batches. Batches from peers are verified by their checksums.
 
 import { leaderChangeBatch, votersBatch, votersIn } from "../../metadata/control-records.ts";
 import {
@@ -17,7 +16,7 @@ import type { RaftBatch } from "./core/messages.ts";
 import type { RaftEffect, RaftState } from "./core/state.ts";
 import { votersOf } from "./core/state.ts";
 
-/** The whole batches in `bytes`; undefined when they are anything else. */
+/** Parses `bytes` into batches. Returns undefined unless they're all complete and valid. */
 export function batchesFrom(bytes: Uint8Array): readonly RaftBatch[] | undefined {
   const batches: RaftBatch[] = [];
   for (let at = 0; at < bytes.length;) {
@@ -34,7 +33,7 @@ export function batchesFrom(bytes: Uint8Array): readonly RaftBatch[] | undefined
   return batches;
 }
 
-/** Of a batch that is known to be whole. */
+/** Parses a batch that is known to be valid. */
 export function batchFrom(bytes: Uint8Array): RaftBatch {
   return {
     baseOffset: baseOffsetOf(bytes),
@@ -50,7 +49,7 @@ export type OwnAppend = Extract<
   { effect: "appendLeaderChange" | "appendVoters" | "appendProposal" }
 >;
 
-/** What a leader appends of its own; `records` of a proposal. */
+/** Builds a batch that the leader appends. `records` are used only for a proposal. */
 export function builtBatch(
   effect: OwnAppend,
   raft: RaftState,
@@ -68,7 +67,7 @@ export function builtBatch(
   return batchFrom(buildBatch(drafts, { baseOffset, leaderEpoch: epoch }));
 }
 
-/** The latest batches, without gaps: all that are not written yet, and some that are. */
+/** The latest batches, without gaps: all that aren't written yet, and some that are. */
 export class RecentBatches {
   readonly #bytesMax: number;
   #batches: RaftBatch[] = [];
@@ -78,7 +77,7 @@ export class RecentBatches {
     this.#bytesMax = bytesMax;
   }
 
-  /** `writtenEnd`: what is behind it is nowhere else. */
+  /** Batches past `writtenEnd` exist only in memory, so they're never evicted. */
   append(batch: RaftBatch, writtenEnd: number): void {
     this.#batches.push(batch);
     this.#bytes += batch.bytes.length;
@@ -96,7 +95,10 @@ export class RecentBatches {
     this.#bytes = this.#batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
   }
 
-  /** Up to `bytesMax`, one at least; undefined when they do not reach back that far. */
+  /**
+   * Returns batches from `offset`, at least one and up to `bytesMax`. Undefined if `offset` isn't
+   * cached.
+   */
   from(offset: number, bytesMax: number): readonly RaftBatch[] | undefined {
     const first = this.#batches.findIndex(({ baseOffset }) => baseOffset === offset);
     if (first < 0) return undefined;

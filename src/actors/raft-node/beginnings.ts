@@ -1,6 +1,3 @@
-// What the steps are started with, from what lies on disk; and small facts of the outside that they are
-// told or that are told of them.
-
 import type { Voter, VoterSet } from "../../metadata/control-records.ts";
 import type { SnapshotId } from "../../metadata/snapshot-file.ts";
 import type { Outbox } from "../../runtime/actor.ts";
@@ -24,21 +21,27 @@ export function placeOf({ endOffset: offset, epoch }: SnapshotId): LogPlace {
   return { offset, epoch };
 }
 
-/** The epoch before a log that was cut off in front is that of the snapshot that ends there. */
+/**
+ * The log's start. If the log was trimmed, its preceding epoch is that of the snapshot that ends
+ * there.
+ */
 export function placeOfStart(log: Log, { atLogStart }: Snapshots): LogPlace {
   const offset = log.logStartOffset;
   if (offset === 0) return { offset, epoch: 0 };
   return { offset, epoch: atLogStart?.epoch ?? UNKNOWN_EPOCH };
 }
 
-/** Undefined where none can be: one of the leader's came in between, or not all of it is on disk. */
+/**
+ * Returns undefined if a leader's snapshot has replaced the log meanwhile, or if the entries aren't
+ * all written yet.
+ */
 function snapshotIdAt(raft: RaftState, log: Log, endOffset: number): SnapshotId | undefined {
   const epoch = raft.log.epochBefore(endOffset);
   if (epoch === undefined || endOffset > log.logEndOffset) return undefined;
   return { endOffset, epoch: Math.max(0, epoch) };
 }
 
-/** Null: those of the configuration, which the log says nothing of. */
+/** Returns null if the voters still come from the configuration instead of the log. */
 function votersBefore(raft: RaftState, endOffset: number): VoterSet | null {
   const { offset, voters } = raft.voterHistory.before(endOffset);
   return offset < 0 ? null : voters;
@@ -75,7 +78,7 @@ export function noteOpened(
   out: Pick<Outbox<RaftNodeSelf>, "log">,
 ): void {
   for (const note of notes)
-    out.log("error", "problem found when the metadata log was opened", { note });
+    out.log("error", "found a problem while opening the metadata log", { note });
   out.log("info", "opened the metadata log", {
     term: vote.term,
     snapshotEnd: snapshot?.id.endOffset ?? 0,
@@ -86,7 +89,7 @@ export function noteOpened(
 
 type Kept = { readonly raft: RaftState; readonly log: Log; readonly snapshots: Snapshots };
 
-/** One of this node's own; undefined where none can be, or a newer one is there. */
+/** Takes a local snapshot if possible, and returns the newest snapshot and the log's start. */
 export function* takeSnapshot(
   { raft, log, snapshots }: Kept,
   endOffset: number,
@@ -147,7 +150,7 @@ export function describeQuorum(
   const { nodeId, directoryId } = settings;
   const role = raft?.role;
   const progress = role?.name === "leader" ? role.progress : new Map<number, Progress>();
-  // A change that is not committed could be undone when its leader is lost: nobody may rely on a new vote yet.
+  // Report only committed voters, because an uncommitted change is undone if its leader is lost.
   const voters =
     raft === undefined ? settings.voters : raft.voterHistory.before(raft.highWatermark).voters;
   const diskOf = (id: number): string | null =>
@@ -155,7 +158,8 @@ export function describeQuorum(
   const member = (voter: Voter): QuorumMember => {
     const { nodeId: id } = voter;
     const known = { ...voter, directoryId: voter.directoryId ?? diskOf(id) };
-    // Nothing is known of a disk that was lost: its node is listed again, as an observer with the new one.
+    // Nothing is known about a lost disk. Its node is listed again as an observer, with the new
+    // disk.
     const isThere = isVoter([voter], id, diskOf(id));
     if (!isThere) return { ...known, logEndOffset: -1, ...neverHeard };
     if (id !== nodeId) {

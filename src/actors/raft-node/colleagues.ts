@@ -1,6 +1,6 @@
-// The other Raft nodes: streams to those who vote are kept, as the voters change; what they say is
-// turned into messages, and the other way round. Pieces of a snapshot go on a lane of their own, whose stream
-// is opened when the first of them is sent: heartbeats do not wait behind megabytes.
+// Connections to the other Raft nodes. Keeps a stream open to each current voter, and encodes and
+// decodes their messages. Snapshot chunks use a separate lane, opened with the first chunk, so that
+// heartbeats don't queue behind megabytes of data.
 
 import { writeUuid } from "../../../protocol/src/base/uuid.ts";
 import type { VoterSet } from "../../metadata/control-records.ts";
@@ -26,15 +26,15 @@ export class Colleagues {
   readonly #settings: RaftNodeSettings;
   readonly times = new FollowerTimes();
   readonly health: QuorumHealth;
-  /** Nodes to which there are streams. */
+  /** Nodes with an open control stream. */
   readonly found = new Set<number>();
-  /** Those to which there are streams for snapshots as well. */
+  /** Nodes that also have an open snapshot stream. */
   readonly bulk = new Set<number>();
-  /** Of those who vote. */
+  /** Addresses of the voters. */
   readonly #addresses = new Map<number, SocketAddress>();
   #watched: VoterSet = [];
   #leaderId: number | null = null;
-  /** Where this node listens. */
+  /** The port that this node listens on. */
   #port = 0;
   readonly #otherQuorums: OtherQuorums;
 
@@ -52,7 +52,7 @@ export class Colleagues {
     out.peer({ do: "hear", lane: "snapshot", channel: CHANNEL });
     out.peer({ do: "join", hello: { clusterId, nodeId, directoryId }, listen });
     this.watch(settings.voters);
-    // Whose number is negative is not known yet, as in Kafka.
+    // As in Kafka, a negative id marks a node whose real id isn't known yet.
     settings.bootstrap.forEach((address, at) => {
       out.peer({ do: "dial", lane: "control", nodeId: -1 - at, address });
     });
@@ -73,14 +73,17 @@ export class Colleagues {
     this.#out.log("info", "disconnected from node", { peer, detail });
   }
 
-  /** After each step: who votes, who leads, and how they are. */
+  /** Called after each step to follow changes of the voters, the leader and their health. */
   heed(raft: RaftState, nowMs: number): void {
     this.watch(votersOf(raft));
     this.leaderIs(raft.leaderId);
     this.health.look(raft, this.times, nowMs);
   }
 
-  /** Those of the configuration are dialled in any case: one of them may know more. */
+  /**
+   * Connects to the voters. The configured ones are always included, because they may have newer
+   * information.
+   */
   watch(voters: VoterSet): void {
     if (voters === this.#watched || this.#settings.listen === null) return;
     const { nodeId: self, voters: configured } = this.#settings;
@@ -99,13 +102,13 @@ export class Colleagues {
       this.#out.peer({ do: "dial", lane: "control", nodeId, address });
     }
     this.#watched = voters;
-    // A disk is named once it is written down: from then on no other has that vote.
+    // A disk is listed once the log has pinned it. From then on, no other disk can use that vote.
     const named = voters.map((voter) => `${voter.nodeId}:${voter.directoryId ?? "any disk"}`);
     this.#out.log("info", "voters of the metadata quorum", { voters: named });
     this.#warn(voters);
   }
 
-  /** Problems that show only when another voter is lost. */
+  /** Warns about problems that would otherwise show only when another voter is lost. */
   #warn(voters: VoterSet): void {
     const { nodeId, directoryId, isController } = this.#settings;
     if (voters.length > 0 && voters.length % 2 === 0) {
@@ -127,11 +130,11 @@ export class Colleagues {
       return this.#out.log("warn", event, fields);
     }
     const event =
-      "this node.id is a voter, and this node is no controller by process.roles: remove the voter";
+      "this node.id is a voter, but process.roles doesn't include controller: remove the voter";
     this.#out.log("error", event, fields);
   }
 
-  /** The controller sends on to the leader what it cannot do itself. */
+  /** Notifies the controller, which forwards requests to the leader. */
   leaderIs(leaderId: number | null): void {
     if (leaderId === this.#leaderId || this.#settings.listen === null) return;
     this.#leaderId = leaderId;
@@ -147,14 +150,16 @@ export class Colleagues {
     this.#out.peer({ do: "send", lane, nodeId, channel: CHANNEL, message: said });
   }
 
-  /** The first pieces, and those for a node that nobody dials, go the way that there is. */
+  /**
+   * Uses the control lane until the snapshot stream is open, and for nodes without a known address.
+   */
   #laneOfBulk(nodeId: number): PeerLaneName {
     const address = this.#addresses.get(nodeId);
     if (address !== undefined) this.#out.peer({ do: "dial", lane: "snapshot", nodeId, address });
     return this.bulk.has(nodeId) ? "snapshot" : "control";
   }
 
-  /** Where any free port was to be taken, it is known when it is. */
+  /** Replaces port 0 with the port that was actually bound. */
   #withPort(message: MessageOf<"observe">): MessageOf<"observe"> {
     const endpoints = message.endpoints.map((endpoint) =>
       endpoint.port === 0 ? { ...endpoint, port: this.#port } : endpoint,
@@ -162,14 +167,20 @@ export class Colleagues {
     return { ...message, endpoints };
   }
 
-  /** One who comes by an address knows of nobody else: the leader is asked once there is a stream. */
+  /**
+   * A node that started from a bootstrap address knows no other nodes. It asks the leader once the
+   * stream is open.
+   */
   #dialLeader({ leaderId: nodeId, endpoints: [endpoint] }: MessageOf<"leaderIs">): void {
     if (endpoint === undefined || this.#addresses.has(nodeId)) return;
     const { host, port } = endpoint;
     this.#out.peer({ do: "dial", lane: "control", nodeId, address: { host, port } });
   }
 
-  /** Decodes a peer's message into a Raft event. Undefined if it is malformed or must be ignored. */
+  /**
+   * Decodes a peer's message into a Raft event. Returns undefined if it's malformed or must be
+   * ignored.
+   */
   understand(
     { nodeId: from, directoryId, message: said }: Args<"peerMessage">,
     raft: RaftState,

@@ -1,15 +1,15 @@
-// What the Raft node hears besides its public messages.
+// Internal messages: peer streams and timers.
 
 import type { ArgsOf, BulkCasts, Cast, PeerCasts, ReplyTo } from "../../runtime/actor.ts";
 import type { RaftNodeProtocol } from "./messages.ts";
 
 export type RaftNodeSelf = RaftNodeProtocol &
   PeerCasts &
-  // Full and drained mean nothing to it: one piece of a snapshot is under way at a time.
+  // Backpressure is ignored, because only one snapshot chunk is in flight at a time.
   BulkCasts & {
     electionDue: Cast<Record<string, never>>;
     heartbeatDue: Cast<Record<string, never>>;
-    /** Nobody has taken over in time. */
+    /** No successor has taken over in time. */
     resignDue: Cast<Record<string, never>>;
   };
 

@@ -1,12 +1,12 @@
-// When each follower was last heard of, and last had all there was (`LeaderState.ReplicaState`): what
-// DescribeQuorum tells. Decides nothing.
+// Reports on the quorum's health, for DescribeQuorum, metrics, health checks and the log. Nothing
+// here affects Raft's decisions.
 
 import type { RaftEvent, RaftState } from "./core/state.ts";
 
 type Times = {
   readonly lastFetchMs: number;
   readonly lastCaughtUpMs: number;
-  /** Where the leader's log ended then. */
+  /** The leader's log end at that time. */
   readonly leaderEnd: number;
 };
 
@@ -15,7 +15,7 @@ export const neverHeard = { lastFetchMs: -1, lastCaughtUpMs: -1 };
 export class FollowerTimes {
   readonly #times = new Map<number, Times>();
 
-  /** A new leader has heard of nobody. */
+  /** Called when the leader changes. */
   clear(): void {
     this.#times.clear();
   }
@@ -35,7 +35,8 @@ export class FollowerTimes {
     const before = this.#times.get(from);
     const end = message.kind === "appendReply" && message.accepted ? message.end : -1;
     const leaderEnd = raft.log.end;
-    // Whoever has all that there was at its last word had it then.
+    // A follower that has reached the leader's log end as of its previous reply was caught up at
+    // that time.
     const lastCaughtUpMs =
       end >= leaderEnd
         ? nowMs

@@ -1,5 +1,5 @@
-// A snapshot that comes from the leader: its pieces are gathered, looked at as a whole, and put in the
-// place of the log. Whatever is wrong with it, the log stays as it was.
+// A snapshot from the leader is collected in memory and validated as a whole before it replaces the
+// log. If it's invalid, the log is left unchanged.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, need, success } from "../../../protocol/src/base/outcome.ts";
@@ -29,7 +29,7 @@ export class Incoming {
   keep(position: number, chunk: Uint8Array): void {
     if (position === 0) this.drop();
     this.#bytes += chunk.length;
-    // What is too large anyway need not be kept.
+    // Stop buffering a snapshot that is too large anyway.
     if (this.#bytes <= SNAPSHOT_BYTES_MAX) this.#chunks.push(chunk);
   }
 
@@ -55,7 +55,9 @@ export class Incoming {
   }
 }
 
-/** In the queue of the log. Nobody reads it, to tell what is in it, while it is replaced. */
+/**
+ * Runs in the log queue, and blocks the apply queue so that the log isn't read while it's replaced.
+ */
 export function* installWhole(
   whole: Outcome<WholeSnapshot>,
   snapshots: Snapshots,

@@ -1,5 +1,5 @@
-// The one hand that writes the metadata log: appends what has gathered, cuts back first where the leader
-// says so, syncs once for all of it, and says how far the disk is. What arrives meanwhile makes the next
+// The only writer of the metadata log. It truncates if the leader requires it, appends all queued
+// batches, syncs once, and reports the synced offset. Batches that arrive meanwhile form the next
 // group.
 
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
@@ -11,18 +11,18 @@ import { writeRecoveryPoint } from "./metadata-store.ts";
 import { SpareRoom } from "./spare-room.ts";
 
 type WriterEvents = {
-  /** Everything below `end` that was handed over in `generation` is on disk. */
+  /** Everything below `end` that was queued in `generation` is on disk. */
   readonly synced: (end: number, generation: number) => void;
-  /** There was no room; the log ends at `end`, and what was handed over is not followed any more. */
+  /** The disk is full. The log ends at `end`, and the remaining queued batches were dropped. */
   readonly noRoom: (end: number, fault: Fault) => void;
-  /** The disk cannot be trusted any more. */
+  /** The disk can no longer be trusted. */
   readonly failed: (fault: Fault) => void;
 };
 
 type Queued = {
   readonly bytes: Uint8Array;
   readonly generation: number;
-  /** The log has to end here first. */
+  /** The offset to truncate to before appending. */
   readonly cutTo: number | null;
 };
 
@@ -43,12 +43,12 @@ export class LogWriter {
     return this.#queue.length > 0;
   }
 
-  /** A whole batch, its base offset and epoch stamped. */
+  /** Queues a complete batch with its base offset and epoch already set. */
   append(bytes: Uint8Array, generation: number, cutTo: number | null = null): void {
     if (!this.#hasFailed) this.#queue.push({ bytes, generation, cutTo });
   }
 
-  /** Writes and syncs until nothing is left. One of these runs at a time. */
+  /** Writes and syncs until the queue is empty. Only one such routine runs at a time. */
   *run(wallMs: () => number): Routine<void> {
     while (this.#queue.length > 0) {
       const group = this.#nextGroup();
@@ -59,7 +59,7 @@ export class LogWriter {
         yield* this.#spare.restore();
         continue;
       }
-      // Whatever has been handed over since builds on what is not there.
+      // Batches queued since depend on the ones that failed.
       this.#queue = [];
       if (written.fault !== "ENOSPC") {
         this.#hasFailed = true;
@@ -69,7 +69,7 @@ export class LogWriter {
     }
   }
 
-  /** All of one generation: a cut begins the next. */
+  /** Takes the batches of one generation. A truncation starts the next one. */
   #nextGroup(): Queued[] {
     const { generation } = this.#queue[0]!;
     const next = this.#queue.findIndex((each) => each.generation !== generation);
@@ -80,11 +80,11 @@ export class LogWriter {
     const { cutTo } = group[0]!;
     if (cutTo !== null) {
       yield* this.#log.truncateTo(cutTo, nowMs);
-      // It must not tell of more than there is when something else comes to stand there.
+      // Lower the recovery point before new entries reuse the truncated offsets.
       yield* writeRecoveryPoint(this.#log);
     }
     const batches = group.map(({ bytes }) => ({ bytes, info: batchInfoAt(bytes) }));
-    // Some may be there already: there was room for no more.
+    // On a retry after a full disk, some batches may already be written.
     const missing = batches.filter(({ info }) => info.baseOffset >= this.#log.logEndOffset);
     yield* this.#log.appendAll(missing, nowMs);
     yield* this.#log.sync();

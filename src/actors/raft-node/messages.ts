@@ -1,6 +1,5 @@
-// What a raft-node actor hears: the public face of actors/raft-node. It keeps one replicated log of
-// metadata records and tells the state machine on top (the controller) what has been committed.
-// A single node is a quorum of one: the same roles, the same steps.
+// The Raft node's messages. It replicates the metadata log and delivers committed entries to the
+// controller. A single node is a quorum of one, with the same roles and steps.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
@@ -10,7 +9,7 @@ import type { Voter, VoterSet } from "../../metadata/control-records.ts";
 
 export const raftNodeKind = "raft-node";
 
-/** Every node has one Raft node; it lives on the metadata worker, as does the controller. */
+/** Every node has one Raft node. Like the controller, it runs on the metadata worker. */
 export function raftNodeRef(): ActorRef<RaftNodeProtocol> {
   return refTo(raftNodeKind, "0");
 }
@@ -18,21 +17,24 @@ export function raftNodeRef(): ActorRef<RaftNodeProtocol> {
 export type RaftNodeSettings = {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** The disk that the vote and the log are on. */
+  /** Id of the disk that holds the vote and the log. */
   readonly directoryId: string | null;
-  /** Of the configuration: who votes as long as the log does not say. */
+  /** The configured voters. They apply until the log defines the voters. */
   readonly voters: VoterSet;
-  /** Asks for a vote when it has none (`controller.quorum.auto.join.enable`). */
+  /** Whether this node asks to become a voter (`controller.quorum.auto.join.enable`). */
   readonly joins: boolean;
-  /** Is a controller by `process.roles`, and so takes over the vote that a lost disk of this node had. */
+  /**
+   * Whether `process.roles` includes `controller`. If so, the node takes over the vote of its lost
+   * disk.
+   */
   readonly isController: boolean;
-  /** Where voters may be, of whom nothing else is known yet. */
+  /** Addresses for discovering the voters. */
   readonly bootstrap: readonly SocketAddress[];
-  /** What the others are told of where this one is to be found. */
+  /** The address advertised to other nodes. */
   readonly endpoints: Voter["endpoints"];
-  /** Where this node listens for the others; null: it has none to speak to. */
+  /** The address on which this node listens for other nodes, or null for a single node. */
   readonly listen: SocketAddress | null;
-  /** Where the log, the vote and the snapshots are kept. */
+  /** The directory for the log, the vote and the snapshots. */
   readonly directory: string;
   /** Size at which a segment of the log is closed. */
   readonly segmentBytes: number;
@@ -52,7 +54,7 @@ export type VoterChangeResult =
   | "notCaughtUp"
   | "lastVoter";
 
-/** -1: not known, as only the leader knows it. */
+/** The numbers are -1 if unknown. Only the leader knows them all. */
 export type QuorumMember = Voter & {
   readonly logEndOffset: number;
   readonly lastFetchMs: number;
@@ -62,7 +64,7 @@ export type QuorumMember = Voter & {
 export type QuorumDescription = {
   readonly leaderId: number;
   readonly term: number;
-  /** Since when the node that is asked knows of this leader; -1: there is none. */
+  /** When the responding node first saw this leader, or -1 if there's no leader. */
   readonly leaderSinceMs: number;
   readonly highWatermark: number;
   readonly voters: readonly QuorumMember[];
@@ -70,20 +72,20 @@ export type QuorumDescription = {
 };
 
 /**
- * `behind`: it answers and lacks entries. `silent`: it does not answer. `replaced`: its node has another disk, which
- * has no vote yet.
+ * `behind`: responds but lacks entries. `silent`: doesn't respond. `replaced`: its node has a new
+ * disk, which has no vote yet.
  */
 export type VoterReading = {
   readonly nodeId: number;
   readonly state: "caughtUp" | "behind" | "silent" | "replaced";
 };
 
-/** For metrics. Times are histograms of microseconds (base/histogram.ts). */
+/** Metrics. Durations are histograms in microseconds (base/histogram.ts). */
 export type RaftReading = {
   /** An observer is a follower that does not vote. */
   readonly role: "leader" | "candidate" | "prospective" | "follower" | "observer";
   readonly term: number;
-  /** -1: nobody, here and below. */
+  /** This and `votedFor` are -1 if unset. */
   readonly leaderId: number;
   readonly votedFor: number;
   readonly highWatermark: number;
@@ -92,49 +94,55 @@ export type RaftReading = {
   readonly logEndTerm: number;
   readonly logBytes: number;
   readonly segments: number;
-  /** The latest of this node's own making; 0: it has made none since it began. */
+  /** The latest local snapshot. Zero if this run hasn't taken one. */
   readonly snapshot: { readonly bytes: number; readonly atMs: number };
   readonly voters: number;
-  /** This node is to vote and has no vote yet: its disk was replaced, or it joins. */
+  /**
+   * True if this node should be a voter but isn't yet, because it's joining or its disk was
+   * replaced.
+   */
   readonly lacksVote: boolean;
-  /** Known to the leader, all three of them. */
+  /** This and the next two fields are known only to the leader. */
   readonly voterStates: readonly VoterReading[];
   readonly observers: number;
   readonly isChangingVoters: boolean;
-  /** As a leader, and from one. */
+  /** Records appended as the leader, and records received from a leader. */
   readonly appendedRecords: number;
   readonly fetchedRecords: number;
-  /** Leaders that this node has seen begin. */
+  /** Number of leader changes that this node has seen. */
   readonly leaders: number;
   readonly commits: Uint8Array;
-  /** For how long there was no leader. */
+  /** Durations without a leader. */
   readonly elections: Uint8Array;
 };
 
 export type RaftNodeProtocol = {
   /**
-   * The controller is there: it is told of everything committed, from the beginning, and of who leads.
-   * Before that nobody is told anything.
+   * Subscribes the controller to all committed entries, from the start, and to leadership changes.
+   * Nothing is delivered before this.
    */
   follow: Cast<Record<string, never>>;
   /**
-   * Appends the records as one atomic batch; answered when they are committed. `refused` when this
-   * node does not lead in `term` (the caller's view of who leads is stale).
+   * Appends the records as one atomic batch, and replies once they're committed. Fails with
+   * `refused` if this node doesn't lead in `term`.
    */
   propose: Call<{ term: number; records: readonly Uint8Array[] }, Outcome<{ lastOffset: number }>>;
   /**
-   * Answered once it is sure that this node still led in `term` when it was asked: all that was
-   * committed by then is below `end`. What an answer without a change has to wait for.
+   * Replies once this node has confirmed that it still led `term` when the request arrived.
+   * Everything committed by then is below `end`. Read-only requests have to wait for this.
    */
   confirm: Call<{ term: number }, Outcome<{ end: number }>>;
-  /** One voter more or less; answered when that is committed, or why it is not. */
+  /** Adds or removes one voter. Replies once the change is committed or rejected. */
   changeVoters: Call<VoterChange, { result: VoterChangeResult }>;
-  /** The state machine has written its image up to `offset`; older entries may go. */
+  /** The controller has serialized its image up to `offset`, so older entries may be deleted. */
   snapshotTaken: Cast<{ offset: number; records: readonly Uint8Array[] }>;
   describeQuorum: Call<Record<string, never>, QuorumDescription>;
-  /** Null: the log is not open yet. */
+  /** Returns the metrics, or null until the log is open. */
   read: Call<Record<string, never>, RaftReading | null>;
-  /** Another node is to lead: answered when this one does not, or when none has taken over in time. */
+  /**
+   * Transfers leadership. Replies once this node no longer leads, or if no successor takes over in
+   * time.
+   */
   resign: Call<Record<string, never>, Record<string, never>>;
   close: Call<Record<string, never>, Record<string, never>>;
 };

@@ -1,7 +1,7 @@
-// What a Raft node finds on disk when it starts: its vote, the newest snapshot that can be read, and
-// the log from there on. A damaged snapshot gives way to the one before it and the log behind that, and
-// so does one that the disk does not give just now; when the two do not meet the node refuses to start,
-// rather than to go on with an image that has holes.
+// Opens a Raft node's files at startup: its vote, the newest readable snapshot, and the log after
+// it. If a snapshot is damaged or temporarily unreadable, the previous one and the log after that
+// are used instead. If there's a gap between snapshot and log, the node refuses to start rather
+// than run with an incomplete image.
 
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
@@ -51,17 +51,17 @@ export type OpenedStore = {
     readonly records: readonly Uint8Array[];
     readonly voters: VoterSet | null;
   } | null;
-  /** Sets of voters that the log brings, behind the snapshot. */
+  /** Voter sets in the log after the snapshot. */
   readonly voterSets: readonly VotersAt[];
-  /** All that are there and not known to be damaged, oldest first. */
+  /** All snapshots that aren't known to be damaged, oldest first. */
   readonly snapshots: readonly SnapshotId[];
-  /** The epoch of the last entry; 0 when there is none. */
+  /** The epoch of the last entry, or 0 if there isn't one. */
   readonly lastEpoch: number;
-  /** Lines for the node's log: what was amiss and what was done about it. */
+  /** Problems found and how they were handled, for the node's log. */
   readonly notes: readonly string[];
 };
 
-/** The metadata log is never deleted by age or size, only as snapshots replace its beginning. */
+/** The metadata log has no retention by age or size. Only snapshots trim it. */
 function logSettings(segmentBytes: number): LogSettings {
   return {
     segmentBytes,
@@ -98,36 +98,38 @@ export function* openStore(settings: StoreSettings, nowMs: number): Routine<Open
     notes.push(
       `records are missing: the log ends at offset ${log.logEndOffset}, and was synced up to ${recoveryPoint}`,
     );
-    // Or what comes to stand there, and is cut off by a crash, would be taken for damage.
+    // Otherwise, new entries at those offsets would look damaged if a crash tore them.
     yield* writeRecoveryPoint(log);
   }
-  // A vote or a snapshot that a killed process has renamed may have its name in the page cache alone:
-  // neither is to be told of, nor built on, before a power cut can take it no more.
+  // A killed process may have renamed a vote or snapshot file without syncing the directory. Make
+  // the names durable before relying on them.
   yield* disk("syncDirectory", { path: directory });
   const { snapshot, snapshots, unread } = yield* newestSnapshot(directory, notes);
   if (unread !== undefined) {
-    // What it has and the log has not would be forgotten for good: the next start may read it.
+    // Fail if the log doesn't cover the unreadable snapshot. Its entries would be lost permanently,
+    // and the next start may be able to read it.
     const isNeeded =
       log.logStartOffset > (snapshot?.id.endOffset ?? 0) || log.logEndOffset < unread.id.endOffset;
     if (isNeeded) need(unread.fault);
   }
   yield* meet(log, snapshot?.id ?? null, nowMs, notes);
-  // Where it begins is kept nowhere else, and a segment may begin before: of what lies there the
-  // epochs are not known any more.
+  // The log's start is recorded only by the oldest snapshot. A segment may start earlier, but the
+  // epochs of those entries are no longer known.
   const oldest = snapshots[0]?.endOffset ?? 0;
   if (oldest <= log.logEndOffset) yield* log.advanceLogStart(oldest, nowMs);
   const lastEpoch = Math.max(0, log.epochs.latestEpoch, snapshot?.id.epoch ?? 0);
   const voterSets = yield* votersInLog(log, snapshot?.id.endOffset ?? 0);
-  // One that has begun alone may have been joined since, whatever its configuration says.
+  // A node that started alone may have been joined by others since, regardless of its
+  // configuration.
   const voters = voterSets.at(-1)?.voters ?? snapshot?.voters ?? settings.voters;
   const vote = yield* voteOf({ ...settings, voters }, lastEpoch, notes);
-  // What a crash has left in the page cache alone is not to be told of as being on disk. One who is
-  // alone tells nobody before its next sync.
+  // After a crash, entries may be only in the page cache, and must not be reported as durable. A
+  // sole voter reports nothing before its next sync.
   if (voters.length > 1 && log.recoveryPoint < log.logEndOffset) yield* log.sync();
   return { log, report, vote, snapshot, snapshots, voterSets, lastEpoch, notes };
 }
 
-/** Who votes has to be known before the first step, committed or not. */
+/** Reads all voter sets, committed or not. They must be known before the first step. */
 function* votersInLog(log: Log, from: number): Routine<VotersAt[]> {
   const sets: VotersAt[] = [];
   yield* walkLog(log, from, (bytes, position) => {
@@ -155,13 +157,17 @@ export function* walkLog(
   }
 }
 
-/** With its name on disk, and those of the directories above it, until a start has got that far. */
+/**
+ * Creates the directory and syncs its ancestors, unless a vote file shows that an earlier start has
+ * done so.
+ */
 function* makeSafeDirectory(directory: string): Routine<void> {
   yield* disk("makeDirectory", { path: directory });
   const entries = yield* disk("list", { path: directory });
   if (entries.some(({ name }) => name === VOTE_FILE)) return;
   yield* disk("syncDirectory", { path: parentOf(directory) });
-  // Of those far up nothing is new, and not all of them may be opened.
+  // Ignore errors further up. Those directories aren't new, and we may lack permission to open
+  // them.
   let path = parentOf(directory);
   while (path !== "" && path !== "/") {
     path = parentOf(path);
@@ -170,7 +176,7 @@ function* makeSafeDirectory(directory: string): Routine<void> {
 }
 
 type Found = Pick<OpenedStore, "snapshot" | "snapshots"> & {
-  /** The newest, when it was passed over and may be whole, and why. */
+  /** The newest snapshot that was skipped but may be intact, and why it couldn't be read. */
   readonly unread?: { readonly id: SnapshotId; readonly fault: Fault } | undefined;
 };
 
@@ -208,7 +214,7 @@ function* newestSnapshot(directory: string, notes: string[]): Routine<Found> {
   return { snapshot: null, snapshots: [], unread };
 }
 
-/** The log must go on where the snapshot ends, and hold all that lies behind it. */
+/** Ensures that the log continues where the snapshot ends, and is undamaged from there. */
 function* meet(
   log: Log,
   snapshot: SnapshotId | null,
@@ -228,9 +234,9 @@ function* meet(
     yield* log.truncateFullyAndStartAt(from, nowMs);
   } else if (snapshot !== null && log.logStartOffset < from) {
     const epoch = log.epochs.epochFor(from - 1);
-    // Of what lies before a start that was moved on to here no epoch is known any more.
+    // The epoch is unknown (-1) if the log's start has been advanced to this offset.
     if (epoch >= 0 && epoch !== snapshot.epoch) {
-      // A crash has come between a snapshot of the leader's and the end of the log that it replaces.
+      // The node crashed after saving the leader's snapshot but before discarding the old log.
       notes.push(
         `the log has another epoch (${epoch}) than the snapshot: a new log begins at offset ${from}`,
       );
@@ -244,8 +250,8 @@ function* meet(
 }
 
 /**
- * A vote that cannot be read is a danger only where others may have been voted for. Alone, a node has
- * never told anyone of a term that is not in its log.
+ * Loads the vote. An unreadable vote file is fatal only if there are other voters. A sole voter has
+ * never revealed a term that isn't in its log.
  */
 function* voteOf(
   { directory, nodeId, voters }: Pick<RaftNodeSettings, "directory" | "nodeId" | "voters">,
@@ -265,7 +271,7 @@ function* voteOf(
 
 // ------------------------------------------------------------------ recovery point
 
-/** A hint: 0 when it is not known. */
+/** Only a hint. Returns 0 if it's unknown. */
 function* readRecoveryPoint(directory: string): Routine<number> {
   const path = `${directory}/${RECOVERY_POINT_FILE}`;
   const bytes = yield* attempt(readSmallFile(path, CHECKPOINT_BYTES_MAX));
@@ -274,7 +280,7 @@ function* readRecoveryPoint(directory: string): Routine<number> {
   return decoded.ok ? (decoded.value[0]?.offset ?? 0) : 0;
 }
 
-/** What lies below is on disk: if it cannot be read later, it is damaged and not merely unfinished. */
+/** Records the synced offset. Unreadable data below it is damage, not a torn write. */
 export function* writeRecoveryPoint(log: Log): Routine<void> {
   const entry = { topic: METADATA_TOPIC, partition: 0, offset: log.recoveryPoint };
   yield* replaceFile(`${log.directory}/${RECOVERY_POINT_FILE}`, encodeOffsetCheckpoint([entry]));

@@ -1,7 +1,4 @@
-// `origin`, a file beside the metadata log, holds its own inode, time of birth, device and the machine's boot id. A node that
-// finds other values there than the file has now knows that the log may be an older copy (core/doubt.ts).
-//
-// Without the file the log is trusted, as logs of earlier releases are.
+// ------------------------------------------------------------------ origin
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";
@@ -10,8 +7,8 @@ import { isCopy, readMark, writeMark } from "../../storage/data-directory/shutdo
 export const ORIGIN_FILE = "origin";
 
 /**
- * `copied`: the file is another one. `remounted`: the same file after a reboot or on another device, which is also what a
- * volume looks like that was restored from a snapshot.
+ * `copied`: the file is a different one. `remounted`: it's the same file after a reboot or on
+ * another device, which is also how a volume restored from a snapshot looks.
  */
 export type Origin = "original" | "remounted" | "copied";
 
@@ -21,7 +18,7 @@ export function* readOrigin(directory: string): Routine<Origin> {
   return isCopy(mark) ? "copied" : "remounted";
 }
 
-/** The log is known to be current. */
+/** Marks the log as current. */
 export function* writeOrigin(directory: string): Routine<void> {
   yield* attempt(writeMark(`${directory}/${ORIGIN_FILE}`, 0));
 }

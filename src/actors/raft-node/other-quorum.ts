@@ -1,8 +1,9 @@
-// Keeps two quorums with one cluster id apart (ADR 0027).
+// Two quorums with the same cluster id must be kept apart (ADR 0027).
 //
-// Nodes with empty disks know only `controller.quorum.voters`. If they are a majority of it, they can elect a leader
-// and begin an empty cluster, whose log would replace that of the node that still has the data. So every message
-// says whether its sender's log has pinned the voters to their disks. Nodes of earlier releases don't say.
+// Nodes with empty disks know only `controller.quorum.voters`. If they form a majority, they can
+// elect a leader and start an empty cluster, whose log would overwrite the node that still has the
+// data. To prevent that, every message says whether the sender's log has pinned the voters to their
+// disks. Earlier releases don't send this flag.
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { RaftMessage } from "./core/messages.ts";
@@ -30,16 +31,19 @@ const ADVICE = 'see "Recover from a lost majority" in docs/OPERATIONS.md';
 
 export class OtherQuorums {
   readonly #out: Pick<Outbox<RaftNodeSelf>, "log">;
-  /** Nodes that had pinned voters when they were last heard. While there is one, the cluster must not begin again. */
+  /**
+   * Nodes whose last message had pinned voters. While there are any, the cluster must not start
+   * over.
+   */
   readonly #pinned = new Set<number>();
-  /** Ignored nodes that the log has named. */
+  /** Ignored nodes that have already been logged. */
   readonly #named = new Set<number>();
 
   constructor(out: Pick<Outbox<RaftNodeSelf>, "log">) {
     this.#out = out;
   }
 
-  /** False if the message is to be ignored. */
+  /** Returns false if the message must be ignored. */
   admits(raft: RaftState, received: Received, isSenderPinned: boolean | undefined): boolean {
     const { from, message } = received;
     if (isSenderPinned === true) this.#pinned.add(from);
@@ -66,9 +70,11 @@ export class OtherQuorums {
 }
 
 /**
- * Whether the message comes from a quorum that this node's log is no part of. A replaced disk gets its vote by an
- * entry that pins it, so a replaced disk that leads without pinned voters has begun a log of its own. And the only
- * voter takes part in every change, so a vacant voter that leads has kept the log from before a recovery.
+ * Whether the message comes from a quorum that this node's log doesn't belong to.
+ *
+ * A replaced disk gets its vote through an entry that pins it, so one that leads without pinned
+ * voters has started its own log. A sole voter takes part in every change, so a vacant voter that
+ * leads has kept its log from before a recovery.
  */
 function isOfOtherQuorum(
   raft: RaftState,
@@ -81,7 +87,7 @@ function isOfOtherQuorum(
   return isSenderPinned === false || (isVacant(known) && isAlone(raft));
 }
 
-/** Whether the message would help to elect a node with an empty log, this one or the sender. */
+/** Whether the message would help elect a node with an empty log, either this one or the sender. */
 function electsEmptyLog({ log }: RaftState, message: RaftMessage): boolean {
   if (log.end > 0) return false;
   const isRequest = message.kind === "preVoteRequest" || message.kind === "voteRequest";

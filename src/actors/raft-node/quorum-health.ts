@@ -1,5 +1,5 @@
-// Health of the quorum in the log: since when there is this leader, and on the leader also which voters lag,
-// are silent or have no vote. One line each time that changes. Decides nothing.
+// Tracks since when the current leader has led. On the leader, also logs a line whenever the set of
+// voters that are behind, silent or without a vote changes.
 
 import type { Outbox } from "../../runtime/actor.ts";
 import type { RaftState } from "./core/state.ts";
@@ -25,7 +25,7 @@ export class QuorumHealth {
     this.#electionTimeoutMs = electionTimeoutMs;
   }
 
-  /** Since when this node knows of the leader there is; -1: there is none. */
+  /** When this node first saw the current leader, or -1 if there's no leader. */
   get leaderSinceMs(): number {
     return this.#leaderId === null ? -1 : this.#sinceMs;
   }
@@ -39,7 +39,7 @@ export class QuorumHealth {
       this.#told = "";
       return;
     }
-    // A clock may be set back: then the next look comes a little early.
+    // If the clock is set back, the next check simply runs early.
     if (Math.abs(nowMs - this.#lookedMs) < LOOK_EVERY_MS) return;
     this.#lookedMs = nowMs;
     if (raft.role.name === "leader" && votersOf(raft).length > 1) this.#tell(raft, times, nowMs);

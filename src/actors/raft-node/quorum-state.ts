@@ -1,5 +1,5 @@
-// The vote file, `quorum-state`: the latest term this node has seen and whom it has voted for in it.
-// JSON with Kafka's field names (`FileQuorumStateStore`), replaced as a whole.
+// The vote file, `quorum-state`, holds the latest term that this node has seen and its vote in that
+// term. It's JSON with Kafka's field names (`FileQuorumStateStore`), and is replaced atomically.
 
 import type { VoterSet } from "../../metadata/control-records.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -36,7 +36,7 @@ export function decodeVote(bytes: Uint8Array): Outcome<Vote> {
     return failure("corrupt", `${VOTE_FILE} is not JSON`);
   }
   if (typeof state !== "object" || state === null) {
-    return failure("corrupt", `${VOTE_FILE} is no object`);
+    return failure("corrupt", `${VOTE_FILE} is not an object`);
   }
   const { leaderEpoch, votedId } = state as Record<string, unknown>;
   if (!isInt32(leaderEpoch) || leaderEpoch < 0 || !isInt32(votedId)) {
@@ -49,13 +49,13 @@ function isInt32(value: unknown): value is number {
   return typeof value === "number" && (value | 0) === value;
 }
 
-/** Null when there is none. */
+/** Returns null if the file doesn't exist. */
 export function* readVote(directory: string): Routine<Outcome<Vote> | null> {
   const bytes = yield* readSmallFile(`${directory}/${VOTE_FILE}`, FILE_BYTES_MAX);
   return bytes === null ? null : decodeVote(bytes);
 }
 
-/** On disk when the routine ends. */
+/** The vote is durable when this returns. */
 export function* writeVote(directory: string, vote: Vote, voters: VoterSet): Routine<void> {
   const voterIds = voters.map(({ nodeId }) => nodeId);
   const bytes = encodeVote(vote, voterIds);

@@ -1,5 +1,5 @@
-// What the Raft node measures: records that it appends as a leader or gets from one, how long until they are
-// committed, and how long nobody led.
+// The Raft node's metrics: records appended and received, commit latency, time without a leader,
+// and the current state.
 
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import type { Environment } from "../../runtime/actor.ts";
@@ -7,7 +7,7 @@ import type { RaftBatch } from "./core/messages.ts";
 import type { RaftState } from "./core/state.ts";
 import type { RaftReading } from "./messages.ts";
 
-/** Own entries that wait for a majority; of more the time is not taken. */
+/** Maximum number of uncommitted batches to time. */
 const WAITING_MAX = 1_000;
 
 type Measured = Pick<
@@ -51,7 +51,7 @@ export class RaftMeter {
     for (const { sinceMs } of done) observe(this.#commits, 0, 1000 * (nowMs - sinceMs));
   }
 
-  /** After each step. */
+  /** Called after each step. */
   heed(): void {
     const { leaderId, term, role } = this.#raft;
     if (role.name !== "leader" && this.#waiting.length > 0) this.#waiting = [];

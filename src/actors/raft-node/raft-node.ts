@@ -1,5 +1,6 @@
-// The Raft node: carries out what the steps in core/ want done (append, sync, save the vote, send, set
-// the timers, tell the controller) and tells them what came of it. It decides nothing itself.
+// The Raft node actor. It executes the effects of the steps in core/ (append, sync, save the vote,
+// send, set timers, notify the controller) and feeds the results back as events. All decisions are
+// made in core/.
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
@@ -32,12 +33,15 @@ import { Snapshots } from "./snapshots.ts";
 import { setTimer } from "./timers.ts";
 import { voterStates } from "./voter-states.ts";
 
-/** Election timeouts for which a node waits for the other voters after a reboot, in case its volume was restored. */
+/**
+ * Election timeouts that a node waits for the other voters after a reboot, in case its volume was
+ * restored.
+ */
 const REMOUNTED_TIMEOUTS = 5;
-/** Committed entries wait for a healthy disk as well, for the time of a sync. */
+/** Grace period, because even a healthy disk makes committed entries wait for a sync. */
 const STUCK_AFTER_MS = 100;
 
-/** Everything there is once the store has been opened. */
+/** The parts that exist once the store is open. */
 type Running = {
   readonly raft: RaftState;
   readonly steps: RaftSteps;
@@ -54,7 +58,10 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   readonly #out: Outbox<RaftNodeSelf>;
   readonly #environment: Environment;
   readonly #settings: RaftNodeSettings;
-  /** Each for one kind of file work, one piece at a time: the log, the vote, the telling. */
+  /**
+   * Each queue runs one kind of file work serially: writing the log, saving the vote, and applying
+   * entries.
+   */
   readonly #logQueue: SerialQueue;
   readonly #voteQueue: SerialQueue;
   readonly #tellQueue: SerialQueue;
@@ -65,12 +72,15 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   #isWriting = false;
   #latestSave = 0;
   #hasSaveFailed = false;
-  /** Since when committed entries have waited for the disk, and how far it had come then. */
+  /**
+   * Since when committed entries have been waiting for the disk, and the synced offset at that
+   * time.
+   */
   #diskWait: { readonly durableEnd: number; readonly sinceMs: number } | undefined;
   #isStuck = false;
-  /** Nothing is begun any more: the node is closing, or its disk cannot be trusted. */
+  /** Set when the node is closing or its disk has failed. No new work is started. */
   #isClosing = false;
-  /** What is to be done once another has taken over. */
+  /** Callbacks to run once a successor has taken over. */
   readonly #resigning: (() => void)[] = [];
 
   constructor(settings: RaftNodeSettings, out: Outbox<RaftNodeSelf>, environment: Environment) {
@@ -116,7 +126,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
       snapshots,
     };
     this.#carryOut(effects);
-    // Streams may have been there before the log was.
+    // Streams may have opened before the log did.
     for (const peer of this.#colleagues.found) this.#step({ event: "peerFound", peer });
     this.#tell();
   }
@@ -130,7 +140,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
       return undefined;
     }
     if (origin === "remounted") return REMOUNTED_TIMEOUTS;
-    const remedy = `start the other voters; if one is lost for good, stop this node and delete ${directory}/${ORIGIN_FILE}`;
+    const remedy = `start the other voters; if one is permanently lost, stop this node and delete ${directory}/${ORIGIN_FILE}`;
     const event =
       "the metadata log is a copy: this node votes once it has compared it with the other voters' logs";
     this.#out.log("warn", event, { remedy });
@@ -175,7 +185,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   onSnapshotTaken({ offset, records }: Args<"snapshotTaken">): void {
     const running = this.#running;
     if (running === undefined || this.#isClosing) return;
-    assert(offset < running.raft.highWatermark, "a snapshot is of what is committed");
+    assert(offset < running.raft.highWatermark, "a snapshot contains only committed entries");
     this.#logQueue.enter(() => this.#careful(this.#takeSnapshot(running, offset + 1, records)));
   }
 
@@ -207,7 +217,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     if (!this.#isClosing) this.#step({ event: "heartbeatDue" });
   }
 
-  // ------------------------------------------------------------ the others
+  // ------------------------------------------------------------ peers
 
   onPeersListening({ address }: Args<"peersListening">): void {
     this.#colleagues.listening(address);
@@ -240,14 +250,13 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   onBulkFull = (): void => {};
   onBulkDrained = (): void => {};
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ shutdown
 
-  /** Another is to lead, if there are others: answered when this node does not, or in time. */
   onResign(_: Args<"resign">, replyTo: Answer<"resign">): void {
     this.#resign(() => this.#out.reply(replyTo, {}));
   }
 
-  /** What was proposed before is written first. */
+  /** Earlier proposals are written before the log closes. */
   onClose(_: Args<"close">, replyTo: Answer<"close">): void {
     this.#resign(() => this.#finish(replyTo));
   }
@@ -295,7 +304,10 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#tell();
   }
 
-  /** A follower applies only what is on its disk, so its node goes by old metadata while that disk takes nothing. */
+  /**
+   * Reports a stuck disk. A follower applies only what is on its disk, so its node serves stale
+   * metadata meanwhile.
+   */
   #watchDisk({ role, durableEnd }: RaftState): void {
     const nowMs = this.#environment.monotonicMs();
     if (role.name !== "follower" || role.commitEnd <= durableEnd) this.#diskWait = undefined;
@@ -307,7 +319,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#out.tell(controllerRef(), "metadataStuck", { isStuck });
   }
 
-  /** What is handed over while it runs is written by it too. */
+  /** Also writes batches that are queued while it runs. */
   *#write({ writer }: Running): Routine<void> {
     yield* writer.run(() => this.#environment.wallMs());
     this.#isWriting = false;
@@ -388,8 +400,8 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   }
 
   /**
-   * Skipped when a later save waits behind this one. On a full disk the save is repeated with each answer to
-   * another node; a node without others goes on without it, as nobody else knows the term.
+   * Saves the vote, unless a later save is already queued. On a full disk, the save is retried with
+   * each reply to a peer. A single node continues without it, because no other node knows the term.
    */
   *#saveVote({ save, term, votedFor }: Extract<RaftEffect, { effect: "saveVote" }>): Routine<void> {
     if (save < this.#latestSave) return;
@@ -429,8 +441,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
       return this.#step({ event: "snapshotInstalled", snapshot: place, voters: set });
     }
     this.#out.log("error", "cannot install the leader's snapshot", { ...done });
-    // The log is as it was, or the disk is full; what any other disk holds, nobody knows.
-    if (whole.ok && done.fault !== "ENOSPC") return this.#stop("the leader's snapshot fails", done);
+    // Continue if the snapshot was invalid or the disk is full. After any other error, the log's
+    // state is unknown.
+    if (whole.ok && done.fault !== "ENOSPC") return this.#stop("the leader's snapshot cannot be installed", done);
     this.#step({ event: "snapshotNotInstalled", snapshot: place });
   }
 
@@ -440,11 +453,14 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#tellQueue.enter(() => this.#careful(applier.run()));
   }
 
-  /** Full disks pass; after anything else nobody knows what the disk holds. */
+  /**
+   * Tolerates a full disk. Any other error stops the node, because the disk's contents are then
+   * unknown.
+   */
   *#careful(work: Routine<void>): Routine<void> {
     const done = yield* attempt(work);
     if (done.ok) return;
-    if (done.fault !== "ENOSPC") return this.#stop("the metadata log fails", done);
+    if (done.fault !== "ENOSPC") return this.#stop("the metadata log has failed", done);
     this.#out.log("warn", "disk full: metadata snapshot not written", { detail: done.detail });
   }
 }

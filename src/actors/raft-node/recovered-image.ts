@@ -1,10 +1,11 @@
-// The metadata that a cluster continues with after it has lost a majority of its voters (recovery.ts).
+// ------------------------------------------------------------------ the recovered metadata
 
 import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 
-// The lost voters may have committed changes that the survivor never got. Clients ignore metadata with epochs below
-// those they have seen, and two producers with one id would have their records taken for duplicates.
+// The lost voters may have committed changes that the survivor never received, so skip ahead.
+// Clients ignore metadata with lower epochs than they've seen, and two producers with the same id
+// would have their records dropped as duplicates.
 const EPOCHS_SKIPPED = 1_000;
 const PRODUCER_IDS_SKIPPED = 1_000_000;
 
@@ -49,8 +50,9 @@ function laterEpochs({ leaderEpoch, partitionEpoch }: PartitionRegistration) {
 }
 
 /**
- * Without this the survivor would leave the in-sync set to the lost nodes as it starts, and the partition would wait
- * for them for ever. The controller elects an eligible replica, or else the first of the last known ones.
+ * Removes the lost nodes from a partition's state. Otherwise, the restarting survivor would leave
+ * the ISR to them, and the partition would wait for them forever. The controller then elects an
+ * eligible replica, or else the first last known one.
  */
 function withoutLost(
   partition: PartitionRegistration,

@@ -1,8 +1,9 @@
-// The way back from a lost majority: a stopped voter becomes the only one with a vote. The other voters' entries are
-// vacated, so each gets its vote back once it has caught up (ADR 0027).
+// Recovers from the loss of a majority by making a stopped voter the only one with a vote. The
+// other voters' entries are vacated, so each regains its vote once it has caught up (ADR 0027).
 //
-// The whole change is one snapshot, so a crash leaves the old state or the new one. The snapshot lies far beyond the
-// log's end and term: a node that turns up with its old log gets it in place of all that it has.
+// The whole change is a single snapshot, so a crash leaves either the old state or the new one. The
+// snapshot's offset and term are far beyond the log's, so a node that reappears with its old log
+// replaces it completely.
 
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
 import type { MetadataImage } from "../../metadata/image.ts";
@@ -30,11 +31,11 @@ import { Snapshots } from "./snapshots.ts";
 
 const TERMS_SKIPPED = 10_000;
 const OFFSETS_SKIPPED = 100_000_000;
-/** Nothing is appended, so any size will do. */
+/** Nothing is appended, so any size works. */
 const SEGMENT_BYTES = 1024 * 1024 * 1024;
 
 export type Survivor = {
-  /** First directory of `log.dirs`: its id is the voter's. */
+  /** The first directory of `log.dirs`, whose id identifies the voter. */
   readonly dataDirectory: string;
   readonly metadataLogDirectory: string;
   /** Ids of the nodes whose data is gone. */
@@ -43,7 +44,7 @@ export type Survivor = {
 
 export type RecoveryPlan = {
   readonly nodeId: number;
-  /** Term and offset at which the log ends. The survivor with the highest ones has lost the least. */
+  /** The log's last term and end offset. The survivor with the highest ones has lost the least. */
   readonly term: number;
   readonly logEnd: number;
   readonly voters: VoterSet;
@@ -52,7 +53,10 @@ export type RecoveryPlan = {
   readonly carryOut: (nowMs: number) => Routine<void>;
 };
 
-/** Repairs the log as a start would, and changes nothing else. Raises `refused` where a recovery is wrong. */
+/**
+ * Repairs the log as startup would, but changes nothing else. Raises `refused` if a recovery isn't
+ * appropriate.
+ */
 export function* planRecovery(survivor: Survivor, nowMs: number): Routine<RecoveryPlan> {
   const { lost } = survivor;
   const own = yield* identityOf(survivor);
@@ -97,7 +101,10 @@ function* identityOf({ dataDirectory, metadataLogDirectory }: Survivor): Routine
   return need(decodeMetaProperties(bytes));
 }
 
-/** With the entries that this node doesn't know to be committed: the lost voters may have acknowledged them. */
+/**
+ * Includes entries that this node doesn't know to be committed, because the lost voters may have
+ * acknowledged them.
+ */
 function* imageOf({ log, snapshot }: OpenedStore): Routine<MetadataImage> {
   const from = snapshot?.id.endOffset ?? 0;
   const entries: CommittedEntry[] = [];

@@ -1,4 +1,4 @@
-// What has been asked of the Raft node and is not answered yet: proposals, and whether it still leads.
+// The Raft node's pending requests: proposals, leadership confirmations and voter changes.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
@@ -7,7 +7,7 @@ import type { ChangeResult, RaftEffect } from "./core/state.ts";
 import type { RaftNodeProtocol } from "./messages.ts";
 
 const REQUESTS_MAX = 100_000;
-/** Kafka's largest batch of the metadata log. */
+/** Kafka's maximum batch size for the metadata log. */
 const PROPOSAL_BYTES_MAX = 8 * 1024 * 1024;
 
 export type ProposeReply = Outcome<{ lastOffset: number }>;

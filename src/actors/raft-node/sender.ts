@@ -1,6 +1,5 @@
-// Fills messages to other nodes with what they are to carry: batches, from memory or from disk, and
-// pieces of a snapshot's file. By the time a disk has answered the term may be over; then nothing is
-// sent.
+// Fills outgoing messages with their payload: batches from memory or disk, or chunks of a snapshot
+// file. If the term ends while the disk is being read, nothing is sent.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt, disk } from "../../runtime/routine.ts";
@@ -10,7 +9,7 @@ import type { RaftMessage } from "./core/messages.ts";
 import type { RaftEffect, RaftState } from "./core/state.ts";
 import type { Snapshots } from "./snapshots.ts";
 
-/** Of batches or of a snapshot in one message; one batch may be larger. */
+/** Maximum payload per message. A single batch may exceed it. */
 const MESSAGE_BYTES = 1024 * 1024;
 const RECENT_BYTES = 4 * 1024 * 1024;
 
@@ -19,7 +18,7 @@ type Effect<K extends RaftEffect["effect"]> = Extract<RaftEffect, { effect: K }>
 export type SenderPorts = {
   send(to: number, message: RaftMessage): void;
   run(routine: Routine<void>): void;
-  /** It could not be read; the other side will ask again. */
+  /** Reports a failed read. The send is retried later. */
   failed(detail: string): void;
 };
 
@@ -60,7 +59,7 @@ export class Sender {
     const { snapshot, position, term } = message;
     const path = this.#snapshots.pathOf({ endOffset: snapshot.offset, epoch: snapshot.epoch });
     const size = yield* attempt(disk("size", { path }));
-    // Where segments are small so are these: a world of small files has what it takes to go wrong.
+    // Small segments give small chunks, so that simulations with tiny files also exercise chunking.
     const length = Math.min(MESSAGE_BYTES, this.#log.settings.segmentBytes >> 3);
     const read = yield* attempt(disk("read", { path, position, length }));
     if (!this.#leadsIn(term)) return;

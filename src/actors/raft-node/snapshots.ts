@@ -1,5 +1,5 @@
-// Takes snapshots and lets go of what they replace. The one before the newest is kept, with all of the
-// log behind it, so that a newest one that has gone bad costs nothing.
+// Takes and installs snapshots, and deletes what they replace. The previous snapshot and the log
+// after it are kept, so that nothing is lost if the newest one is damaged.
 
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
@@ -15,7 +15,7 @@ export class Snapshots {
   readonly #log: Log;
   /** Oldest first. */
   #taken: SnapshotId[];
-  /** The newest that this node has made itself. */
+  /** Size and time of the latest local snapshot. */
   latest = { bytes: 0, atMs: 0 };
 
   constructor(directory: string, log: Log, taken: readonly SnapshotId[]) {
@@ -24,7 +24,10 @@ export class Snapshots {
     this.#taken = [...taken];
   }
 
-  /** In the queue of the log: it changes it. Does nothing for a snapshot that is not the newest. */
+  /**
+   * Must run in the log queue, because it trims the log. Does nothing unless the snapshot is the
+   * newest.
+   */
   *take(
     id: SnapshotId,
     records: readonly Uint8Array[],
@@ -52,10 +55,10 @@ export class Snapshots {
     yield* writeRecoveryPoint(this.#log);
   }
 
-  /** Puts what the leader sent in the place of the log. In the queue of the log. */
+  /** Replaces the log with the leader's snapshot. Must run in the log queue. */
   *install(id: SnapshotId, bytes: Uint8Array, nowMs: number): Routine<void> {
     yield* replaceFile(this.pathOf(id), bytes);
-    // From here on a start finds the new snapshot, and a log that does not lead to it.
+    // After a crash from here on, startup finds the new snapshot and discards the old log.
     yield* this.#log.truncateFullyAndStartAt(id.endOffset, nowMs);
     yield* writeRecoveryPoint(this.#log);
     yield* removeSnapshots(this.#directory, this.#taken);
@@ -71,7 +74,7 @@ export class Snapshots {
     return this.#taken.at(-1);
   }
 
-  /** That which ends where the log begins. */
+  /** The snapshot that ends at the log's start. */
   get atLogStart(): SnapshotId | undefined {
     return this.#taken.find(({ endOffset }) => endOffset === this.#log.logStartOffset);
   }

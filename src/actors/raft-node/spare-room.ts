@@ -1,6 +1,7 @@
-// A file beside the metadata log that is worth nothing but its size. When other programs have filled the disk
-// to its last byte it gives way, and there is room for what deletes something: a few entries of the metadata
-// log, a vote, checkpoints. Records do not take it (storage/disk-reserve.ts). It is made again when there is room.
+// A placeholder file that reserves disk space next to the metadata log. If other programs fill the
+// disk completely, it's deleted to make room for the writes needed to free space: a few metadata
+// entries, a vote, checkpoints. Records can't use that room (see the disk reserve in storage). The
+// file is recreated once there's space.
 
 import { need } from "../../../protocol/src/base/outcome.ts";
 import type { Routine } from "../../runtime/routine.ts";
@@ -9,7 +10,7 @@ import { writeDerivedFile } from "../../storage/disk-steps.ts";
 
 const NAME = "spare-room";
 const SPARE_BYTES = 64 * 1024;
-/** As much has to be left beside it. */
+/** Free space required to create the file. */
 const FREE_BYTES_MIN = 16 * SPARE_BYTES;
 
 export class SpareRoom {
@@ -24,7 +25,7 @@ export class SpareRoom {
     return `${this.#directory}/${NAME}`;
   }
 
-  /** `work` is done once more when it found no room and there was some to give. */
+  /** Runs `work`. If the disk is full, deletes the file and tries once more. */
   *lend<T>(work: () => Routine<T>): Routine<T> {
     const done = yield* attempt(work());
     if (done.ok || done.fault !== "ENOSPC") return need(done);
@@ -33,7 +34,7 @@ export class SpareRoom {
     return given.ok ? yield* work() : need(done);
   }
 
-  /** Costs nothing while it is there. */
+  /** Recreates the file. Does no I/O if it's known to exist. */
   *restore(): Routine<void> {
     if (!this.#isThere) yield* attempt(this.#make());
   }
@@ -49,7 +50,7 @@ export class SpareRoom {
   }
 }
 
-/** File systems that compress keep no room for zeros. */
+/** Random-looking bytes, because compressing file systems reserve no space for zeros. */
 function noise(): Uint8Array {
   const bytes = new Uint8Array(SPARE_BYTES);
   let state = 1;

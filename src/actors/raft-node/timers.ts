@@ -1,4 +1,4 @@
-// The timers of a Raft node: how long each of them runs.
+// ------------------------------------------------------------------ timers
 
 import { unreachable } from "../../../protocol/src/base/assert.ts";
 import type { Outbox, Environment } from "../../runtime/actor.ts";
@@ -6,7 +6,7 @@ import type { RaftEffect } from "./core/state.ts";
 import { HEARTBEATS_PER_TIMEOUT } from "./core/state.ts";
 import type { RaftNodeSelf } from "./events.ts";
 
-/** Long enough for one node to ask the others before the next does. */
+/** Long enough for one node to request votes before the next one does. */
 const SHORT_MS = 50;
 
 export function setTimer(
@@ -29,7 +29,10 @@ export function setTimer(
   }
 }
 
-/** Between once and twice the timeout, so that voters seldom stand at the same time (Raft 5.2). */
+/**
+ * A full wait is between one and two timeouts, so that voters rarely stand at the same time (Raft
+ * 5.2).
+ */
 function delayMs(wait: "none" | "short" | "full", timeoutMs: number, chance: () => number): number {
   if (wait === "none") return 0;
   if (wait === "short") return chance() % SHORT_MS;

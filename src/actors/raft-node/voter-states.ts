@@ -1,14 +1,12 @@
-// State of each voter as the leader sees it: for the log, metrics and health checks. Decides nothing.
-
 import type { RaftState } from "./core/state.ts";
 import { isVoter } from "./core/voters.ts";
 import type { FollowerTimes } from "./follower-times.ts";
 import type { VoterReading } from "./messages.ts";
 
-/** Election timeouts after which a follower that has not caught up is behind. */
+/** Election timeouts after which a follower that hasn't caught up is reported as behind. */
 const TIMEOUTS_BEHIND = 2;
 
-/** Empty on a node that does not lead. */
+/** Each voter's state as the leader sees it. Empty on other nodes. */
 export function voterStates(
   raft: RaftState,
   times: FollowerTimes,

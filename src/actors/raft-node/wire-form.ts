@@ -1,5 +1,5 @@
-// Raft messages between nodes: plain data whose only bytes are batches and pieces of snapshots. What
-// comes from another node is checked field by field; nothing of it is believed.
+// The wire form of Raft messages: plain data, with bytes only for batches and snapshot chunks.
+// Incoming messages are untrusted, so every field is validated.
 
 import type { Voter } from "../../metadata/control-records.ts";
 import { isWritableEndpoint } from "../../metadata/control-records.ts";
@@ -14,7 +14,7 @@ export function toWire(message: RaftMessage): Fields {
   return { ...message, batches: message.batches.map(({ bytes }) => bytes) };
 }
 
-/** Undefined when it makes no sense. */
+/** Returns undefined if the message is invalid. */
 export function fromWire(value: unknown): RaftMessage | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const fields = value as Fields;
@@ -60,7 +60,7 @@ export function fromWire(value: unknown): RaftMessage | undefined {
   }
 }
 
-/** Whether the sender's log has pinned the voters; undefined for nodes of earlier releases. */
+/** Whether the sender's log has pinned the voters. Undefined for earlier releases. */
 export function isPinnedIn(message: unknown): boolean | undefined {
   const { isPinned } = message as Fields;
   return typeof isPinned === "boolean" ? isPinned : undefined;
@@ -115,7 +115,7 @@ function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-/** -1 as well: not known. */
+/** Also accepts -1, which means unknown. */
 function isEpoch(value: unknown): value is number {
   return value === -1 || isCount(value);
 }

@@ -78,7 +78,7 @@ describe("several data directories", () => {
     bench.restart();
     assert.match(
       bench.refusal(),
-      /^partition orders-0 lies in both \/data\/logs and \/other\/logs/,
+      /^partition orders-0 exists in both \/data\/logs and \/other\/logs/,
     );
   });
 

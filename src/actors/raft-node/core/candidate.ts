@@ -1,6 +1,6 @@
-// On the way to lead. The prospective leader asks whether a majority would vote for it; only then does
-// it become a candidate, which gives itself its vote in a new term and gathers those of the others. So
-// one that is cut off neither raises terms nor deposes a leader that the others still hear.
+// Elections. A prospective leader first asks whether a majority would vote for it (pre-vote). Only
+// then does it become a candidate, start a new term, vote for itself and request the other votes. A
+// partitioned node therefore neither raises the term nor deposes a healthy leader.
 
 import { askForLog } from "./following.ts";
 import { becomeLeader } from "./leader.ts";
@@ -50,7 +50,7 @@ export function stepProspective(
 ): void {
   if (event.event === "electionTimeout") return becomeProspective(state, effects);
   if (event.event === "peerFound") {
-    // It has not heard the question yet.
+    // The new peer hasn't received the request yet.
     effects.push({ effect: "startElectionTimer", wait: "short" });
     return;
   }
@@ -74,14 +74,14 @@ export function stepCandidate(
     case "electionTimeout":
       return becomeProspective(state, effects);
     case "voteSaved":
-      // A vote counts once it cannot be forgotten, the own one like any other.
+      // A vote counts only once it's on disk, including the node's own.
       if (isVoteSaved(state)) count(state, role, state.nodeId, effects);
       return;
     case "received":
       if (event.message.kind !== "voteReply" || !speaksForVoter(state, event)) return;
       if (event.message.granted) return count(state, role, event.from, effects);
       role.refused.add(event.from);
-      // Two that stood at once have each other's vote to wait for in vain: the next attempt need not be late.
+      // After a split vote, retry soon instead of waiting for votes that won't come.
       if (!mayStillWin(state, role)) effects.push({ effect: "startElectionTimer", wait: "short" });
       return;
     default:
@@ -91,12 +91,12 @@ export function stepCandidate(
 
 function count(state: RaftState, role: Candidate, voter: number, effects: Effects): void {
   role.granted.add(voter);
-  // Without its own vote on disk a restart could give the same term's vote to another.
+  // Until its own vote is on disk, a restart could let this node vote for another in the same term.
   if (!role.granted.has(state.nodeId)) return;
   if (isGrantedByMajority(state, role)) becomeLeader(state, role, effects);
 }
 
-/** With the votes of connected nodes that have not answered yet. */
+/** Whether a majority is still possible, counting connected nodes that haven't replied yet. */
 function mayStillWin(state: RaftState, { refused }: Candidate): boolean {
   const voters = votersOf(state);
   const open = voters.filter((voter) => {
@@ -108,7 +108,7 @@ function mayStillWin(state: RaftState, { refused }: Candidate): boolean {
   return open.length >= majorityOf(voters);
 }
 
-/** Oneself need not be a voter any more. */
+/** The candidate itself may no longer be a voter. */
 function isGrantedByMajority(state: RaftState, { granted }: Prospective | Candidate): boolean {
   const voters = votersOf(state);
   const isOwn = isVoterItself(state);

@@ -1,12 +1,16 @@
-// A voter that may have been restored from a backup. It would have forgotten terms, votes and entries that a majority counted
-// on, and together with a voter that lags it could elect a leader that lacks committed entries (ADR 0026).
+// The restore check protects against a voter that may have been restored from a backup. Such a
+// voter has forgotten terms, votes and entries that a majority relied on. Together with a lagging
+// voter, it could elect a leader that lacks committed entries (ADR 0026).
 //
-// Every majority that it was part of has a member among any `witnessesNeeded` other voters. So it
+// Any `witnessesNeeded` other voters include a member of every majority that it was part of. So the
+// voter:
 //
-//   follows no leader until that many have told it their terms, and
-//   votes only after that many have told it where their logs end, for a candidate that is not behind any of them.
+// - follows no leader until that many nodes have reported their terms, and
+// - votes only after that many voters have reported their log ends, and only for a candidate that
+//   isn't behind any of them.
 //
-// The doubt ends when the node has caught up with a leader, or when none of these logs is ahead of its own.
+// The check ends when the node has caught up with a leader, or when none of those logs is ahead of
+// its own.
 
 import type { LogPlace } from "./log.ts";
 import type { Doubt, Effects, RaftEvent, RaftState } from "./state.ts";
@@ -15,7 +19,7 @@ import { countVotes, majorityOf } from "./voters.ts";
 
 type Received = Extract<RaftEvent, { event: "received" }>;
 
-/** False: the event is dealt with, and the role must not see it. */
+/** Returns false if the event was consumed and the role must not see it. */
 export function stepInDoubt(
   state: RaftState,
   doubt: Doubt,
@@ -45,7 +49,7 @@ export function stepInDoubt(
   }
 }
 
-/** Whether a log that ends there has every entry that this node may have forgotten. */
+/** Whether a log that ends at `end` has every entry that this node may have forgotten. */
 export function isNotBehind(state: RaftState, { ends }: Doubt, end: LogPlace): boolean {
   const witnesses = otherVoters(state).flatMap((nodeId) => ends.get(nodeId) ?? []);
   const isAhead = ({ epoch, offset }: LogPlace): boolean =>
@@ -58,7 +62,7 @@ function witnessesNeeded(state: RaftState): number {
   return Math.min(countVotes(voters) - majorityOf(voters) + 1, countVotes(voters) - 1);
 }
 
-/** Voters without a leader keep asking for votes, and name the end of their log. */
+/** Voters without a leader keep requesting votes, and each request includes their log end. */
 function hear({ heard, ends }: Doubt, { from, message }: Received): void {
   heard.add(from);
   if (message.kind !== "preVoteRequest" && message.kind !== "voteRequest") return;
@@ -68,11 +72,14 @@ function hear({ heard, ends }: Doubt, { from, message }: Received): void {
 function mayHeed(state: RaftState, { heard }: Doubt, { message }: Received): boolean {
   if (message.kind === "timeoutNow") return false;
   if (message.kind !== "append" && message.kind !== "snapshotChunk") return true;
-  // Any node counts: the voters may have changed since the backup.
+  // Any node counts, because the voters may have changed since the backup.
   return heard.size >= witnessesNeeded(state);
 }
 
-/** A pre-vote request changes nothing. Its answer brings the other's term, and it names the end of this log. */
+/**
+ * A pre-vote request changes no state. It carries this node's log end, and its reply carries the
+ * peer's term.
+ */
 function probe(state: RaftState, peers: readonly number[], effects: Effects): void {
   const { term, log } = state;
   const request = {

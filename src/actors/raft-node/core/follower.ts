@@ -1,5 +1,5 @@
-// The follower: takes in what the leader sends, says how far it has it on disk, and when no leader is
-// heard of sets out to become one, or, if it does not vote, asks the voters for the log.
+// The follower appends what the leader sends and reports how much is on its disk. If the leader
+// goes silent, a voter starts an election, and an observer asks the voters for the log.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { becomeCandidate, becomeProspective } from "./candidate.ts";
@@ -22,7 +22,7 @@ export function stepFollower(
       if (event.peer === state.leaderId) loseLeader(state, effects);
       return;
     case "peerFound":
-      // Whoever knows of a leader has none to look for; to ask costs nothing (pre-vote).
+      // Without a leader, start looking soon. A pre-vote is harmless.
       if (state.leaderId === null) loseLeader(state, effects);
       return;
     case "synced":
@@ -73,7 +73,7 @@ function receive(
 }
 
 function missLeader(state: RaftState, effects: Effects): void {
-  // A log that is just being replaced is none to stand with.
+  // Don't stand for election while a snapshot is replacing the log.
   if (mayStand(state) && state.installing?.isWhole !== true) {
     return becomeProspective(state, effects);
   }
@@ -85,13 +85,16 @@ function missLeader(state: RaftState, effects: Effects): void {
   effects.push({ effect: "startElectionTimer", wait: "full" });
 }
 
-/** A leader that sends the log to every disk of a voter's node has to be told that this one wants the vote. */
+/**
+ * The leader replicates to a voter's node whichever disk it has, so a new disk has to ask for the
+ * vote.
+ */
 function askForVote(state: RaftState, leaderId: number, effects: Effects): void {
   if (isVoterItself(state) || !(state.joins || state.isController)) return;
   askForLog(state, [leaderId], effects);
 }
 
-/** It need not be waited for: whoever asks may have this node's vote. */
+/** Forgets a leader that is known to be gone, so this node can grant pre-votes right away. */
 function loseLeader(state: RaftState, effects: Effects): void {
   state.leaderId = null;
   effects.push({ effect: "startElectionTimer", wait: "short" });
@@ -104,7 +107,7 @@ function hearsLeader(
   round: number,
   effects: Effects,
 ): boolean {
-  // There is one leader in a term; whoever else says so is none.
+  // A term has only one leader. Ignore any other node that claims it.
   if (state.leaderId !== null && state.leaderId !== from) return false;
   state.leaderId = from;
   state.resignedId = null;
@@ -125,7 +128,7 @@ function takeAppend(
   if (state.installing?.isWhole === true) return;
   const { log } = state;
   const place = { offset: message.from, epoch: message.prevEpoch };
-  // What lies before the log's start is in a snapshot: committed, and so the same everywhere.
+  // Entries before the log's start are in a snapshot. They're committed, so they match everywhere.
   if (place.offset >= log.start.offset && !log.has(place)) {
     const { offset: end, epoch } = log.agreement(place) ?? log.start;
     const { term } = state;
@@ -142,8 +145,8 @@ function takeAppend(
 }
 
 /**
- * Entries that are there already are left alone, with all that follows them: a message that was under
- * way for long must not cut off what came after it (Raft 5.3).
+ * Appends new batches. Existing entries and their successors are kept, because a delayed message
+ * must not truncate entries that arrived after it was sent (Raft 5.3).
  */
 function takeBatches(
   state: RaftState,
@@ -183,7 +186,7 @@ function isThere({ log, highWatermark }: RaftState, { nextOffset, epoch }: RaftB
 }
 
 function cutBack(state: RaftState, end: number): void {
-  assert(end >= state.highWatermark, "what is committed is never cut off");
+  assert(end >= state.highWatermark, "committed entries are never truncated");
   state.log.truncateTo(end);
   state.voterHistory.truncateTo(end);
   state.generation += 1;

@@ -1,12 +1,13 @@
-// Steps of the follower that other roles need: becoming one, committing, accepting, and finding the leader.
+// Follower steps that other roles also need: becoming a follower, committing, acknowledging, and
+// finding the leader.
 
 import type { Effects, Follower, RaftState } from "./state.ts";
 import { isAlone, send, votersOf } from "./state.ts";
 import { voterOf } from "./voters.ts";
 
 /**
- * Back to following, in a term already adopted. Without others there is no leader to wait for, the
- * first time; after a term that ended in trouble a pause keeps the disk from being hammered.
+ * Becomes a follower in the current term. A sole voter has no leader to wait for, so its first
+ * election starts immediately. Later ones wait, so that a failing disk isn't hammered.
  */
 export function becomeFollower(state: RaftState, effects: Effects): void {
   const matched = Math.min(state.highWatermark, state.log.end);
@@ -15,7 +16,7 @@ export function becomeFollower(state: RaftState, effects: Effects): void {
   effects.push({ effect: "startElectionTimer", wait });
 }
 
-/** A follower commits what it has on disk itself, so a power cut never takes it back. */
+/** A follower commits only what is on its own disk, so a power failure never undoes a commit. */
 export function commitKnown(state: RaftState, role: Follower, effects: Effects): void {
   const end = Math.min(role.commitEnd, role.matched, state.durableEnd);
   if (end <= state.highWatermark) return;

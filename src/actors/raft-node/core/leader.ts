@@ -1,8 +1,8 @@
-// The leader: appends what is proposed, sends it to the others, and knows when it is committed. It
-// leads on only while a majority answers.
+// The leader appends proposals, replicates them, and decides when they're committed. It steps down
+// if a majority stops responding.
 //
-// It may write and send before its own disk has synced, but counts itself only for what is synced;
-// else one power cut could undo what a majority was said to have.
+// It may send entries before its own disk has synced them, but counts itself only for synced
+// entries. Otherwise, one power failure could undo a commit.
 
 import { becomeFollower } from "./following.ts";
 import {
@@ -23,7 +23,7 @@ import type { Candidate, Effects, Leader, RaftEvent, RaftState } from "./state.t
 import { HEARTBEATS_PER_TIMEOUT, isVoterItself, otherVoters, send, votersOf } from "./state.ts";
 import { isVoter, majorityOf, reachedByMajority } from "./voters.ts";
 
-/** Observers that say nothing for so many election timeouts are sent nothing more. */
+/** Observers are dropped after this many election timeouts without a message. */
 const SILENT_CHECKS_MAX = 5;
 const OBSERVERS_MAX = 1000;
 
@@ -88,7 +88,7 @@ function propose(
   { proposal, term, recordCount }: Extract<RaftEvent, { event: "proposed" }>,
   effects: Effects,
 ): void {
-  // Who makes way for another takes nothing more on.
+  // A leader that is transferring leadership accepts no proposals.
   if (term !== state.term || recordCount === 0 || role.transfer !== null) {
     effects.push({ effect: "answer", proposal, lastOffset: null });
     return;
@@ -100,7 +100,7 @@ function propose(
   sendToAll(state, role, false, effects);
 }
 
-// ------------------------------------------------------------------ what others say
+// ------------------------------------------------------------------ messages from peers
 
 function receive(
   state: RaftState,
@@ -111,13 +111,13 @@ function receive(
   const { from, directoryId, message } = event;
   if (message.kind === "observe") return takeObserver(state, role, event, message, effects);
   if (message.kind === "preVoteRequest" && !role.progress.has(from)) {
-    // It votes no more and has not heard of it, nor will it unless it is sent the log.
+    // The sender is no longer a voter, and can learn that only from the log.
     const asked = { joins: false, isController: false, endpoints: [] };
     return takeObserver(state, role, event, asked, effects);
   }
   if (message.kind !== "appendReply" && message.kind !== "snapshotReply") return;
   const progress = role.progress.get(from);
-  // What was asked in an earlier term is no answer in this one.
+  // A reply to a message from an earlier term doesn't count in this one.
   if (progress === undefined || message.round > role.round) return;
   noteHeard(role, progress, directoryId, message.round);
   if (message.kind === "snapshotReply") takeSnapshotReply(state, role, from, message, effects);
@@ -139,7 +139,8 @@ function takeObserver(
   effects: Effects,
 ): void {
   let progress = role.progress.get(from);
-  // A node that follows already repeats its wish with each heartbeat. Answering with another would never end.
+  // An observer repeats its request after each heartbeat. Answering with another heartbeat would
+  // loop forever.
   const isFollowing = progress?.isHeard === true && progress.directoryId === directoryId;
   if (progress === undefined) {
     if (role.progress.size >= OBSERVERS_MAX) return;
@@ -156,11 +157,11 @@ function takeObserver(
 
 // ------------------------------------------------------------------ commit
 
-/** Tells what a majority has on disk now and did not have before. */
+/** Commits the entries that a majority now has on disk. */
 function commitReached(state: RaftState, role: Leader, effects: Effects): void {
   const voters = votersOf(state);
   const onMajority = reachedByMajority(voters, (nodeId) => durableOf(state, role, nodeId));
-  // Entries of earlier terms commit by an entry of this one after them, never by count (Raft 5.4.2).
+  // Entries of earlier terms are committed only through an entry of this term (Raft 5.4.2).
   if (onMajority <= role.termStart || onMajority <= state.highWatermark) return;
   state.highWatermark = onMajority;
   effects.push({ effect: "commit", end: onMajority });
@@ -174,7 +175,7 @@ function commitReached(state: RaftState, role: Leader, effects: Effects): void {
   }
   answerChange(state, role, effects);
   if (!isVoterItself(state) && state.voterHistory.latest.offset < onMajority) {
-    // Voted out: it has led until that was committed, and no longer (dissertation 4.2.2).
+    // A removed leader steps down once its removal is committed (dissertation 4.2.2).
     return retire(state, role, effects);
   }
   sendToAll(state, role, false, effects);
@@ -187,13 +188,14 @@ function beat(state: RaftState, role: Leader, effects: Effects): void {
   role.heartbeats += 1;
   countHeartbeatOfChange(role, effects);
   if (role.heartbeats % HEARTBEATS_PER_TIMEOUT === 0 && !isQuorumThere(state, role)) {
-    // It may be the one that is cut off: whoever asks is better told nothing (dissertation 6.2).
+    // This node may be partitioned from the others, so it must stop serving (dissertation 6.2).
     resign(state, role, effects);
     return becomeFollower(state, effects);
   }
   const { transfer } = role;
   if (transfer !== null && role.heartbeats - transfer.since > HEARTBEATS_PER_TIMEOUT) {
-    // Proposals have been refused in the meantime: who was told so need not be told otherwise.
+    // The transfer timed out. Proposals were rejected in the meantime, so end the term instead of
+    // resuming.
     resignOpenly(state, role, effects);
     return becomeFollower(state, effects);
   }
@@ -202,7 +204,7 @@ function beat(state: RaftState, role: Leader, effects: Effects): void {
   if (isBeating(role)) effects.push({ effect: "startHeartbeatTimer" });
 }
 
-/** There is somebody to send to, or a voter to wait for. */
+/** Whether heartbeats are needed: there's a peer to send to, or a new voter to wait for. */
 function isBeating({ progress, change }: Leader): boolean {
   return progress.size > 0 || change !== null;
 }
@@ -222,7 +224,7 @@ function isQuorumThere(state: RaftState, role: Leader): boolean {
   return heard.length >= majorityOf(voters);
 }
 
-// ------------------------------------------------------------------ the end of a term
+// ------------------------------------------------------------------ stepping down
 
 function startTransfer(state: RaftState, role: Leader, to: number | null, effects: Effects): void {
   const successor = to ?? bestSuccessor(state, role);
@@ -237,7 +239,7 @@ function bestSuccessor(state: RaftState, role: Leader): number | undefined {
   return [...otherVoters(state)].sort((a, b) => durable(b) - durable(a))[0];
 }
 
-/** Only whoever has the whole log can win. */
+/** The successor can win only once it has the whole log. */
 function advanceTransfer(state: RaftState, role: Leader, effects: Effects): void {
   const { transfer } = role;
   if (transfer === null || transfer.told) return;
@@ -255,7 +257,7 @@ function retire(state: RaftState, role: Leader, effects: Effects): void {
   becomeFollower(state, effects);
 }
 
-/** What was proposed and not committed may still be, in a later term; nobody here will know. */
+/** Fails everything pending. Uncommitted proposals may still be committed in a later term. */
 export function resign(state: RaftState, role: Leader, effects: Effects): void {
   const wasBeating = isBeating(role);
   for (const { proposal } of role.pending) {
@@ -268,7 +270,7 @@ export function resign(state: RaftState, role: Leader, effects: Effects): void {
   state.leaderId = null;
 }
 
-/** Nobody need wait for a leader that cannot go on. */
+/** Resigns and notifies the voters, so they don't wait for their election timeouts. */
 export function resignOpenly(state: RaftState, role: Leader, effects: Effects): void {
   for (const [to, { directoryId }] of role.progress) {
     if (!isVoter(votersOf(state), to, directoryId)) continue;

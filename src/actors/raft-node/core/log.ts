@@ -1,15 +1,14 @@
-// What Raft has to know of a log: where it begins and ends and of which epoch each entry is. The
-// entries themselves are elsewhere. It tells of everything handed over for writing, not only of what
-// has been written.
+// Raft's view of a log: its start, its end, and each entry's epoch. The entries are stored
+// elsewhere. This view includes entries that are still queued for writing.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { EpochEntry } from "../../../storage/log/leader-epochs.ts";
 import { LeaderEpochCache } from "../../../storage/log/leader-epochs.ts";
 
-/** A place in a log: its offset, and the epoch of the entry before it. */
+/** A position in a log: an offset, and the epoch of the entry before it. */
 export type LogPlace = { readonly offset: number; readonly epoch: number };
 
-/** The epoch before a log's start, when no snapshot that ends there tells it. */
+/** The epoch before the log's start if no snapshot ends there. */
 export const UNKNOWN_EPOCH = -1;
 
 export class RaftLog {
@@ -23,7 +22,7 @@ export class RaftLog {
     this.#epochs = new LeaderEpochCache(epochs);
   }
 
-  /** Entries before it are in a snapshot, or were never there. */
+  /** Earlier entries are in a snapshot, or never existed. */
   get start(): LogPlace {
     return this.#start;
   }
@@ -32,45 +31,45 @@ export class RaftLog {
     return this.#end;
   }
 
-  /** The epoch of the last entry; 0 of a log that never had one. */
+  /** The epoch of the last entry, or 0 if there has never been one. */
   get lastEpoch(): number {
     if (this.#end === this.#start.offset) return Math.max(0, this.#start.epoch);
     return this.#epochs.latestEpoch;
   }
 
-  /** The epoch of the entry before `offset`; undefined where that is not known. */
+  /** The epoch of the entry before `offset`, or undefined if it's unknown. */
   epochBefore(offset: number): number | undefined {
     const { offset: start, epoch } = this.#start;
     if (offset === start) return epoch === UNKNOWN_EPOCH ? undefined : epoch;
     return offset < start || offset > this.#end ? undefined : this.#epochs.epochFor(offset - 1);
   }
 
-  /** Whether this log and another are the same up to `place` (Raft 5.3, log matching). */
+  /** Whether this log matches another up to this position (Raft 5.3, log matching). */
   has({ offset, epoch }: LogPlace): boolean {
     return this.epochBefore(offset) === epoch;
   }
 
   append(baseOffset: number, nextOffset: number, epoch: number): void {
-    assert(baseOffset === this.#end && nextOffset > baseOffset, "entries follow one another");
-    assert(epoch >= this.lastEpoch, "epochs never go back along a log");
+    assert(baseOffset === this.#end && nextOffset > baseOffset, "entries are contiguous");
+    assert(epoch >= this.lastEpoch, "epochs never decrease along a log");
     this.#epochs.assign(epoch, baseOffset);
     this.#end = nextOffset;
   }
 
   truncateTo(offset: number): void {
-    assert(offset >= this.#start.offset, "what a snapshot holds is never cut off");
+    assert(offset >= this.#start.offset, "entries in a snapshot are never truncated");
     this.#end = Math.min(this.#end, offset);
     this.#epochs.truncateFromEnd(this.#end);
   }
 
-  /** All of it goes; the next entry is that behind a snapshot. */
+  /** Discards all entries. The log continues after a snapshot. */
   beginAt(place: LogPlace): void {
     this.#start = place;
     this.#end = place.offset;
     this.#epochs.clear();
   }
 
-  /** Entries before `place` are needed no more. */
+  /** Discards the entries before `place`. */
   trimTo(place: LogPlace): void {
     if (place.offset <= this.#start.offset || place.offset > this.#end) return;
     this.#start = place;
@@ -79,9 +78,9 @@ export class RaftLog {
   }
 
   /**
-   * The last place, not behind `place`, that another log which agrees up to there could have with this
-   * one: its entry is of no later epoch. Skips a whole epoch at a time. Undefined when it lies before
-   * the log's start.
+   * Finds the last position, at or before the given one, where the two logs could match: its epoch
+   * is no higher than the given one. Skips whole epochs at a time. Returns undefined if that is
+   * before the log's start.
    */
   agreement({ offset, epoch }: LogPlace): LogPlace | undefined {
     let at = Math.min(offset, this.#end);

@@ -1,11 +1,11 @@
-// Changes of the voter set: one voter at a time, none before the last change is committed and an entry of
-// the leader's own term is (Ongaro's correction of 2015). A new voter catches up first: a set in which too many
-// voters lack the log could commit nothing.
+// Voter changes, one voter at a time. A change starts only after the previous one and an entry of
+// the leader's own term are committed (Ongaro's 2015 correction). A new voter catches up first,
+// because a quorum with too many lagging voters couldn't commit anything.
 //
-// A voter whose disk was replaced gets its vote back in two such changes. The first vacates its entry, which
-// takes the lost disk's vote away; the second names the new disk. Any two majorities of neighbouring sets share
-// a voter, even if the old disk turns up again (ADR 0027). A leader that begins in between finds the vacant
-// entry and goes on.
+// A voter whose disk was replaced regains its vote in two changes. The first vacates its entry,
+// which revokes the lost disk's vote. The second adds the new disk. Majorities of consecutive voter
+// sets always overlap, even if the old disk reappears (ADR 0027). A leader elected in between finds
+// the vacant entry and continues.
 
 import type { Progress } from "./progress.ts";
 import { newProgress, sayOf, sendToAll } from "./progress.ts";
@@ -21,11 +21,12 @@ import { HEARTBEATS_PER_TIMEOUT, isVoterItself, votersOf } from "./state.ts";
 import type { Voter, VoterSet } from "./voters.ts";
 import { countVotes, isVacant, isVoter, LOST_DIRECTORY, voterOf } from "./voters.ts";
 
-/** Election timeouts a new voter has for catching up. */
+/** Election timeouts that a new voter gets to catch up. */
 const CATCH_UP_TIMEOUTS = 10;
 /**
- * Election timeouts for which a voter's node must have had another disk before the voter's own one counts as
- * lost. Two machines with the same `node.id` take the connection from each other sooner.
+ * Election timeouts for which a voter's node must keep the new disk before the old one is
+ * considered lost. Two machines with the same `node.id` displace each other's connection faster
+ * than that.
  */
 const REPLACED_TIMEOUTS = 2;
 
@@ -42,7 +43,7 @@ export function startChange(
     return;
   }
   role.change = { change, wish, offset: null, heartbeats: 0 };
-  // A leader that sends to nobody has no heartbeats, and whoever is to come may never do.
+  // A leader without peers has no heartbeat timer, but needs one to time out the change.
   if (role.progress.size === 0) effects.push({ effect: "startHeartbeatTimer" });
   advanceChange(state, role, effects);
 }
@@ -56,7 +57,7 @@ function whyNot(state: RaftState, role: Leader, wish: VoterWish): ChangeResult |
   }
   const { nodeId, directoryId } = "remove" in wish ? wish.remove : wish.vacate;
   if (!isVoter(voters, nodeId, directoryId)) return "unknown";
-  // A single voter is known by its number alone, and still has a disk of its own.
+  // A sole voter is listed without a directory id, so compare with its actual disk.
   const own = nodeId === state.nodeId ? state.directoryId : null;
   if (own !== null && directoryId !== null && directoryId !== own) return "unknown";
   const isLast = countVotes(voters) === 1 && !isVacant(voterOf(voters, nodeId)!);
@@ -68,7 +69,7 @@ function mayChange(state: RaftState, role: Leader): boolean {
   return role.announced && role.change === null && offset < state.highWatermark;
 }
 
-/** Appends the change that waits, as soon as nothing speaks against it. */
+/** Appends the pending change once its conditions are met. */
 export function advanceChange(state: RaftState, role: Leader, effects: Effects): void {
   const { change } = role;
   if (change === null || change.offset !== null || change.wish === null) return;
@@ -87,7 +88,7 @@ export function advanceChange(state: RaftState, role: Leader, effects: Effects):
   appendVoters(state, role, change, withVoter(voters, wish.add), effects);
 }
 
-/** In the place of the entry that the node has, or as the last. */
+/** Replaces the node's entry, or appends one. */
 function withVoter(voters: VoterSet, voter: Voter): VoterSet {
   const { nodeId } = voter;
   if (voterOf(voters, nodeId) === undefined) return [...voters, voter];
@@ -118,7 +119,7 @@ function appendVoters(
   sendToAll(state, role, false, effects);
 }
 
-/** Called when more is committed. */
+/** Completes the pending change once it's committed. */
 export function answerChange(state: RaftState, role: Leader, effects: Effects): void {
   const { change } = role;
   if (change === null || change.offset === null || change.offset >= state.highWatermark) return;
@@ -140,11 +141,12 @@ export function countHeartbeatOfChange(role: Leader, effects: Effects): void {
   endChange(role, "notCaughtUp", effects);
 }
 
-// ------------------------------------------------------------------ of the leader's own accord
+// ------------------------------------------------------------------ automatic changes
 
 /**
- * Voters of the configuration are known by their numbers alone. Once each has been heard of, their
- * disks are written down, so that a node which comes back without its own does not vote in its name.
+ * Configured voters are identified by node id only. Once all of them have responded, their
+ * directory ids are written to the log, so that a node that returns with a different disk can't use
+ * the old disk's vote.
  */
 export function pinDirectories(state: RaftState, role: Leader, effects: Effects): void {
   const voters = votersOf(state);
@@ -167,7 +169,7 @@ function directoryOf(state: RaftState, role: Leader, voter: Voter): string | nul
   return progress?.isHeard === true ? progress.directoryId : null;
 }
 
-/** Gives a node that has caught up the vote it asks for, or that its lost disk had. */
+/** Makes a caught-up node a voter if it asks to join, or if it replaces a lost disk. */
 export function letJoin(state: RaftState, role: Leader, from: number, effects: Effects): void {
   const progress = role.progress.get(from)!;
   const { directoryId } = progress;
@@ -190,9 +192,11 @@ function isReplaced({ heartbeats }: Leader, { directorySince }: Progress): boole
   return heartbeats - directorySince >= REPLACED_TIMEOUTS * HEARTBEATS_PER_TIMEOUT;
 }
 
-/** How far the set in force has the log on disk, the leader itself by its own syncs only. */
+/**
+ * The offset up to which a current voter has the log on disk. The leader counts only its own syncs.
+ */
 export function durableOf(state: RaftState, role: Leader, nodeId: number): number {
-  // It may lead by the votes of others without being one of the voters itself, its disk being another.
+  // A node with a different disk can be elected by others without being a voter itself.
   if (nodeId === state.nodeId) return isVoterItself(state) ? state.durableEnd : 0;
   return sayOf(state, role, nodeId, (progress) => progress.durable);
 }

@@ -1,25 +1,33 @@
-// What Raft nodes say to one another, and in which form a log entry passes through the steps.
+// Messages between Raft nodes, and the form that log entries take in the core. Nodes of different
+// releases exchange these messages, so don't rename their kinds or fields.
 
 import type { LogPlace } from "./log.ts";
 import type { Voter, VoterSet } from "./voters.ts";
 
-/** A batch of the log. Its bytes are opaque to the steps; whoever made it from bytes has checked them. */
+/**
+ * A batch of the log. The core treats its bytes as opaque. They were validated when it was parsed.
+ */
 export type RaftBatch = {
   readonly baseOffset: number;
   readonly nextOffset: number;
   readonly epoch: number;
   readonly bytes: Uint8Array;
-  /** The voter set that is in force from this batch on. */
+  /** The voter set that applies from this batch on, if it changes. */
   readonly voters: VoterSet | null;
 };
 
-/** Every message has its sender's term. A later one is adopted, an earlier one refused (Raft 5.1). */
+/**
+ * Every message carries its sender's term. A higher term is adopted, and a lower one rejected (Raft
+ * 5.1).
+ */
 export type RaftMessage =
-  /** Would you vote for me? Changes nothing with the one who is asked (Raft 9.6, KIP-996). */
+  /**
+   * Requests a vote. A pre-vote request doesn't change the receiver's state (Raft 9.6, KIP-996).
+   */
   | {
       readonly kind: "preVoteRequest" | "voteRequest";
       readonly term: number;
-      /** The candidate's log: where it ends and the epoch of its last entry (Raft 5.4.1). */
+      /** The epoch of the candidate's last entry, and its log end (Raft 5.4.1). */
       readonly lastEpoch: number;
       readonly logEnd: number;
     }
@@ -28,13 +36,13 @@ export type RaftMessage =
       readonly term: number;
       readonly granted: boolean;
     }
-  /** Also the heartbeat, then without batches. */
+  /** An append without batches is a heartbeat. */
   | {
       readonly kind: "append";
       readonly term: number;
-      /** Goes up with every message to whomever in a term; the reply has it again. */
+      /** Increases with every message that the leader sends in a term. The reply echoes it. */
       readonly round: number;
-      /** Where the batches go, and the epoch of the entry before them. */
+      /** The offset of the first batch, and the epoch of the entry before it. */
       readonly from: number;
       readonly prevEpoch: number;
       readonly commitEnd: number;
@@ -44,11 +52,11 @@ export type RaftMessage =
       readonly kind: "appendReply";
       readonly term: number;
       readonly round: number;
-      /** The logs agree at the place asked for. */
+      /** Whether the logs match at the requested position. */
       readonly accepted: boolean;
       /**
-       * Accepted: the logs agree up to here, and up to here it is on disk. Not accepted: they may agree
-       * up to here, where the entry before is of `epoch`, and surely not beyond.
+       * If accepted, the logs match up to this offset, and it's on disk. If rejected, they may
+       * match up to this offset but not beyond, and `epoch` is that of the entry before it.
        */
       readonly end: number;
       readonly epoch: number;
@@ -62,7 +70,7 @@ export type RaftMessage =
       readonly bytes: Uint8Array;
       readonly isLast: boolean;
     }
-  /** The bytes before `position` are there. */
+  /** Acknowledges the bytes before `position`. */
   | {
       readonly kind: "snapshotReply";
       readonly term: number;
@@ -70,21 +78,21 @@ export type RaftMessage =
       readonly snapshot: LogPlace;
       readonly position: number;
     }
-  /** Stand for election now: the leader makes way (Raft dissertation 3.10). */
+  /** The leader hands over: start an election now (Raft dissertation 3.10). */
   | { readonly kind: "timeoutNow"; readonly term: number }
-  /** The leader ends its term by itself; nobody need wait for it. */
+  /** The leader has stepped down, so followers needn't wait for their election timeouts. */
   | { readonly kind: "resigned"; readonly term: number }
-  /** A node without a vote asks for the log, and perhaps for a vote once it has caught up. */
+  /** A non-voter asks for the log, and optionally for a vote once it has caught up. */
   | {
       readonly kind: "observe";
       readonly term: number;
       readonly joins: boolean;
-      /** Nodes of earlier releases don't say so. */
+      /** Earlier releases don't send this field. */
       readonly isController: boolean;
-      /** Where others find it, once it votes. */
+      /** The address that other nodes use once the sender is a voter. */
       readonly endpoints: Voter["endpoints"];
     }
-  /** Said to an observer that has asked the wrong one; it may know of no other. */
+  /** Redirects an observer to the leader, whose address it may not know. */
   | {
       readonly kind: "leaderIs";
       readonly term: number;

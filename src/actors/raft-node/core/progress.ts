@@ -1,6 +1,6 @@
-// What the leader knows of each node that it sends the log to, and the next message to it. One append
-// with entries is under way at a time; what gathers meanwhile makes the next. Heartbeats go beside it
-// and bring back what got lost.
+// The leader's replication state for each peer, and the next message to send to it. Only one append
+// with entries is in flight per peer, and entries that arrive meanwhile go into the next.
+// Heartbeats are sent regardless, and detect lost messages.
 
 import type { LogPlace } from "./log.ts";
 import type { MessageOf } from "./messages.ts";
@@ -9,29 +9,32 @@ import { send, votersOf } from "./state.ts";
 import type { Voter } from "./voters.ts";
 import { isVoter } from "./voters.ts";
 
-/** Heartbeats after which entries that nobody confirmed are sent once more. */
+/** Heartbeats after which unacknowledged entries are resent. */
 const RESEND_AFTER = 3;
 
 export type Progress = {
-  /** The disk it says it has; with another it is a different node. */
+  /**
+   * The directory id that the peer reports. With a different disk, it's treated as a different
+   * node.
+   */
   directoryId: string | null;
-  /** The leader's heartbeat at which this disk was heard of first. */
+  /** The leader's heartbeat count when this disk first appeared. */
   directorySince: number;
-  /** The next entry to send. The logs agree before it, or are hoped to. */
+  /** The next offset to send. The logs are known or assumed to match before it. */
   next: number;
-  /** `next` was settled when this was the latest round: refusals up to it are of another place. */
+  /** The round in which `next` was set. Rejections up to this round refer to an older position. */
   nextSince: number;
-  /** It has the log on disk up to here, and it is the leader's log. */
+  /** The offset up to which the peer has the leader's log on disk. */
   durable: number;
-  /** Heartbeats since entries or a chunk were sent that nobody has confirmed yet; null: none are. */
+  /** Heartbeats since unacknowledged entries or a chunk were sent. Null if nothing is in flight. */
   awaiting: number | null;
   ackedRound: number;
-  /** The latest commit it was told of. */
+  /** The latest commit offset sent to the peer. */
   toldCommit: number;
-  /** Heard of since the quorum was checked last. */
+  /** Whether the peer has responded since the last quorum check. */
   isHeard: boolean;
   silentChecks: number;
-  /** It asks for a vote of its own, or for that of a lost disk. */
+  /** Whether the peer asks to become a voter, or to take over its lost disk's vote. */
   joins: boolean;
   isController: boolean;
   endpoints: Voter["endpoints"];
@@ -57,7 +60,7 @@ export function newProgress(next: number, directoryId: string | null = null): Pr
   };
 }
 
-/** Of a voter only; a disk that is not the voter's has no say. */
+/** Returns `valueOf` for a voter, and 0 for a non-voter or a voter's node with a different disk. */
 export function sayOf(
   state: RaftState,
   role: Leader,
@@ -71,7 +74,10 @@ export function sayOf(
 
 // ------------------------------------------------------------------ sending
 
-/** Entries if there are any it may be sent now; else what is news to it; else, when `always`, a heartbeat. */
+/**
+ * Sends new entries if possible, otherwise a new commit offset, otherwise a heartbeat if `always`
+ * is set.
+ */
 export function sendNext(
   state: RaftState,
   role: Leader,
@@ -133,7 +139,7 @@ function sendSnapshot(
   effects.push({ effect: "sendSnapshot", to, message });
 }
 
-/** On a heartbeat: what was not confirmed for long is taken for lost. */
+/** Counts a heartbeat. A message that stays unacknowledged for too long is considered lost. */
 export function countHeartbeat(progress: Progress): void {
   if (progress.awaiting === null) return;
   progress.awaiting += 1;
@@ -142,7 +148,7 @@ export function countHeartbeat(progress: Progress): void {
 
 // ------------------------------------------------------------------ replies
 
-/** A node that answers in this term takes this one for its leader. */
+/** Records a message in this term, which shows that the peer accepts this node as its leader. */
 export function noteHeard(
   { heartbeats }: Leader,
   progress: Progress,
@@ -150,7 +156,7 @@ export function noteHeard(
   round: number,
 ): void {
   if (progress.directoryId !== directoryId) {
-    // Nothing that another disk has said holds for this one.
+    // Nothing that the previous disk reported applies to this one.
     progress.directoryId = directoryId;
     progress.directorySince = heartbeats;
     progress.durable = 0;
@@ -173,7 +179,7 @@ export function takeReply(
 ): void {
   const progress = role.progress.get(from)!;
   const { round, accepted, end, epoch } = reply;
-  // Nobody has more of a leader's log than it has itself.
+  // No follower can have more of the log than the leader.
   if (end > state.log.end) return;
   if (accepted) {
     progress.durable = Math.max(progress.durable, end);
@@ -186,7 +192,8 @@ export function takeReply(
     return sendNext(state, role, from, false, effects);
   }
   if (round <= progress.nextSince) return;
-  // Its word of now counts: a disk that is empty again has not what it had (reliability A11).
+  // Trust the latest reply, because an emptied disk has lost what it acknowledged before
+  // (reliability A11).
   const agreed = state.log.agreement({ offset: end, epoch });
   const next = agreed?.offset ?? Math.max(0, state.log.start.offset - 1);
   progress.durable = Math.min(progress.durable, next);

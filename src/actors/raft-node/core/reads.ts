@@ -1,6 +1,6 @@
-// Reads that no deposed leader answers: ReadIndex (Raft dissertation 6.4). What was committed when the
-// read came is what it rests on, once a majority has answered a message that was sent after it. No
-// clock has a say in it: with leases two leaders can overlap.
+// Linearizable reads with ReadIndex (Raft dissertation 6.4). A read uses the commit offset at its
+// arrival, once a majority has answered a message sent after that. No clock is involved, because
+// leases could let two leaders overlap.
 
 import { sayOf, sendToAll } from "./progress.ts";
 import type { Effects, Leader, RaftState } from "./state.ts";
@@ -23,11 +23,11 @@ export function startRead(
   if (role.announced) beginRound(state, role, effects);
 }
 
-/** Before an entry of its own term is committed a leader does not know what is (Raft 8). */
+/** A leader doesn't know the commit offset until an entry of its own term is committed (Raft 8). */
 export function beginRound(state: RaftState, role: Leader, effects: Effects): void {
   const waiting = role.reads.filter(({ end }) => end < 0);
   if (waiting.length === 0) return;
-  // Every message has a later round than this one.
+  // Every message sent from now on has at least this round.
   const round = role.round + 1;
   for (const read of waiting) {
     read.end = state.highWatermark;

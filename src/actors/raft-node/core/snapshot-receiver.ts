@@ -1,5 +1,5 @@
-// A snapshot that comes from the leader, in chunks, because the log this node would need is gone. When
-// it is whole it takes the place of the log; the voters that it carries take the place of those known.
+// Receives a snapshot in chunks when the leader no longer has the entries that this node needs. The
+// complete snapshot replaces the log and the known voters.
 
 import type { LogPlace } from "./log.ts";
 import type { MessageOf } from "./messages.ts";
@@ -27,7 +27,7 @@ export function stepSnapshotChunk(
       reply(state, from, message, installing.received, effects);
     return;
   }
-  // All that it holds is in the log, or was: it may replace nothing that others count on.
+  // The log already covers this snapshot. Installing it could discard entries that others rely on.
   const known = Math.min(state.highWatermark, state.log.end);
   if (snapshot.offset <= known || state.log.has(snapshot)) {
     state.installing = null;
@@ -48,7 +48,7 @@ export function stepSnapshotChunk(
     effects.push({ effect: "keepChunk", snapshot, position, bytes });
     if (isLast) effects.push({ effect: "installSnapshot", snapshot });
   }
-  // The last one is answered when all of it is in place.
+  // The last chunk is acknowledged only after the snapshot is installed.
   if (!coming.isWhole) reply(state, from, message, coming.received, effects);
 }
 
@@ -63,7 +63,7 @@ function reply(
   send(state, to, { kind: "snapshotReply", term, round, snapshot, position }, effects);
 }
 
-/** The disk has it: the log is empty and begins where the snapshot ends. */
+/** The snapshot is on disk. The log is now empty and starts at the snapshot's end. */
 export function becomeSnapshot(
   state: RaftState,
   { snapshot, voters }: Extract<RaftEvent, { event: "snapshotInstalled" }>,
@@ -72,7 +72,7 @@ export function becomeSnapshot(
   state.installing = null;
   state.snapshot = snapshot;
   state.log.beginAt(snapshot);
-  // One without voters was made before any were in the log: those of the configuration hold.
+  // A snapshot without voters predates any voter record, so the configured voters apply.
   state.voterHistory.beginWith(voters ?? state.voterHistory.before(0));
   state.generation += 1;
   state.durableEnd = snapshot.offset;

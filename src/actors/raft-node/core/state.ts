@@ -1,19 +1,19 @@
-// The state of one Raft node and what its steps may cause. A step takes one event, changes the state
-// and adds effects; it does no work itself. Whoever carries the effects out (raft-node.ts, a
-// transcript, the property test) answers them with further events.
+// A Raft node's state, events and effects. A step takes one event, updates the state and returns
+// effects, without doing any I/O. Its driver (raft-node.ts, a transcript or the property test)
+// executes the effects and feeds the results back as events.
 //
 //            timeout                 a majority would            a majority has
 //            (voters only)           vote for it                 voted for it
 //   follower ---------> prospective ---------------> candidate ---------------> leader
 //      ^  ^                 |  ^ timeout: asks again     |  | timeout             |
 //      |  |                 |  +-------------------------|--+                     |
-//      |  +-----------------+ hears of a leader          |                        |
+//      |  +-----------------+ finds a leader             |                        |
 //      +-------------------------------------------------+                        |
 //      +--------------------------------------------------------------------------+
-//        later term; no majority heard of; its log could not be written; no voter any more
+//        higher term; majority not responding; log write failed; removed from the voters
 //
-// A quorum of one goes the same way: it waits for its own vote to be on disk and has a majority. One
-// who is no voter stays a follower: it asks the voters for the log when nothing is heard of a leader.
+// A sole voter takes the same path, and has a majority once its own vote is on disk. A non-voter
+// stays a follower, and asks the voters for the log when the leader goes silent.
 
 import type { EpochEntry } from "../../../storage/log/leader-epochs.ts";
 import type { LogPlace } from "./log.ts";
@@ -25,19 +25,22 @@ import { countVotes, isVoter, VoterHistory } from "./voters.ts";
 
 export type { RaftMessage } from "./messages.ts";
 
-/** Messages that wait for the vote's sync; any more are as good as lost on the way. */
+/**
+ * Maximum messages waiting for the vote to be synced. More are dropped, as if the network had lost
+ * them.
+ */
 const UNSENT_MAX = 1000;
 
-/** The leader's timer goes off this often in an election timeout. */
+/** Leader heartbeats per election timeout. */
 export const HEARTBEATS_PER_TIMEOUT = 5;
 
 export type RaftEvent =
-  /** Heard nothing of a leader for long enough. */
+  /** The leader has been silent for too long. */
   | { readonly event: "electionTimeout" }
   | { readonly event: "heartbeatDue" }
-  /** The stream to another node broke: it is gone, or cannot be reached. */
+  /** The stream to another node has closed. */
   | { readonly event: "peerLost"; readonly peer: number }
-  /** There is a stream to another node. */
+  /** A stream to another node has opened. */
   | { readonly event: "peerFound"; readonly peer: number }
   /** Save number `save` is on disk. */
   | { readonly event: "voteSaved"; readonly save: number }
@@ -45,7 +48,7 @@ export type RaftEvent =
   | {
       readonly event: "received";
       readonly from: number;
-      /** The disk that the sender says it has. */
+      /** The directory id that the sender reports. */
       readonly directoryId: string | null;
       readonly message: RaftMessage;
     }
@@ -55,21 +58,24 @@ export type RaftEvent =
       readonly term: number;
       readonly recordCount: number;
     }
-  /** Is this node the leader of `term` at a moment after this one? */
+  /** Confirms that this node still leads `term` at some moment after the request. */
   | { readonly event: "read"; readonly read: number; readonly term: number }
-  /** Another is to lead; null: whoever has most of the log. */
+  /** Transfers leadership to a node, or to the most up-to-date voter if `to` is null. */
   | { readonly event: "transfer"; readonly to: number | null }
   | { readonly event: "changeVoters"; readonly change: number; readonly wish: VoterWish }
   /**
-   * Everything below `end` that was appended in `generation` is on disk. A sync asked for before the
-   * log was cut back says nothing of what stands there now.
+   * Everything below `end` that was appended in `generation` is on disk. A sync requested before a
+   * truncation says nothing about the entries that are there now.
    */
   | { readonly event: "synced"; readonly end: number; readonly generation: number }
-  /** An append did not happen, nor did those after it: the log ends at `end`. */
+  /** An append failed, along with all later ones. The log ends at `end`. */
   | { readonly event: "appendFailed"; readonly end: number }
-  /** A snapshot of one's own making is on disk; entries before `logStart` may be gone. */
+  /** A local snapshot is on disk. Entries before `logStart` may have been deleted. */
   | { readonly event: "snapshotTaken"; readonly snapshot: LogPlace; readonly logStart: LogPlace }
-  /** What `installSnapshot` asked for is done: the log begins behind it. Null: it could not be used. */
+  /**
+   * `installSnapshot` is done, and the log starts at the snapshot's end. `voters` is null if the
+   * snapshot has none.
+   */
   | {
       readonly event: "snapshotInstalled";
       readonly snapshot: LogPlace;
@@ -80,7 +86,9 @@ export type RaftEvent =
 export type VoterWish =
   | { readonly add: Voter }
   | { readonly remove: Voter }
-  /** The voter's disk is lost: it keeps its entry, without a vote, until the new disk has caught up. */
+  /**
+   * The voter's disk is lost. Its entry stays, without a vote, until the new disk has caught up.
+   */
   | { readonly vacate: Voter };
 
 export type ChangeResult =
@@ -93,14 +101,14 @@ export type ChangeResult =
   | "lastVoter";
 
 export type RaftEffect =
-  /** Put term and vote on disk, then say `voteSaved`. */
+  /** Write the term and vote to disk, then report `voteSaved`. */
   | {
       readonly effect: "saveVote";
       readonly save: number;
       readonly term: number;
       readonly votedFor: number | null;
     }
-  /** Append the first entry of a term: who leads, and who voted for it. */
+  /** Append the first entry of a term, which names the leader and its voters. */
   | {
       readonly effect: "appendLeaderChange";
       readonly at: number;
@@ -120,21 +128,21 @@ export type RaftEffect =
       readonly epoch: number;
       readonly voters: VoterSet;
     }
-  /** Append what the leader sent, cutting the log back to where it begins if it ends later. */
+  /** Append the leader's batches. If `truncates` is set, first truncate the log to their start. */
   | {
       readonly effect: "appendBatches";
       readonly batches: readonly RaftBatch[];
       readonly truncates: boolean;
     }
   | { readonly effect: "send"; readonly to: number; readonly message: RaftMessage }
-  /** Send this append with as many of the batches that follow `from` as fit. */
+  /** Send this append with as many batches from offset `from` as fit. */
   | {
       readonly effect: "sendEntries";
       readonly to: number;
       readonly message: MessageOf<"append">;
       readonly end: number;
     }
-  /** Send what comes next of the snapshot's file. */
+  /** Send the next chunk of the snapshot file. */
   | {
       readonly effect: "sendSnapshot";
       readonly to: number;
@@ -146,48 +154,59 @@ export type RaftEffect =
       readonly position: number;
       readonly bytes: Uint8Array;
     }
-  /** All chunks are there: the snapshot takes the place of the log, then say `snapshotInstalled`. */
+  /**
+   * All chunks have arrived. Replace the log with the snapshot, then report `snapshotInstalled`.
+   */
   | { readonly effect: "installSnapshot"; readonly snapshot: LogPlace }
   /** All entries below `end` are committed. */
   | { readonly effect: "commit"; readonly end: number }
-  /** The proposal is committed (then `lastOffset` says where), or will not be told of any more. */
+  /**
+   * The proposal is committed at `lastOffset`. If that is null, it was rejected or its outcome is
+   * unknown.
+   */
   | {
       readonly effect: "answer";
       readonly proposal: number;
       readonly lastOffset: number | null;
     }
-  /** It led when it was asked, and all that was committed then is committed below `end`. */
+  /**
+   * This node led when the read arrived, and everything committed by then is below `end`. Null if
+   * not confirmed.
+   */
   | { readonly effect: "answerRead"; readonly read: number; readonly end: number | null }
   | { readonly effect: "answerChange"; readonly change: number; readonly result: ChangeResult }
-  /** Leads in `term`, and every entry of earlier terms is committed. */
+  /** This node leads in `term`, and all entries of earlier terms are committed. */
   | { readonly effect: "lead"; readonly term: number }
   | { readonly effect: "leadNoMore"; readonly term: number }
-  /** The log no longer counts as a possibly older copy. */
+  /** The log is no longer suspected to be an older copy. */
   | { readonly effect: "doubtEnded" }
   /**
-   * `none`: nobody else could be leading, so there is nothing to wait for. `short`: the leader is known
-   * to be gone; just long enough that not all stand at once.
+   * `none`: no other node can lead, so don't wait. `short`: the leader is known to be gone, so wait
+   * just long enough to avoid a split vote.
    */
   | { readonly effect: "startElectionTimer"; readonly wait: "none" | "short" | "full" }
   | { readonly effect: "stopElectionTimer" }
-  /** Once; it is started anew as long as there is somebody to send to. */
+  /** Fires once. The leader restarts it as long as it needs heartbeats. */
   | { readonly effect: "startHeartbeatTimer" }
   | { readonly effect: "stopHeartbeatTimer" };
 
-/** A snapshot on its way from the leader. */
+/** A snapshot being received from the leader. */
 export type Installing = {
   readonly snapshot: LogPlace;
   received: number;
-  /** Everything is there and being put in place. */
+  /** True once all chunks have arrived and the snapshot is being installed. */
   isWhole: boolean;
 };
 
 export type Follower = {
   readonly name: "follower";
-  /** Up to here the log is the leader's. What is committed always is (leader completeness). */
+  /**
+   * The log matches the leader's up to this offset. Committed entries always do (leader
+   * completeness).
+   */
   matched: number;
   commitEnd: number;
-  /** The latest round that the leader was heard of. */
+  /** The latest round received from the leader. */
   round: number;
 };
 
@@ -195,21 +214,21 @@ export type Prospective = { readonly name: "prospective"; readonly granted: Set<
 
 export type Candidate = {
   readonly name: "candidate";
-  /** Who granted; oneself once the own vote is on disk. */
+  /** Nodes that granted their vote. Includes this node once its own vote is on disk. */
   readonly granted: Set<number>;
   readonly refused: Set<number>;
 };
 
 export type PendingProposal = { readonly proposal: number; readonly lastOffset: number };
 
-/** `end` and `round` are known once an entry of the term is committed. */
+/** `end` and `round` are set once an entry of the term is committed. */
 export type PendingRead = { readonly read: number; end: number; round: number };
 
-/** Not yet appended while `offset` is null: the new voter is still catching up. */
+/** `offset` is null until the change is appended, while the new voter is catching up. */
 export type PendingChange = {
-  /** Null: the leader's own idea, nobody is told. */
+  /** Null for an automatic change, which needs no reply. */
   readonly change: number | null;
-  /** Null: the same voters, better known. */
+  /** Null if the change only pins the directory ids of the same voters. */
   readonly wish: VoterWish | null;
   offset: number | null;
   heartbeats: number;
@@ -217,67 +236,67 @@ export type PendingChange = {
 
 export type Leader = {
   readonly name: "leader";
-  /** The offset of the term's first entry. Nothing commits before it does (Raft 5.4.2). */
+  /** The offset of the term's first entry. Nothing is committed before it is (Raft 5.4.2). */
   readonly termStart: number;
-  /** Everyone else the log is sent to, voters and observers. */
+  /** Replication state of every other voter and observer. */
   readonly progress: Map<number, Progress>;
   readonly pending: PendingProposal[];
   readonly reads: PendingRead[];
-  /** The number of the latest message. */
+  /** The round of the latest message sent. */
   round: number;
   heartbeats: number;
   transfer: { readonly to: number; readonly since: number; told: boolean } | null;
   change: PendingChange | null;
-  /** `lead` has been told. */
+  /** Whether the `lead` effect has been emitted. */
   announced: boolean;
 };
 
 export type Role = Follower | Prospective | Candidate | Leader;
 
-/** Kept by a node whose log may be an older copy (doubt.ts). */
+/** State of a node whose log may be an older copy (restore-check.ts). */
 export type Doubt = {
-  /** Nodes that it has heard from since the start. */
+  /** Nodes that have sent a message since startup. */
   readonly heard: Set<number>;
-  /** Where the logs of other nodes end. */
+  /** The log ends that other nodes have reported. */
   readonly ends: Map<number, LogPlace>;
-  /** Election timeouts after which it trusts its log anyway. */
+  /** Election timeouts left until the node trusts its log anyway. */
   timeoutsLeft: number;
 };
 
 export type RaftState = {
   readonly nodeId: number;
   readonly directoryId: string | null;
-  /** Asks for a vote when it has none (`controller.quorum.auto.join.enable`). */
+  /** Whether this node asks to become a voter (`controller.quorum.auto.join.enable`). */
   readonly joins: boolean;
-  /** Is a controller, and so takes over the vote that a lost disk of this node had. */
+  /** Whether this node is a controller, and so takes over the vote of its lost disk. */
   readonly isController: boolean;
-  /** Where others find this node. */
+  /** The address that other nodes use to reach this one. */
   readonly endpoints: Voter["endpoints"];
-  /** Nodes to which there are streams; who knows of no voters asks them. */
+  /** Nodes with an open stream. If no voters are known, these are asked for the log. */
   readonly found: Set<number>;
   readonly log: RaftLog;
   readonly voterHistory: VoterHistory;
   role: Role;
   term: number;
   votedFor: number | null;
-  /** Known leader of the term. */
+  /** The leader of the current term, if known. */
   leaderId: number | null;
-  /** Counts how often the log was cut back. */
+  /** Incremented each time the log is truncated. */
   generation: number;
-  /** What of the log is surely on disk. */
+  /** The offset up to which the log is on disk. */
   durableEnd: number;
   highWatermark: number;
-  /** The newest on disk; what those who are behind the log's start are sent. */
+  /** The newest snapshot on disk. Sent to peers that are behind the log's start. */
   snapshot: LogPlace | null;
   installing: Installing | null;
-  /** The number of the latest save; on disk once `savesDone` has reached it. */
+  /** The number of the latest save. It's on disk once `savesDone` reaches it. */
   saves: number;
   savesDone: number;
-  /** The latest save failed. It is repeated as soon as there is something to send. */
+  /** Whether the latest save failed. It's retried as soon as there's something to send. */
   hasSaveFailed: boolean;
-  /** Messages that tell of a term or vote not yet on disk. */
+  /** Messages held back because their term or vote isn't on disk yet. */
   unsent: { readonly to: number; readonly message: RaftMessage }[];
-  /** Whether this node has led or failed to since it started. */
+  /** Whether this node has been a candidate since startup. */
   hasStood: boolean;
   doubt: Doubt | null;
   /** The last leader, if it resigned. Its disk may be too full to save a vote. */
@@ -286,7 +305,7 @@ export type RaftState = {
 
 export type Effects = RaftEffect[];
 
-/** What a node knows when it starts: its vote file, its newest snapshot and its log. */
+/** The state that a node starts from: its vote file, its newest snapshot and its log. */
 export type Durable = {
   readonly nodeId: number;
   readonly directoryId: string | null;
@@ -296,19 +315,22 @@ export type Durable = {
   readonly term: number;
   readonly votedFor: number | null;
   readonly logStart: LogPlace;
-  /** Everything below is on disk. */
+  /** Everything below this offset is on disk. */
   readonly logEnd: number;
   readonly epochs: readonly EpochEntry[];
   readonly snapshot: LogPlace | null;
-  /** Ascending; the first is what the snapshot or the configuration says. */
+  /** In ascending order. The first set comes from the snapshot or the configuration. */
   readonly voterSets: readonly VotersAt[];
-  /** Set if all this may be an older copy: election timeouts for which the node waits for other voters. */
+  /**
+   * Set if this state may be an older copy: the number of election timeouts to wait for other
+   * voters.
+   */
   readonly doubtTimeouts?: number | undefined;
 };
 
 export function startingState(durable: Durable): RaftState {
   const { logStart, logEnd, epochs, voterSets, doubtTimeouts: timeoutsLeft, ...rest } = durable;
-  // What a snapshot holds is committed.
+  // Everything in a snapshot is committed.
   const committed = Math.max(logStart.offset, durable.snapshot?.offset ?? 0);
   return {
     ...rest,
@@ -342,8 +364,8 @@ export function isVoterItself(state: RaftState): boolean {
 }
 
 /**
- * One who is voted out by an entry that is not committed may be needed to have it committed, or undone
- * (dissertation 4.2.2).
+ * Whether this node may stand for election. A voter whose removal isn't committed yet may be needed
+ * to commit or undo it (dissertation 4.2.2).
  */
 export function mayStand({ voterHistory, highWatermark, nodeId, directoryId }: RaftState): boolean {
   const sets = voterHistory.since(highWatermark);
@@ -356,7 +378,10 @@ export function otherVoters(state: RaftState): readonly number[] {
     .filter((nodeId) => nodeId !== state.nodeId);
 }
 
-/** Whether a message's sender has a voter's say; its number alone may be that of a lost disk. */
+/**
+ * Whether the sender is a voter. The node id isn't enough, because the vote may belong to a lost
+ * disk.
+ */
 export function speaksForVoter(
   state: RaftState,
   { from, directoryId }: { readonly from: number; readonly directoryId: string | null },
@@ -364,14 +389,14 @@ export function speaksForVoter(
   return isVoter(votersOf(state), from, directoryId);
 }
 
-/** Nobody else could be elected. */
+/** Whether this node is the only voter. */
 export function isAlone(state: RaftState): boolean {
   return countVotes(votersOf(state)) === 1 && isVoterItself(state);
 }
 
 // ------------------------------------------------------------------ term and vote
 
-/** Adopts a term and vote: nothing tells of them before they are on disk (Raft 5.1, 5.2). */
+/** Adopts a term and vote. No message reveals them before they're on disk (Raft 5.1, 5.2). */
 export function saveVote(
   state: RaftState,
   term: number,
@@ -397,7 +422,7 @@ export function send(state: RaftState, to: number, message: RaftMessage, effects
   if (state.unsent.length < UNSENT_MAX) state.unsent.push({ to, message });
 }
 
-/** Sends what waited for the disk, except what a later term has made meaningless. */
+/** Sends the held-back messages, except those from an earlier term. */
 export function sendUnsent(state: RaftState, effects: Effects): void {
   const waiting = state.unsent;
   state.unsent = [];

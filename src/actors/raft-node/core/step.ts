@@ -1,4 +1,4 @@
-// One step of a Raft node: what holds in every role, and then the role's own step.
+// One step of a Raft node: first the rules common to all roles, then the current role's.
 
 import { unreachable } from "../../../../protocol/src/base/assert.ts";
 import { stepCandidate, stepProspective } from "./candidate.ts";
@@ -11,7 +11,7 @@ import type { Durable, Effects, RaftEffect, RaftEvent, RaftState } from "./state
 import { isVoteSaved, saveVote, send, sendUnsent, startingState } from "./state.ts";
 import { answerPreVote, answerVote, refuseVote } from "./votes.ts";
 
-/** One node's state, and the one way in which it moves. */
+/** Holds a node's state, which changes only through `take`. */
 export class RaftSteps {
   readonly state: RaftState;
 
@@ -38,7 +38,7 @@ export function stepRaft(state: RaftState, event: RaftEvent): RaftEffect[] {
   return effects;
 }
 
-/** False when the event is dealt with, or of no meaning any more. */
+/** Returns false if the event was consumed or is obsolete. */
 function beforeTheRole(state: RaftState, event: RaftEvent, effects: Effects): boolean {
   switch (event.event) {
     case "voteSaved":
@@ -46,7 +46,7 @@ function beforeTheRole(state: RaftState, event: RaftEvent, effects: Effects): bo
       if (isVoteSaved(state)) sendUnsent(state, effects);
       return true;
     case "voteNotSaved":
-      // No other node has heard of the term or the vote, so nothing has to be taken back.
+      // No other node has seen the term or the vote, so there's nothing to undo.
       if (event.save === state.saves && state.role.name !== "leader") {
         state.hasSaveFailed = true;
         state.unsent = [];
@@ -84,7 +84,7 @@ function beforeTheRole(state: RaftState, event: RaftEvent, effects: Effects): bo
   }
 }
 
-/** Only a leader has answers. */
+/** Rejects requests that only a leader can serve. */
 function mayBeAnswered({ role }: RaftState, event: RaftEvent, effects: Effects): boolean {
   if (role.name === "leader") return true;
   if (event.event === "proposed") {
@@ -109,7 +109,7 @@ function appendFailed(state: RaftState, end: number, effects: Effects): void {
   becomeFollower(state, effects);
 }
 
-/** Later terms are adopted, earlier ones refused (Raft 5.1). */
+/** Higher terms are adopted, and lower ones rejected (Raft 5.1). */
 function receive(
   state: RaftState,
   event: Extract<RaftEvent, { event: "received" }>,
@@ -133,7 +133,8 @@ function receive(
     case "append":
     case "snapshotChunk": {
       const { term } = state;
-      // Its round was of another term: the sender may lead in this one, too, and count the rounds anew.
+      // Don't echo the round of an old term. The sender may lead this term too, with its rounds
+      // restarted.
       const refusal = {
         kind: "appendReply",
         term,
@@ -149,7 +150,7 @@ function receive(
       return !isLate;
     }
     case "observe":
-      // Whoever has not heard of the term is to hear of it.
+      // Accept any term, so that an observer can learn the current one.
       return true;
     default:
       return !isLate;

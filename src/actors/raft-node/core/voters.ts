@@ -1,20 +1,20 @@
-// Sets of voters, their majorities, and which set holds where along the log. A set is in force from the
-// moment it is appended, committed or not (Raft dissertation 4.1). When its entry is cut off, the set before
-// it is in force again.
+// Voter sets, their majorities, and which set applies at each offset. A set applies as soon as it's
+// appended, committed or not (Raft dissertation 4.1). If its entry is truncated, the previous set
+// applies again.
 
 import type { Voter, VoterSet } from "../../../metadata/control-records.ts";
 
 export type { Voter, VoterSet } from "../../../metadata/control-records.ts";
 
-/** A voter set and the offset of the entry that brought it; -1: it came with the configuration. */
+/** A voter set and the offset of its entry, or -1 if it comes from the configuration. */
 export type VotersAt = { readonly offset: number; readonly voters: VoterSet };
 
 /** Directory id of a voter without a disk (Kafka's `DirectoryId.LOST`). No real directory has it. */
 export const LOST_DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAQ";
 
 /**
- * The voter's disk was lost, and no other has its vote yet. Majorities are counted without it, as if the voter
- * had been removed; its entry only remembers that the node is to vote again.
+ * Whether the voter's disk was lost and no new disk has its vote yet. Majorities are counted
+ * without it. Its entry only records that the node should vote again.
  */
 export function isVacant({ directoryId }: Pick<Voter, "directoryId">): boolean {
   return directoryId === LOST_DIRECTORY;
@@ -32,7 +32,7 @@ export function voterOf(voters: VoterSet, nodeId: number): Voter | undefined {
   return voters.find((voter) => voter.nodeId === nodeId);
 }
 
-/** Whether the node with this disk is one of the voters. */
+/** Whether the node, with this disk, is a voter. */
 export function isVoter(voters: VoterSet, nodeId: number, directoryId: string | null): boolean {
   const voter = voterOf(voters, nodeId);
   if (voter === undefined) return false;
@@ -48,7 +48,7 @@ export function reachedByMajority(voters: VoterSet, valueOf: (nodeId: number) =>
 export class VoterHistory {
   #sets: VotersAt[];
 
-  /** At least one, ascending. */
+  /** `sets` must be non-empty and in ascending order. */
   constructor(sets: readonly VotersAt[]) {
     this.#sets = [...sets];
   }
@@ -62,7 +62,7 @@ export class VoterHistory {
     return this.#sets.findLast(({ offset }) => offset < endOffset) ?? this.#sets[0]!;
   }
 
-  /** The sets that may turn out to be in force: the last that is committed, and those after it. */
+  /** The sets that may end up applying: the last committed one and all later ones. */
   since(committedEnd: number): readonly VotersAt[] {
     const committed = this.before(committedEnd);
     return this.#sets.filter(({ offset }) => offset >= committed.offset);
@@ -77,13 +77,13 @@ export class VoterHistory {
     this.#sets = [first!, ...others.filter(({ offset }) => offset < end)];
   }
 
-  /** Nothing before a snapshot is asked for again. */
+  /** Drops the sets that were superseded before `endOffset`. */
   trimTo(endOffset: number): void {
     const first = this.before(endOffset);
     this.#sets = [first, ...this.#sets.filter(({ offset }) => offset > first.offset)];
   }
 
-  /** What a snapshot brought takes the place of everything. */
+  /** Replaces the history with the set from a snapshot. */
   beginWith(set: VotersAt): void {
     this.#sets = [set];
   }

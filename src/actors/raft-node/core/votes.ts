@@ -1,4 +1,4 @@
-// Answers to nodes that ask for a vote. They are the same in every role.
+// Replies to vote requests, which are the same in every role.
 
 import { isNotBehind } from "./doubt.ts";
 import { becomeFollower, tellLeader } from "./following.ts";
@@ -9,7 +9,9 @@ import { isVoteSaved, saveVote, send, speaksForVoter } from "./state.ts";
 type Received = Extract<RaftEvent, { event: "received" }>;
 type VoteRequest = MessageOf<"preVoteRequest" | "voteRequest">;
 
-/** A node that knows a leader votes for no other, so a node that is cut off can't depose it. */
+/**
+ * A node that knows a leader grants no pre-vote, so a partitioned node can't depose that leader.
+ */
 export function answerPreVote(
   state: RaftState,
   event: Received,
@@ -21,7 +23,7 @@ export function answerPreVote(
   send(state, event.from, { kind: "preVoteReply", term: state.term, granted }, effects);
   const { leaderId } = state;
   if (leaderId === null || leaderId === state.nodeId || speaksForVoter(state, event)) return;
-  // It was voted out and may know none of today's voters but this one.
+  // The sender was removed, and this may be the only current voter that it knows.
   tellLeader(state, leaderId, event.from, effects);
 }
 
@@ -34,10 +36,10 @@ export function answerVote(
   const { from } = event;
   const free = state.votedFor === from || (state.votedFor === null && state.leaderId === null);
   const granted = free && mayWin(state, event, request);
-  // Also when it was given before and could not be saved: the reply waits for a save that succeeds.
+  // Also save a repeated vote whose first save failed. The reply waits for a successful save.
   if (granted && (state.votedFor === null || !isVoteSaved(state))) {
     saveVote(state, state.term, from, effects);
-    // Whoever is voted for deserves the time to win.
+    // Restart the election timer to give the candidate time to win.
     becomeFollower(state, effects);
   }
   send(state, from, { kind: "voteReply", term: state.term, granted }, effects);
@@ -54,9 +56,9 @@ export function refuseVote(
 }
 
 /**
- * The later last epoch wins; with the same, the longer log (Raft 5.4.1). A voter need not know yet that
- * the candidate or it itself votes (dissertation 4.2.2); but one who has no log at all has only its
- * configuration to tell its own cluster from another.
+ * The higher last epoch wins, and then the longer log (Raft 5.4.1). A voter may not know yet that
+ * it or the candidate is a voter (dissertation 4.2.2). A node with an empty log does check, because
+ * only its configuration distinguishes its cluster from another.
  */
 function mayWin(state: RaftState, event: Received, { lastEpoch, logEnd }: VoteRequest): boolean {
   const { log, doubt } = state;
