@@ -4,7 +4,7 @@
 import type { Fields, Rules } from "../src/actors/front-door/access.ts";
 import type { Handler } from "../src/actors/front-door/handlers/handler.ts";
 import type { RequestContext } from "../src/actors/front-door/request-context.ts";
-import { TokenBook } from "../src/metadata/token-book.ts";
+import { TokenImage } from "../src/metadata/security-images.ts";
 import { apiOf } from "../protocol/src/kafka/api-keys.ts";
 import type { Need, ResourceType } from "../src/security/authorizer.ts";
 import { SampleRequests } from "../test/support/sample-requests.ts";
@@ -95,7 +95,7 @@ export function collectNeeds({ apiKey, access }: Handler, spec: SampleRequest, n
   const topics = [{ name: topic }];
   const image = {
     ...{ topicById: () => topics[0], topicByName: () => undefined, topics: () => topics },
-    tokens: new TokenBook(),
+    tokens: new TokenImage(),
   };
   const principal = { type: "User", name: "somebody" };
   const context = { apiVersion, image, principal, config: { autoCreateTopics } } as never;

@@ -5,7 +5,7 @@ import { assignDirectories } from "../../src/actors/controller/operations/assign
 import { registerBroker } from "../../src/actors/controller/operations/register-broker.ts";
 import { OwnDirectories } from "../../src/actors/controller/directory-health.ts";
 import { Preparation } from "../../src/actors/log-directory/preparation.ts";
-import { ORIGIN_FILE } from "../../src/actors/raft-node/origin.ts";
+import { ORIGIN_FILE } from "../../src/actors/raft-node/metadata-store.ts";
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
 import { success } from "../../protocol/src/base/outcome.ts";
 import type { ClusterOdds } from "./cluster-plan.ts";

@@ -187,7 +187,7 @@ export const raftBugs: readonly ClusterBug[] = [
     what: "a leader that hears no majority goes on to lead (Cloudflare, 2020)",
     provoke: { ...three, means: { cutTo: 3_000 } },
     plant: whenLeading((role) => {
-      for (const progress of role.progress.values()) progress.isHeard = true;
+      for (const progress of role.progress.values()) progress.isActive = true;
     }),
   },
 ];

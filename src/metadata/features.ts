@@ -78,8 +78,9 @@ export function rangeOf(
   { features }: Pick<BrokerRegistration, "features">,
   feature: string,
 ): { readonly min: number; readonly max: number } {
-  const told = features.find(({ name }) => name === feature);
-  if (told !== undefined) return { min: told.minSupportedVersion, max: told.maxSupportedVersion };
+  const registered = features.find(({ name }) => name === feature);
+  if (registered !== undefined)
+    return { min: registered.minSupportedVersion, max: registered.maxSupportedVersion };
   const only = feature === GOFKA_VERSION ? firstGofkaVersion : 0;
   return { min: only, max: only };
 }

@@ -8,10 +8,8 @@
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
-import { AclBook } from "./acl-book.ts";
-import { QuotaBook } from "./quota-book.ts";
-import { ScramBook } from "./scram-book.ts";
-import { TokenBook } from "./token-book.ts";
+import { AclImage, ScramImage, TokenImage } from "./security-images.ts";
+import { QuotaImage } from "./client-quotas.ts";
 import { isInternalTopic, mayCollide, unifiedTopicName } from "./topic-names.ts";
 
 /** Committed records in order, up to and including `lastOffset`. */
@@ -49,7 +47,7 @@ export const ResourceType = {
   BROKER: 4,
   GROUP: 32,
   CLIENT_METRICS: 16,
-  TOPIC_WISH: 127,
+  TOPIC_TARGET: 127,
 } as const;
 
 export type ConfigValues = Readonly<Record<string, string>>;
@@ -93,10 +91,10 @@ export class MetadataImage {
   lastOffset = -1;
   /** The first id of the next block of producer ids. */
   nextProducerId = 0;
-  readonly acls = new AclBook();
-  readonly scram = new ScramBook();
-  readonly tokens = new TokenBook();
-  readonly quotas = new QuotaBook();
+  readonly acls = new AclImage();
+  readonly scram = new ScramImage();
+  readonly tokens = new TokenImage();
+  readonly quotas = new QuotaImage();
   readonly #producerIds = { brokerId: -1, brokerEpoch: -1 };
   readonly #topicsByName = new Map<string, MutableTopic>();
   readonly #topicsById = new Map<string, MutableTopic>();
@@ -207,16 +205,16 @@ export class MetadataImage {
         return this.#topicsById.has(topicId) ? undefined : unknownTopic(topicId);
       }
       case "BrokerRegistrationChangeRecord":
-        return this.#strangerProblem(record.value.brokerId);
+        return this.#unknownBrokerProblem(record.value.brokerId);
       case "FenceBrokerRecord":
       case "UnfenceBrokerRecord":
-        return this.#strangerProblem(record.value.id);
+        return this.#unknownBrokerProblem(record.value.id);
       default:
         return undefined;
     }
   }
 
-  #strangerProblem(brokerId: number): string | undefined {
+  #unknownBrokerProblem(brokerId: number): string | undefined {
     return this.#brokers.has(brokerId) ? undefined : `broker ${brokerId} is not registered`;
   }
 
@@ -303,7 +301,7 @@ export class MetadataImage {
     this.#topicsById.delete(topicId);
     this.#topicsByName.delete(topic.name);
     this.#configs.delete(`${ResourceType.TOPIC}/${topic.name}`);
-    this.#configs.delete(`${ResourceType.TOPIC_WISH}/${topicId}`);
+    this.#configs.delete(`${ResourceType.TOPIC_TARGET}/${topicId}`);
     this.#partitionCount -= topic.partitions.length;
     this.#sortedTopics = undefined;
     const unified = unifiedTopicName(topic.name);

@@ -20,7 +20,7 @@ export class Replay {
   /** Ids of topics that were deleted. */
   readonly removedTopics = new Set<string>();
   /** Record kinds and unknown type ids that were skipped. */
-  readonly passedOver = new Set<string>();
+  readonly skipped = new Set<string>();
   /** The records of the open transaction. */
   #pending: MetadataRecord[] | undefined;
 
@@ -33,7 +33,7 @@ export class Replay {
     const decoded = decode(bytes);
     if (!decoded.ok) return decoded.detail;
     const record = decoded.value;
-    if (record.kind === "unknown") return this.#passOver(record);
+    if (record.kind === "unknown") return this.#skip(record);
     const pending = this.#pending;
     switch (record.kind) {
       case "BeginTransactionRecord":
@@ -61,10 +61,10 @@ export class Replay {
   }
 
   /** An unknown record type can be skipped safely. An unknown version of a known type can't. */
-  #passOver({ type, version }: UnknownMetadataRecord): string | undefined {
+  #skip({ type, version }: UnknownMetadataRecord): string | undefined {
     const kind = metadataRecordKindOf(type);
     if (kind !== undefined) return `${kind} of version ${version}, which a newer release wrote`;
-    this.passedOver.add(`type ${type}`);
+    this.skipped.add(`type ${type}`);
     return undefined;
   }
 

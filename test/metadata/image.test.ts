@@ -11,7 +11,7 @@ import {
   encodeMetadataRecord,
 } from "../../protocol/src/kafka/records/metadata-record.ts";
 
-/** As the log hands it out: encoded and decoded, so that every field is there. */
+/** Encodes and decodes a record as the log would, so that every field is present. */
 function record(draft: MetadataRecordDraft): MetadataRecord {
   const decoded = decodeMetadataRecord(encodeMetadataRecord(draft));
   assert.notEqual(decoded.kind, "unknown");
@@ -76,7 +76,7 @@ describe("metadata image", () => {
     assert.equal(image.lastOffset, 3);
   });
 
-  test("a topic removed takes its partitions, configs and collisions along", () => {
+  test("removes a topic's partitions, configs and name collisions with it", () => {
     const image = imageOf(
       topic(1, "a.b"),
       partition(1, 0),
@@ -92,7 +92,7 @@ describe("metadata image", () => {
     assert.deepEqual(image.topics(), []);
   });
 
-  test("a new leader is a new leader epoch, any change a new partition epoch", () => {
+  test("bumps the leader epoch on a leader change, and the partition epoch on any change", () => {
     const image = imageOf(topic(1), partition(1, 0));
     const before = image.topicByName("t1")?.partitions[0];
     const change = { partitionId: 0, topicId: topicId(1) };
@@ -106,7 +106,7 @@ describe("metadata image", () => {
     assert.equal(before?.partitionEpoch, 0, "what was handed out does not change");
   });
 
-  test("brokers are fenced, unfenced, changed and unregistered", () => {
+  test("fences, unfences, changes and unregisters brokers", () => {
     const image = imageOf(broker);
     const fenced = () => image.brokers().get(1)?.fenced;
     image.apply(record({ kind: "FenceBrokerRecord", value: { id: 1, epoch: 3 } }));
@@ -123,7 +123,7 @@ describe("metadata image", () => {
     assert.equal(image.brokers().size, 0);
   });
 
-  test("a feature at level 0 is none", () => {
+  test("omits a feature at level 0", () => {
     const level = (featureLevel: number) =>
       record({ kind: "FeatureLevelRecord", value: { name: "group.version", featureLevel } });
     const image = imageOf(level(1));
@@ -132,7 +132,7 @@ describe("metadata image", () => {
     assert.equal(image.features().size, 0);
   });
 
-  test("a configuration set to null is gone, whatever its name", () => {
+  test("removes a config that is set to null, whatever its name", () => {
     const image = imageOf(
       config(ResourceType.BROKER, "", "__proto__", "x"),
       config(ResourceType.BROKER, "", "log.retention.ms", "1"),
@@ -145,7 +145,7 @@ describe("metadata image", () => {
   });
 });
 
-/** Any run of records that a log could hold. */
+/** Arbitrary valid sequences of records. */
 const histories = fc
   .array(fc.record({ what: fc.nat({ max: 6 }), n: fc.nat({ max: 5 }), m: fc.nat({ max: 3 }) }), {
     maxLength: 60,
@@ -180,8 +180,8 @@ const histories = fc
     return records;
   });
 
-describe("metadata image, whatever happened", () => {
-  test("is the same when made from its snapshot", () => {
+describe("a metadata image built from arbitrary records", () => {
+  test("equals the image rebuilt from its snapshot", () => {
     const property = fc.property(histories, (records) => {
       const image = imageOf(...records);
       const again = MetadataImage.from(structuredClone(image.snapshot()));
@@ -193,7 +193,7 @@ describe("metadata image, whatever happened", () => {
     fc.assert(property, { numRuns: 200 });
   });
 
-  test("is the same by one delta, by many, and by a snapshot and the rest", () => {
+  test("is the same from one delta, from several, or from a snapshot plus the rest", () => {
     const property = fc.property(histories, fc.nat(), (records, at) => {
       const cut = records.length === 0 ? 0 : at % records.length;
       const whole = imageOf(...records);

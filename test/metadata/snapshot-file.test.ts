@@ -19,7 +19,7 @@ import { Reader } from "../../protocol/src/kafka/wire.ts";
 const id = { endOffset: 42, epoch: 7 };
 
 describe("snapshot files", () => {
-  test("are named as Kafka's", () => {
+  test("are named as in Kafka", () => {
     assert.equal(snapshotName(id), "00000000000000000042-0000000007.checkpoint");
     assert.deepEqual(snapshotIdOf(snapshotName(id)), id);
     for (const name of ["x.checkpoint", "42-7.checkpoint", `${snapshotName(id)}.damaged`]) {
@@ -27,7 +27,7 @@ describe("snapshot files", () => {
     }
   });
 
-  test("give back what was put in", () => {
+  test("round-trip their records", () => {
     const property = fc.property(fc.array(fc.uint8Array({ maxLength: 50 })), (records) => {
       const read = decodeSnapshot(encodeSnapshot(id, records, 1000), id);
       assert.ok(read.ok);
@@ -39,7 +39,7 @@ describe("snapshot files", () => {
     fc.assert(property);
   });
 
-  test("of many records are several batches", () => {
+  test("split many records into several batches", () => {
     const records = Array.from({ length: 50 }, (_, n) => new Uint8Array(100_000).fill(n));
     const read = decodeSnapshot(encodeSnapshot(id, records, 1000), id);
     assert.ok(read.ok);
@@ -49,7 +49,7 @@ describe("snapshot files", () => {
     );
   });
 
-  test("with any bit changed, any byte missing or too many are none", () => {
+  test("are rejected if any bit is flipped, or any byte is missing or extra", () => {
     const whole = encodeSnapshot(id, [Uint8Array.of(1, 2, 3), Uint8Array.of(4)], 1000);
     for (let at = 0; at < whole.length; at++) {
       const damaged = whole.slice();
@@ -64,7 +64,7 @@ describe("snapshot files", () => {
 });
 
 describe("the first entry of a term", () => {
-  test("says who leads and who voted for it", () => {
+  test("names the leader and its voters", () => {
     const place = { baseOffset: 5, epoch: 3, timestampMs: 1000 };
     const batch = leaderChangeBatch(place, 1, [1, 2], [1]);
     assert.ok(isCrcRight(batch));

@@ -7,7 +7,7 @@ import {
 } from "../../src/metadata/topic-names.ts";
 
 describe("topic names", () => {
-  // The words are those of Kafka 4.3.1.
+  // The messages match Kafka 4.3.1.
   const refused: readonly (readonly [string, string])[] = [
     ["", "Topic name is invalid: the empty string is not allowed"],
     [".", "Topic name is invalid: '.' is not allowed"],
@@ -22,22 +22,22 @@ describe("topic names", () => {
     ],
   ];
   for (const [name, words] of refused) {
-    test(`refuse ${JSON.stringify(name.slice(0, 10))}`, () =>
+    test(`reject ${JSON.stringify(name.slice(0, 10))}`, () =>
       assert.equal(topicNameProblem(name), words));
   }
 
-  test("take everything else", () => {
+  test("accept everything else", () => {
     for (const name of ["a", "...", "x".repeat(249), "A-Z_0.9", "__consumer_offsets"]) {
       assert.equal(topicNameProblem(name), undefined);
     }
   });
 
-  test("collide when they differ in dots and underscores alone", () => {
+  test("collide if they differ only in dots and underscores", () => {
     assert.equal(unifiedTopicName("a.b_c"), unifiedTopicName("a_b.c"));
     assert.notEqual(unifiedTopicName("a-b"), unifiedTopicName("a.b"));
   });
 
-  test("of the coordinators' own topics are internal", () => {
+  test("mark coordinator topics as internal", () => {
     assert.equal(isInternalTopic("__consumer_offsets"), true);
     assert.equal(isInternalTopic("__mine"), false);
   });

@@ -144,7 +144,7 @@ describe("a node with two data directories", () => {
     const stage = new Stage(t);
     await stage.filled();
     cpSync(join(stage.second, "orders-1"), join(stage.first, "orders-1"), { recursive: true });
-    await assert.rejects(stage.start(), /partition orders-1 lies in both/);
+    await assert.rejects(stage.start(), /partition orders-1 exists in both/);
   });
 
   it("starts without the second; its partitions are offline, and back when it is", async (t) => {

@@ -242,7 +242,7 @@ export class RaftWatch {
     if (known === undefined) this.committed.set(end, { epoch, end, byTerm: term });
     this.votersAgree(state, end);
     if (end <= this.committedEnd) return;
-    const leads = state.role.name === "leader" || effects.some((e) => e.effect === "leadNoMore");
+    const leads = state.role.name === "leader" || effects.some((e) => e.effect === "stepDown");
     this.hold(leads, "nobody commits before the leader", () => `node ${nodeId}, ${end}`);
     this.hold(epoch === term, "only entries of the own term are committed by count", () => {
       return `${end} of epoch ${epoch} by node ${nodeId} in term ${term}`;

@@ -7,7 +7,7 @@ import { withDynamicConfigs } from "../../config/broker-config.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";
 import { MetadataImage, ResourceType } from "../../metadata/image.ts";
-import { minInSyncOf } from "../../metadata/min-in-sync.ts";
+import { minInSyncOf } from "../../metadata/replicas.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask } from "../../runtime/routine.ts";
 import { controllerRef } from "../controller/messages.ts";

@@ -1,6 +1,6 @@
 // What the meter of this worker cannot ask of others: what lives here, and whether clients should come.
 
-import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
+import { isInOfflineDirectory } from "../../metadata/replicas.ts";
 import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";

@@ -1,7 +1,7 @@
 // Reads the partitions of this worker: how each is replicated by the metadata, and what its log has by its gauge.
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
-import { minInSyncOf } from "../../metadata/min-in-sync.ts";
+import { minInSyncOf } from "../../metadata/replicas.ts";
 import { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { giveWay } from "../../runtime/routine.ts";

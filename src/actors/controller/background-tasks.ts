@@ -4,7 +4,7 @@
 
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
-import { endOf } from "../../metadata/token-book.ts";
+import { endOf } from "../../metadata/security-images.ts";
 import type { Outbox } from "../../runtime/actor.ts";
 import type { ControllerSelf } from "./messages.ts";
 import { missingReplicas } from "./missing-replicas.ts";

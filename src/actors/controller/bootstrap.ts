@@ -25,10 +25,10 @@ import {
 } from "../../metadata/features.ts";
 import type { BrokerRegistration, ConfigValues, MetadataImage } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import { ScramCode } from "../../metadata/scram-book.ts";
+import { ScramCode } from "../../metadata/security-images.ts";
 import { topicNameProblem } from "../../metadata/topic-names.ts";
 import type { Outbox } from "../../runtime/actor.ts";
-import type { FoundCluster, FoundTopic, Stock } from "../log-directory/messages.ts";
+import type { FoundCluster, FoundTopic, ImportScan } from "../log-directory/messages.ts";
 import type { BrokerStart } from "./brokers.ts";
 import { registerOnce } from "./brokers.ts";
 import type { ControllerSelf, ControllerSettings } from "./messages.ts";
@@ -42,7 +42,7 @@ type Logger = Pick<Outbox<ControllerSelf>, "log">;
 
 export function bootstrap(
   settings: ControllerSettings,
-  stock: Stock,
+  scan: ImportScan,
   incarnationId: string,
   context: PlanContext,
   proposer: Proposer,
@@ -55,17 +55,17 @@ export function bootstrap(
   const broker = brokerOf(settings, incarnationId);
   const because = `node ${nodeId} started`;
   proposer.proposeInParts(registerOnce(context, broker, startOf(settings)), { because });
-  const first = stock.cluster?.scramUsers.length ? [] : initialUsers(context);
+  const first = scan.cluster?.scramUsers.length ? [] : initialUsers(context);
   if (first.length > 0) {
     proposer.propose(first);
     const event = "the cluster has no users yet: created the users in gofka.initial.users";
     out.log("info", event, { users: first.length });
   }
-  if (isNew) importFromDisk(stock, context, proposer, out);
+  if (isNew) importFromDisk(scan, context, proposer, out);
 }
 
 function importFromDisk(
-  { topics, cluster }: Stock,
+  { topics, cluster }: ImportScan,
   context: PlanContext,
   proposer: Proposer,
   out: Logger,

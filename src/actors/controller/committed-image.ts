@@ -8,7 +8,7 @@ import {
 import { WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import { GOFKA_VERSION, latestGofkaVersionOf, levelOf } from "../../metadata/features.ts";
-import { advanceAndTell } from "../../metadata/happenings.ts";
+import { advanceWithHistory } from "../../metadata/history-events.ts";
 import type { MetadataDelta } from "../../metadata/image.ts";
 import { MetadataImage } from "../../metadata/image.ts";
 import type { Outbox } from "../../runtime/actor.ts";
@@ -60,7 +60,7 @@ export class CommittedImage {
   advance(entries: readonly CommittedEntry[], lastOffset: number): MetadataDelta {
     const offsets: number[] = [];
     const delta = { records: this.#decode(entries, offsets), lastOffset };
-    const events = advanceAndTell(this.#image, delta, offsets, (record) =>
+    const events = advanceWithHistory(this.#image, delta, offsets, (record) =>
       this.elections.note(this.#image, record),
     );
     if (events.length > 0) this.#out.tell(historyRef(), "noted", { events });

@@ -23,7 +23,7 @@ import { latestGofkaVersionOf } from "../../metadata/features.ts";
 import type { MetadataDelta, MetadataImage } from "../../metadata/image.ts";
 import { frontDoorRef } from "../front-door/messages.ts";
 import { historyRef } from "../history/messages.ts";
-import type { Stock } from "../log-directory/messages.ts";
+import type { ImportScan } from "../log-directory/messages.ts";
 import { logDirectoryRef } from "../log-directory/messages.ts";
 import { raftNodeRef } from "../raft-node/messages.ts";
 import { Requests } from "./requests.ts";
@@ -53,7 +53,7 @@ type ReplyFor<K extends keyof ControllerProtocol> = ReplyTo<ReplyOf<ControllerPr
 const DIRECTORIES_EVERY_MS = 250;
 
 /** An existing cluster imports nothing. */
-const nothingToImport: Stock = { topics: [], cluster: null };
+const nothingToImport: ImportScan = { topics: [], cluster: null };
 
 /** Operations have no handlers of their own: they all go through `execute`. */
 type OwnHandlers = Handlers<Omit<ControllerSelf, OperationName>>;
@@ -81,7 +81,7 @@ export class Controller implements OwnHandlers {
   #operations = 0;
   #isResigning = false;
   /** The term that this node will lead once the data directories have been scanned. */
-  #awaitsStock: number | undefined;
+  #awaitsScan: number | undefined;
 
   constructor(settings: ControllerSettings, out: Outbox<ControllerSelf>, environment: Environment) {
     this.#out = out;
@@ -210,22 +210,22 @@ export class Controller implements OwnHandlers {
   onBecameLeader({ term }: Args<"becameLeader">): void {
     if (!isNewCluster(this.#committed.image)) return this.#lead(term, nothingToImport);
     // Don't propose anything before we know what there is to import.
-    this.#awaitsStock = term;
+    this.#awaitsScan = term;
     const { nodeId, config } = this.#settings;
     const isAlone = config.quorum.voters.length === 1;
-    const options = { timeoutMs: Infinity, context: { term }, into: "stockTaken" } as const;
-    this.#out.ask(logDirectoryRef(), "takeStock", { nodeId, isAlone }, options);
+    const options = { timeoutMs: Infinity, context: { term }, into: "importScanned" } as const;
+    this.#out.ask(logDirectoryRef(), "scanForImport", { nodeId, isAlone }, options);
   }
 
-  onStockTaken({ outcome, context }: ArgsOf<ControllerSelf, "stockTaken">): void {
-    if (this.#awaitsStock !== context.term) return;
-    this.#awaitsStock = undefined;
-    const taken: Outcome<Stock> = outcome.ok ? outcome.value : outcome;
+  onImportScanned({ outcome, context }: ArgsOf<ControllerSelf, "importScanned">): void {
+    if (this.#awaitsScan !== context.term) return;
+    this.#awaitsScan = undefined;
+    const taken: Outcome<ImportScan> = outcome.ok ? outcome.value : outcome;
     if (taken.ok) return this.#lead(context.term, taken.value);
     this.#out.stopNode(`cannot read the topics in the data directories: ${taken.detail}`);
   }
 
-  #lead(term: number, stock: Stock): void {
+  #lead(term: number, scan: ImportScan): void {
     this.#proposer.lead(term, this.#committed.image);
     const { image } = this.#proposer;
     if (image === undefined) return;
@@ -233,7 +233,7 @@ export class Controller implements OwnHandlers {
     const leads = { what: "controller", node: this.#settings.nodeId, atMs: 0 } as const;
     this.#out.tell(historyRef(), "noted", { events: [leads] });
     const context = this.#contextOf(image);
-    bootstrap(this.#settings, stock, this.#incarnationId, context, this.#proposer, this.#out);
+    bootstrap(this.#settings, scan, this.#incarnationId, context, this.#proposer, this.#out);
     this.#publisher.openAt(image.lastOffset);
     this.#tokens.removeExpired();
     if (!this.#isAlone) this.#tasks.begin();
@@ -271,7 +271,7 @@ export class Controller implements OwnHandlers {
   }
 
   #stopLeading(term: number): void {
-    if (this.#awaitsStock === term) this.#awaitsStock = undefined;
+    if (this.#awaitsScan === term) this.#awaitsScan = undefined;
     if (!this.#proposer.stop(term)) return;
     const { lastOffset } = this.#committed.image;
     this.#requests.lostLeadership(lastOffset);

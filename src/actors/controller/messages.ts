@@ -6,7 +6,7 @@ import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { ActorRef, Call, Cast, PeerCasts } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
-import type { LogDirectoryFacts, Stock } from "../log-directory/messages.ts";
+import type { LogDirectoryFacts, ImportScan } from "../log-directory/messages.ts";
 import type { CommittedEntry, QuorumDescription } from "../raft-node/messages.ts";
 import type { OperationProtocol } from "./operation-protocol.ts";
 
@@ -121,7 +121,7 @@ type ControllerEvents = {
     context: { term: number };
   }>;
   confirmed: Cast<{ outcome: Outcome<Outcome<{ end: number }>>; context: { id: number } }>;
-  stockTaken: Cast<{ outcome: Outcome<Outcome<Stock>>; context: { term: number } }>;
+  importScanned: Cast<{ outcome: Outcome<Outcome<ImportScan>>; context: { term: number } }>;
   registered: Cast<{ outcome: Outcome<{ errorCode: ErrorCode }>; context: Record<string, never> }>;
   quorumDescribed: Cast<{ outcome: Outcome<QuorumDescription>; context: Record<string, never> }>;
   /** The outcome of a request that another node forwarded. */

@@ -7,8 +7,7 @@ import type { BrokerSettings } from "../../config/broker-config.ts";
 import { brokerText } from "../../config/sources.ts";
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import { withMoreReplicas } from "../../metadata/more-replicas.ts";
-import { isReassigned, towards } from "../../metadata/reassignment.ts";
+import { isReassigned, towards, withMoreReplicas } from "../../metadata/reassignment.ts";
 import {
   OFFSETS_TOPIC,
   SHARE_STATE_TOPIC,
@@ -60,7 +59,7 @@ export function missingReplicas(context: PlanContext): readonly MetadataRecord[]
     return topic === undefined ? [] : grown(context, topic, defaultFactor(config, name));
   });
   const usable = [...image.brokers().values()].filter(isUsable).length;
-  const others = image.configuredResources(ResourceType.TOPIC_WISH).flatMap((topicId) => {
+  const others = image.configuredResources(ResourceType.TOPIC_TARGET).flatMap((topicId) => {
     const topic = image.topicById(topicId);
     if (topic === undefined) return wantNoMoreReplicas(image, topicId);
     const factor = wantedFactor(image, topicId)!;
@@ -71,13 +70,13 @@ export function missingReplicas(context: PlanContext): readonly MetadataRecord[]
 }
 
 function wantedFactor(image: MetadataImage, topicId: string): number | undefined {
-  const text = image.configsOf(ResourceType.TOPIC_WISH, topicId)[WANTED_FACTOR];
+  const text = image.configsOf(ResourceType.TOPIC_TARGET, topicId)[WANTED_FACTOR];
   return text === undefined ? undefined : Number(text);
 }
 
 function targetFactorRecord(topicId: string, value: string | null): MetadataRecord {
   const config = {
-    resourceType: ResourceType.TOPIC_WISH,
+    resourceType: ResourceType.TOPIC_TARGET,
     resourceName: topicId,
     name: WANTED_FACTOR,
     value,

@@ -3,7 +3,7 @@
 // exceed their quota. Older clients don't know that error, so they're throttled instead.
 
 import type { MetadataImage } from "../../metadata/image.ts";
-import type { Limit } from "../../metadata/quota-book.ts";
+import type { Limit } from "../../metadata/client-quotas.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { Allowance } from "../../security/allowance.ts";
 import type { Refusal } from "./plan.ts";

@@ -9,7 +9,7 @@
 //   one came back with a different disk or an older copy.
 
 import type { PartitionRegistration } from "../../metadata/image.ts";
-import { minInSyncOf } from "../../metadata/min-in-sync.ts";
+import { minInSyncOf } from "../../metadata/replicas.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Replicas } from "./placement.ts";
 import type { Assignment } from "../../metadata/reassignment.ts";

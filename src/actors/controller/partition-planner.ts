@@ -11,7 +11,7 @@ import type {
   TopicState,
 } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
+import { isInOfflineDirectory } from "../../metadata/replicas.ts";
 import { requireLevel } from "./feature-levels.ts";
 import type { PartitionChange, PartitionRules, PartitionUpdate } from "./partition-change.ts";
 import { changePartition } from "./partition-change.ts";

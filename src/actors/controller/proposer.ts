@@ -2,7 +2,7 @@
 // all committed. Plans use that image, so requests don't have to wait for each other. The image is
 // discarded when the term ends.
 
-import { makeHistory } from "../../metadata/happenings.ts";
+import { producesHistory } from "../../metadata/history-events.ts";
 import { MetadataImage } from "../../metadata/image.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
@@ -125,7 +125,7 @@ export class Proposer {
     changes: readonly MetadataRecord[],
     { because = "", askedBy = "" }: ChangeReason,
   ): readonly MetadataRecord[] {
-    if (!makeHistory(changes)) return changes;
+    if (!producesHistory(changes)) return changes;
     const value = {
       explains: changes.length,
       writtenAtMs: this.#wallMs(),

@@ -3,8 +3,7 @@
 import { brokerText } from "../../config/sources.ts";
 import type { MetadataImage, TopicState } from "../../metadata/image.ts";
 import { ResourceType } from "../../metadata/image.ts";
-import { isInOfflineDirectory } from "../../metadata/offline-replicas.ts";
-import { wantedReplicas } from "../../metadata/wanted-replicas.ts";
+import { isInOfflineDirectory, wantedReplicas } from "../../metadata/replicas.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Pace } from "../../runtime/pace.ts";
 import type { Routine } from "../../runtime/routine.ts";

@@ -25,12 +25,12 @@ import type {
   DirectoryFacts,
   LogDirectoryProtocol,
   NewIdentity,
-  Stock,
-  StockRequest,
+  ImportScan,
+  ImportScanRequest,
 } from "./messages.ts";
 import { logDirectoryKind } from "./messages.ts";
 import { Preparation } from "./preparation.ts";
-import { takeStock } from "./stock.ts";
+import { scanForImport } from "./import-scan.ts";
 
 export type LogDirectorySettings = {
   readonly directories: readonly string[];
@@ -38,11 +38,11 @@ export type LogDirectorySettings = {
   readonly metadataDirectory: string;
 };
 
-type Answered<T> = { outcome: Outcome<T>; context: ReplyTo<Outcome<T>> };
+type Completed<T> = { outcome: Outcome<T>; context: ReplyTo<Outcome<T>> };
 type Self = LogDirectoryProtocol & {
-  prepared: Cast<Answered<DirectoryFacts>>;
-  stockTaken: Cast<Answered<Stock>>;
-  marked: Cast<Answered<null>>;
+  prepared: Cast<Completed<DirectoryFacts>>;
+  importScanned: Cast<Completed<ImportScan>>;
+  marked: Cast<Completed<null>>;
 };
 
 class LogDirectory implements Handlers<Self> {
@@ -77,7 +77,7 @@ class LogDirectory implements Handlers<Self> {
     this.out.run(preparation.run(asked), { context: replyTo, into: "prepared" });
   }
 
-  onPrepared({ outcome, context }: Answered<DirectoryFacts>): void {
+  onPrepared({ outcome, context }: Completed<DirectoryFacts>): void {
     if (outcome.ok) {
       const inUse = outcome.value.directories.filter((each) => each.failure === null);
       this.inUse = inUse.map(({ path }) => path);
@@ -91,13 +91,13 @@ class LogDirectory implements Handlers<Self> {
     this.out.reply(context, outcome);
   }
 
-  onTakeStock(asked: StockRequest, replyTo: ReplyTo<Outcome<Stock>>): void {
+  onScanForImport(asked: ImportScanRequest, replyTo: ReplyTo<Outcome<ImportScan>>): void {
     const { inUse: directories, metadataDirectory } = this;
-    const stock = takeStock({ directories, metadataDirectory, ...asked }, this.out);
-    this.out.run(stock, { context: replyTo, into: "stockTaken" });
+    const scan = scanForImport({ directories, metadataDirectory, ...asked }, this.out);
+    this.out.run(scan, { context: replyTo, into: "importScanned" });
   }
 
-  onStockTaken({ outcome, context }: Answered<Stock>): void {
+  onImportScanned({ outcome, context }: Completed<ImportScan>): void {
     this.out.reply(context, outcome);
   }
 
@@ -121,7 +121,7 @@ class LogDirectory implements Handlers<Self> {
     this.out.run(this.markClean(except), { context: replyTo, into: "marked" });
   }
 
-  onMarked({ outcome, context }: Answered<null>): void {
+  onMarked({ outcome, context }: Completed<null>): void {
     this.out.reply(context, outcome);
   }
 

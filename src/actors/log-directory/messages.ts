@@ -70,13 +70,13 @@ export type FoundCluster = {
   readonly tokens: readonly DelegationTokenRecord[];
 };
 
-export type Stock = {
+export type ImportScan = {
   readonly topics: readonly FoundTopic[];
   /** Null if there's no usable Kafka metadata. */
   readonly cluster: FoundCluster | null;
 };
 
-export type StockRequest = {
+export type ImportScanRequest = {
   readonly nodeId: number;
   /** A multi-node cluster imports no topics, because no node knows what the others have. */
   readonly isAlone: boolean;
@@ -108,7 +108,7 @@ export type LogDirectoryProtocol = {
    */
   prepare: Call<NewIdentity, Outcome<DirectoryFacts>>;
   /** Finds the data to import. Called while this node's metadata log has no cluster yet. */
-  takeStock: Call<StockRequest, Outcome<Stock>>;
+  scanForImport: Call<ImportScanRequest, Outcome<ImportScan>>;
   /**
    * The broker has registered with the state of its directories. From now on, killing the process
    * loses nothing that it has written. With `hasOthers`, a boot mark records that, because another

@@ -31,7 +31,6 @@ import {
   readTopicId,
 } from "../../storage/data-directory/partition-directory.ts";
 import { replaceFile } from "../../storage/disk-steps.ts";
-import { firstForeignName } from "./found-topics.ts";
 import { KAFKA_METADATA_DIRECTORY } from "./kafka-metadata.ts";
 import type {
   DirectoryFacts,
@@ -42,11 +41,11 @@ import type {
 
 const METADATA_LOG = "gofka-metadata-0";
 
-const WHOSE =
+const CLUSTER_ID_REQUIRED =
   "a node that joins a cluster needs the id of that cluster: set gofka.cluster.id (gofka cluster status " +
   "and kafka-cluster.sh cluster-id print it)";
 
-type Found = {
+type OpenedDirectory = {
   readonly path: string;
   readonly entries: readonly DirectoryEntry[];
   /** Null if the directory is new. */
@@ -59,7 +58,7 @@ const doubtful = {
   brokerEpoch: DOUBTFUL_EPOCH,
 } as const;
 
-type Looked = Found | { readonly path: string; readonly failure: string };
+type Inspection = OpenedDirectory | { readonly path: string; readonly failure: string };
 
 export function identityOf(config: BrokerSettings): NewIdentity {
   const { clusterId, isNamed, begins, listen } = config.quorum;
@@ -92,19 +91,20 @@ export class Preparation {
     this.#newId = newId;
   }
 
-  *run(asked: NewIdentity): Routine<DirectoryFacts> {
-    const looked: Looked[] = [];
-    for (const path of this.#directories) looked.push(yield* this.#look(path));
-    const found = looked.filter((each) => "entries" in each);
-    this.#refuseStrangers(found, asked);
+  *run(identity: NewIdentity): Routine<DirectoryFacts> {
+    const inspected: Inspection[] = [];
+    for (const path of this.#directories) inspected.push(yield* this.#inspect(path));
+    const found = inspected.filter((each) => "entries" in each);
+    this.#refuseForeign(found, identity);
     this.#refuseLostMetadata(found);
-    if (asked.isOnlyVoter) this.#refuseEmptyMountPoint(found);
-    if (!asked.hasOthers) yield* refuseTwice(found);
+    if (identity.isOnlyVoter) this.#refuseEmptyMountPoint(found);
+    if (!identity.hasOthers) yield* refuseDuplicatePartitions(found);
     const known = found.find(({ properties }) => properties !== null)?.properties?.clusterId;
-    const clusterId = known ?? asked.clusterId ?? this.#newId();
+    const clusterId = known ?? identity.clusterId ?? this.#newId();
     const directories: LogDirectoryFacts[] = [];
-    for (const each of looked) {
-      if ("entries" in each) directories.push(yield* this.#prepare(each, asked.nodeId, clusterId));
+    for (const each of inspected) {
+      if ("entries" in each)
+        directories.push(yield* this.#prepare(each, identity.nodeId, clusterId));
       else directories.push({ ...each, ...doubtful, directoryId: "" });
     }
     const cleanStart = directories.every((each) => each.cleanStart);
@@ -113,18 +113,21 @@ export class Preparation {
     return { clusterId, directoryId, cleanStart, hasAllWritten, directories };
   }
 
-  *#look(path: string): Routine<Looked> {
-    const looked = yield* attempt(lookInto(path));
-    if (looked.ok) return looked.value;
+  *#inspect(path: string): Routine<Inspection> {
+    const inspected = yield* attempt(readDirectory(path));
+    if (inspected.ok) return inspected.value;
     const isNeeded = path === this.#directories[0] || path === this.#metadataDirectory;
-    if (isNeeded || looked.fault === "refused") throw refusal(looked.detail);
-    const { fault, detail } = looked;
+    if (isNeeded || inspected.fault === "refused") throw refusal(inspected.detail);
+    const { fault, detail } = inspected;
     this.#out.log("error", "data directory is offline", { directory: path, fault, detail });
     return { path, failure: detail };
   }
 
   /** Rejects directories of another node or cluster, and those that aren't data directories. */
-  #refuseStrangers(found: readonly Found[], { nodeId, clusterId, isNamed, begins }: NewIdentity) {
+  #refuseForeign(
+    found: readonly OpenedDirectory[],
+    { nodeId, clusterId, isNamed, begins }: NewIdentity,
+  ) {
     const ids = new Map<string, string>();
     for (const { path, entries, properties } of found) {
       if (properties === null) {
@@ -159,7 +162,7 @@ export class Preparation {
       ids.set(properties.directoryId, path);
     }
     const [one, ...others] = found.filter(({ properties }) => properties !== null);
-    if (one === undefined && !begins) throw refusal(WHOSE);
+    if (one === undefined && !begins) throw refusal(CLUSTER_ID_REQUIRED);
     const other = others.find((each) => each.properties?.clusterId !== one?.properties?.clusterId);
     if (one === undefined || other === undefined) return;
     throw refusal(
@@ -172,8 +175,8 @@ export class Preparation {
    * If its metadata log is in the wrong directory, the node would start a new cluster without
    * topics.
    */
-  #refuseLostMetadata(found: readonly Found[]): void {
-    const holds = ({ entries }: Found): boolean =>
+  #refuseLostMetadata(found: readonly OpenedDirectory[]): void {
+    const holds = ({ entries }: OpenedDirectory): boolean =>
       entries.some(({ name }) => name === METADATA_LOG);
     const holder = found.find(holds);
     const isElsewhere = !this.#directories.includes(this.#metadataDirectory);
@@ -189,7 +192,7 @@ export class Preparation {
    * A single node would create a new cluster, without its configs and ACLs, and with half of its
    * partitions empty.
    */
-  #refuseEmptyMountPoint(found: readonly Found[]): void {
+  #refuseEmptyMountPoint(found: readonly OpenedDirectory[]): void {
     const first = found.find(({ path }) => path === this.#metadataDirectory);
     const used = found.find(({ properties, entries }) => {
       const names = entries.map(({ name }) => name);
@@ -203,9 +206,9 @@ export class Preparation {
     );
   }
 
-  *#prepare(found: Found, nodeId: number, clusterId: string): Routine<LogDirectoryFacts> {
+  *#prepare(found: OpenedDirectory, nodeId: number, clusterId: string): Routine<LogDirectoryFacts> {
     const { path } = found;
-    const prepared = yield* attempt(this.#makeOwn(found, nodeId, clusterId));
+    const prepared = yield* attempt(this.#claim(found, nodeId, clusterId));
     if (prepared.ok) {
       const { directoryId, stop } = prepared.value;
       const cleanStart = stop !== null;
@@ -226,14 +229,14 @@ export class Preparation {
   }
 
   /** Creates or completes meta.properties, and removes the clean shutdown mark for this run. */
-  *#makeOwn({ path, entries, properties }: Found, nodeId: number, clusterId: string) {
+  *#claim({ path, entries, properties }: OpenedDirectory, nodeId: number, clusterId: string) {
     let directoryId = properties?.directoryId ?? "";
     if (directoryId === "") {
       directoryId = this.#newId();
       const own = { ...(properties ?? { clusterId, nodeId }), directoryId };
       yield* replaceFile(`${path}/${META_PROPERTIES_FILE}`, encodeMetaProperties(own));
     }
-    if (!entries.some(({ name }) => name === CLEAN_SHUTDOWN_FILE)) yield* this.#keepNames(path);
+    if (!entries.some(({ name }) => name === CLEAN_SHUTDOWN_FILE)) yield* this.#syncAncestors(path);
     return { directoryId, stop: yield* takeCleanMark(path, entries) };
   }
 
@@ -242,7 +245,7 @@ export class Preparation {
    * start and left names that are only in the page cache, and later data must not be lost with
    * them. We may lack permission to open the ancestors.
    */
-  *#keepNames(directory: string): Routine<void> {
+  *#syncAncestors(directory: string): Routine<void> {
     yield* disk("syncDirectory", { path: directory });
     const parent = parentOf(directory);
     for (let path = parent; ; path = parentOf(path)) {
@@ -258,7 +261,7 @@ export class Preparation {
   }
 }
 
-function* lookInto(path: string): Routine<Found> {
+function* readDirectory(path: string): Routine<OpenedDirectory> {
   yield* disk("makeDirectory", { path });
   const listed = yield* tryDisk("list", { path });
   if (!listed.ok) throw unreadable(path, listed);
@@ -277,7 +280,7 @@ function* lookInto(path: string): Routine<Found> {
  * Rejects a partition that is in two directories of a single node. An administrator has copied it
  * and has to choose (Kafka stops too).
  */
-function* refuseTwice(found: readonly Found[]): Routine<void> {
+function* refuseDuplicatePartitions(found: readonly OpenedDirectory[]): Routine<void> {
   const holders = new Map<string, string>();
   for (const { path, entries } of found) {
     for (const { name, isDirectory } of entries) {
@@ -324,4 +327,17 @@ function unreadable(path: string, { fault, detail }: Fault): FaultRaised {
 
 function refusal(sentence: string): FaultRaised {
   return new FaultRaised(failure("refused", sentence));
+}
+
+/** Names that Kafka, Gofka or the file system may put next to the partition directories. */
+const KNOWN_NAMES =
+  /^(\.lock.*|\.kafka_cleanshutdown|gofka-boot|bootstrap\.checkpoint|lost\+found|.*-checkpoint(-\d+)?|.*\.tmp|.*-(delete|future|stray))$/;
+
+/** The first name that doesn't belong in a Kafka data directory. */
+function firstForeignName(entries: readonly DirectoryEntry[]): string | undefined {
+  const foreign = entries.find(
+    ({ name, isDirectory }) =>
+      !KNOWN_NAMES.test(name) && !(isDirectory && partitionOfDirectory(name) !== undefined),
+  );
+  return foreign?.name;
 }

@@ -34,7 +34,7 @@ type Appended = {
 
 type Step =
   | { readonly commitEnd: number }
-  | { readonly tell: () => void }
+  | { readonly callback: () => void }
   | { readonly image: StartingImage };
 
 export class Applier {
@@ -70,8 +70,8 @@ export class Applier {
   }
 
   /** Queues a callback to run once everything committed so far has been delivered. */
-  afterwards(tell: () => void): void {
-    this.#steps.push({ tell });
+  afterCommitted(callback: () => void): void {
+    this.#steps.push({ callback });
   }
 
   appended(batch: Appended): void {
@@ -82,33 +82,33 @@ export class Applier {
   }
 
   /** Restarts after a snapshot that replaced the log. Must not be called while `run` is active. */
-  beginWith(image: StartingImage): void {
+  resetTo(image: StartingImage): void {
     this.#appended = [];
     this.#next = image.id.endOffset;
     this.#steps.push({ image });
   }
 
   /** Drops the batches that were truncated from the log. */
-  cutBack(end: number): void {
+  truncate(end: number): void {
     this.#appended = this.#appended.filter(({ nextOffset }) => nextOffset <= end);
   }
 
   /** Works through the queue. Only one such routine runs at a time. */
   *run(): Routine<void> {
     for (let step = this.#steps.shift(); step !== undefined; step = this.#steps.shift()) {
-      if ("tell" in step) step.tell();
-      else if ("image" in step) this.#tellSnapshot(step.image);
-      else while (this.#next < step.commitEnd) yield* this.#tellSome(step.commitEnd);
+      if ("callback" in step) step.callback();
+      else if ("image" in step) this.#deliverSnapshot(step.image);
+      else while (this.#next < step.commitEnd) yield* this.#deliverSome(step.commitEnd);
     }
   }
 
-  #tellSnapshot({ id, records }: StartingImage): void {
+  #deliverSnapshot({ id, records }: StartingImage): void {
     const lastOffset = id.endOffset - 1;
     const entries = records.map((record) => ({ offset: lastOffset, record }));
     this.#out.tell(controllerRef(), "committed", { snapshot: true, entries, lastOffset });
   }
 
-  *#tellSome(commitEnd: number): Routine<void> {
+  *#deliverSome(commitEnd: number): Routine<void> {
     const first = this.#appended[0];
     const inMemory = first !== undefined && first.baseOffset <= this.#next;
     const { entries, nextOffset } = inMemory

@@ -90,7 +90,7 @@ export class RecentBatches {
     if (drop > 0) this.#batches.splice(0, drop);
   }
 
-  cutBack(end: number): void {
+  truncate(end: number): void {
     this.#batches = this.#batches.filter(({ nextOffset }) => nextOffset <= end);
     this.#bytes = this.#batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
   }

@@ -23,7 +23,7 @@ type Queued = {
   readonly bytes: Uint8Array;
   readonly generation: number;
   /** The offset to truncate to before appending. */
-  readonly cutTo: number | null;
+  readonly truncateAt: number | null;
 };
 
 export class LogWriter {
@@ -44,8 +44,8 @@ export class LogWriter {
   }
 
   /** Queues a complete batch with its base offset and epoch already set. */
-  append(bytes: Uint8Array, generation: number, cutTo: number | null = null): void {
-    if (!this.#hasFailed) this.#queue.push({ bytes, generation, cutTo });
+  append(bytes: Uint8Array, generation: number, truncateAt: number | null = null): void {
+    if (!this.#hasFailed) this.#queue.push({ bytes, generation, truncateAt });
   }
 
   /** Writes and syncs until the queue is empty. Only one such routine runs at a time. */
@@ -77,9 +77,9 @@ export class LogWriter {
   }
 
   *#writeGroup(group: readonly Queued[], nowMs: number): Routine<void> {
-    const { cutTo } = group[0]!;
-    if (cutTo !== null) {
-      yield* this.#log.truncateTo(cutTo, nowMs);
+    const { truncateAt } = group[0]!;
+    if (truncateAt !== null) {
+      yield* this.#log.truncateTo(truncateAt, nowMs);
       // Lower the recovery point before new entries reuse the truncated offsets.
       yield* writeRecoveryPoint(this.#log);
     }

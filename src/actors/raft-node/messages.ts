@@ -2,10 +2,18 @@
 // controller. A single node is a quorum of one, with the same roles and steps.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
-import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
+import type { Voter, VoterSet } from "../../metadata/control-records.ts";
+import type {
+  ActorRef,
+  ArgsOf,
+  BulkCasts,
+  Call,
+  Cast,
+  PeerCasts,
+  ReplyTo,
+} from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import type { SocketAddress } from "../../runtime/ports.ts";
-import type { Voter, VoterSet } from "../../metadata/control-records.ts";
 
 export const raftNodeKind = "raft-node";
 
@@ -146,3 +154,20 @@ export type RaftNodeProtocol = {
   resign: Call<Record<string, never>, Record<string, never>>;
   close: Call<Record<string, never>, Record<string, never>>;
 };
+
+// Internal messages: peer streams and timers.
+
+export type RaftNodeSelf = RaftNodeProtocol &
+  PeerCasts &
+  // Backpressure is ignored, because only one snapshot chunk is in flight at a time.
+  BulkCasts & {
+    electionDue: Cast<Record<string, never>>;
+    heartbeatDue: Cast<Record<string, never>>;
+    /** No successor has taken over in time. */
+    resignDue: Cast<Record<string, never>>;
+  };
+
+export type Args<K extends keyof RaftNodeSelf> = ArgsOf<RaftNodeSelf, K>;
+export type ReplyFor<K extends keyof RaftNodeProtocol> = ReplyTo<
+  NonNullable<RaftNodeProtocol[K]["reply"]>
+>;

@@ -5,38 +5,39 @@
 
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
-import type { Routine } from "../../runtime/routine.ts";
-import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
-import { readSmallFile, replaceFile, unlinkIfThere } from "../../storage/disk-steps.ts";
-import { parentOf } from "../../storage/file-names.ts";
-import type { LogSettings, RecoveryReport } from "../../storage/log.ts";
-import { Log } from "../../storage/log.ts";
-import {
-  decodeOffsetCheckpoint,
-  encodeOffsetCheckpoint,
-  RECOVERY_POINT_FILE,
-} from "../../storage/data-directory/checkpoints.ts";
-import type { VoterSet } from "../../metadata/control-records.ts";
-import { votersIn } from "../../metadata/control-records.ts";
 import {
   baseOffsetOf,
   batchSizeAt,
   nextOffsetOf,
 } from "../../../protocol/src/kafka/record-batch.ts";
-import type { VotersAt } from "./core/voters.ts";
-import { isVacant } from "./core/voters.ts";
-import type { RaftNodeSettings } from "./messages.ts";
-import type { Vote } from "./quorum-state.ts";
-import { readVote, VOTE_FILE } from "./quorum-state.ts";
+import type { VoterSet } from "../../metadata/control-records.ts";
+import { votersIn } from "../../metadata/control-records.ts";
 import type { SnapshotId } from "../../metadata/snapshot-file.ts";
 import {
   DAMAGED_SUFFIX,
   decodeSnapshot,
   SNAPSHOT_BYTES_MAX,
   snapshotIdOf,
-  snapshotVoters,
   snapshotName,
+  snapshotVoters,
 } from "../../metadata/snapshot-file.ts";
+import type { Routine } from "../../runtime/routine.ts";
+import { attempt, disk, tryDisk } from "../../runtime/routine.ts";
+import {
+  decodeOffsetCheckpoint,
+  encodeOffsetCheckpoint,
+  RECOVERY_POINT_FILE,
+} from "../../storage/data-directory/checkpoints.ts";
+import { isCopy, readMark, writeMark } from "../../storage/data-directory/shutdown-marks.ts";
+import { readSmallFile, replaceFile, unlinkIfThere } from "../../storage/disk-steps.ts";
+import { parentOf } from "../../storage/file-names.ts";
+import type { LogSettings, RecoveryReport } from "../../storage/log.ts";
+import { Log } from "../../storage/log.ts";
+import type { VotersAt } from "./core/voters.ts";
+import { isVacant } from "./core/voters.ts";
+import type { RaftNodeSettings } from "./messages.ts";
+import type { Vote } from "./quorum-state.ts";
+import { readVote, VOTE_FILE } from "./quorum-state.ts";
 
 export const METADATA_TOPIC = "gofka-metadata";
 const CHECKPOINT_BYTES_MAX = 4096;
@@ -112,7 +113,7 @@ export function* openStore(settings: StoreSettings, nowMs: number): Routine<Open
       log.logStartOffset > (snapshot?.id.endOffset ?? 0) || log.logEndOffset < unread.id.endOffset;
     if (isNeeded) need(unread.fault);
   }
-  yield* meet(log, snapshot?.id ?? null, nowMs, notes);
+  yield* alignLogWithSnapshot(log, snapshot?.id ?? null, nowMs, notes);
   // The log's start is recorded only by the oldest snapshot. A segment may start earlier, but the
   // epochs of those entries are no longer known.
   const oldest = snapshots[0]?.endOffset ?? 0;
@@ -175,18 +176,18 @@ function* makeSafeDirectory(directory: string): Routine<void> {
   }
 }
 
-type Found = Pick<OpenedStore, "snapshot" | "snapshots"> & {
+type SnapshotScan = Pick<OpenedStore, "snapshot" | "snapshots"> & {
   /** The newest snapshot that was skipped but may be intact, and why it couldn't be read. */
   readonly unread?: { readonly id: SnapshotId; readonly fault: Fault } | undefined;
 };
 
-function* newestSnapshot(directory: string, notes: string[]): Routine<Found> {
+function* newestSnapshot(directory: string, notes: string[]): Routine<SnapshotScan> {
   const entries = yield* disk("list", { path: directory });
   const found = entries
     .map(({ name, sizeBytes }) => ({ id: snapshotIdOf(name), sizeBytes }))
     .filter((entry): entry is { id: SnapshotId; sizeBytes: number } => entry.id !== null)
     .sort((a, b) => a.id.endOffset - b.id.endOffset || a.id.epoch - b.id.epoch);
-  let unread: Found["unread"];
+  let unread: SnapshotScan["unread"];
   for (; found.length > 0; found.pop()) {
     const { id, sizeBytes } = found.at(-1)!;
     const path = `${directory}/${snapshotName(id)}`;
@@ -215,7 +216,7 @@ function* newestSnapshot(directory: string, notes: string[]): Routine<Found> {
 }
 
 /** Ensures that the log continues where the snapshot ends, and is undamaged from there. */
-function* meet(
+function* alignLogWithSnapshot(
   log: Log,
   snapshot: SnapshotId | null,
   nowMs: number,
@@ -290,4 +291,30 @@ export function* writeRecoveryPoint(log: Log): Routine<void> {
 
 export function* removeSnapshots(directory: string, ids: readonly SnapshotId[]): Routine<void> {
   for (const id of ids) yield* unlinkIfThere(`${directory}/${snapshotName(id)}`);
+}
+
+// ------------------------------------------------------------------ origin
+
+/**
+ * This file, next to the metadata log, holds its own inode, birth time and device, and the machine's
+ * boot id. If those no longer match, the log may be an older copy (core/restore-check.ts). A log
+ * without the file is trusted, because earlier releases didn't write one.
+ */
+export const ORIGIN_FILE = "origin";
+
+/**
+ * `copied`: the file is a different one. `remounted`: it's the same file after a reboot or on
+ * another device, which is also how a volume restored from a snapshot looks.
+ */
+type Origin = "original" | "remounted" | "copied";
+
+export function* readOrigin(directory: string): Routine<Origin> {
+  const mark = yield* readMark(`${directory}/${ORIGIN_FILE}`);
+  if (mark === null || mark.written === mark.now) return "original";
+  return isCopy(mark) ? "copied" : "remounted";
+}
+
+/** Marks the log as current. */
+export function* writeOrigin(directory: string): Routine<void> {
+  yield* attempt(writeMark(`${directory}/${ORIGIN_FILE}`, 0));
 }

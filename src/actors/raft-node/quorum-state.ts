@@ -10,16 +10,16 @@ import { SpareRoom } from "./spare-room.ts";
 
 export const VOTE_FILE = "quorum-state";
 const FILE_BYTES_MAX = 64 * 1024;
-const nobody = -1;
+const NO_NODE = -1;
 
 export type Vote = { readonly term: number; readonly votedFor: number | null };
 
 export function encodeVote({ term, votedFor }: Vote, voters: readonly number[]): Uint8Array {
   const state = {
     clusterId: "",
-    leaderId: nobody,
+    leaderId: NO_NODE,
     leaderEpoch: term,
-    votedId: votedFor ?? nobody,
+    votedId: votedFor ?? NO_NODE,
     appliedOffset: 0,
     currentVoters: voters.map((voterId) => ({ voterId })),
     data_version: 0,

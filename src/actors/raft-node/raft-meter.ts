@@ -5,7 +5,10 @@ import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
 import type { Environment } from "../../runtime/actor.ts";
 import type { RaftBatch } from "./core/messages.ts";
 import type { RaftState } from "./core/state.ts";
+import { votersOf } from "./core/state.ts";
+import { isVoter } from "./core/voters.ts";
 import type { RaftReading } from "./messages.ts";
+import type { RaftStorage } from "./snapshots.ts";
 
 /** Maximum number of uncommitted batches to time. */
 const WAITING_MAX = 1_000;
@@ -52,7 +55,7 @@ export class RaftMeter {
   }
 
   /** Called after each step. */
-  heed(): void {
+  afterStep(): void {
     const { leaderId, term, role } = this.#raft;
     if (role.name !== "leader" && this.#waiting.length > 0) this.#waiting = [];
     if (leaderId === null) {
@@ -76,4 +79,41 @@ export class RaftMeter {
       elections: new Uint8Array(this.#elections.slice().buffer),
     };
   }
+}
+
+export function readingOf({
+  raft,
+  log,
+  snapshots,
+  meter,
+  states,
+}: RaftStorage & {
+  readonly meter: RaftMeter;
+  readonly states: RaftReading["voterStates"];
+}): RaftReading {
+  const { role, term, leaderId, votedFor, highWatermark, nodeId } = raft;
+  const voters = votersOf(raft);
+  const { voters: committed } = raft.voterHistory.before(highWatermark);
+  const votes = (id: number): boolean => voters.some((voter) => voter.nodeId === id);
+  const wantsVote = raft.joins || (raft.isController && votes(nodeId));
+  const others = role.name === "leader" ? [...role.progress.keys()] : [];
+  return {
+    role: role.name === "follower" && !votes(nodeId) ? "observer" : role.name,
+    term,
+    leaderId: leaderId ?? -1,
+    votedFor: votedFor ?? -1,
+    highWatermark,
+    logStartOffset: raft.log.start.offset,
+    logEndOffset: raft.log.end,
+    logEndTerm: raft.log.lastEpoch,
+    logBytes: log.sizeBytes,
+    segments: log.segmentCount,
+    voters: voters.length,
+    lacksVote: wantsVote && !isVoter(committed, nodeId, raft.directoryId),
+    voterStates: states,
+    observers: others.filter((id) => !votes(id)).length,
+    isChangingVoters: role.name === "leader" && role.change !== null,
+    snapshot: snapshots.latest,
+    ...meter.read(),
+  };
 }

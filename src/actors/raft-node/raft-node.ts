@@ -2,36 +2,53 @@
 // send, set timers, notify the controller) and feeds the results back as events. All decisions are
 // made in core/.
 
-import { assert } from "../../../protocol/src/base/assert.ts";
+import { assert, unreachable } from "../../../protocol/src/base/assert.ts";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
-import type { ActorKind, Handlers, Outbox, Environment, ReplyTo } from "../../runtime/actor.ts";
-import { SerialQueue } from "../../runtime/serial-queue.ts";
+import type { ActorKind, Environment, Handlers, Outbox, ReplyTo } from "../../runtime/actor.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { attempt } from "../../runtime/routine.ts";
+import { SerialQueue } from "../../runtime/serial-queue.ts";
 import type { Log } from "../../storage/log.ts";
 import { controllerRef } from "../controller/messages.ts";
+import { Applier } from "./applier.ts";
+import {
+  IncomingSnapshot,
+  installReceived,
+  placeOf,
+  placeOfStart,
+  Snapshots,
+  takeSnapshot,
+} from "./snapshots.ts";
+import { RaftMeter, readingOf } from "./raft-meter.ts";
+import { describeQuorum, voterStates } from "./quorum-health.ts";
 import { builtBatch, type OwnAppend } from "./batches.ts";
-import { describeQuorum, durableFrom, noteOpened, readingOf, takeSnapshot } from "./beginnings.ts";
-import { Colleagues } from "./colleagues.ts";
+import { RaftPeers } from "./peers.ts";
 import type { LogPlace } from "./core/log.ts";
 import type { RaftBatch } from "./core/messages.ts";
-import { votersOf, type RaftEffect, type RaftEvent, type RaftState } from "./core/state.ts";
+import type { Durable } from "./core/state.ts";
+import {
+  HEARTBEATS_PER_TIMEOUT,
+  type RaftEffect,
+  type RaftEvent,
+  type RaftState,
+  votersOf,
+} from "./core/state.ts";
 import { RaftSteps, startRaft } from "./core/step.ts";
 import { countVotes } from "./core/voters.ts";
-import { Applier } from "./applier.ts";
-import type { Answer, Args, RaftNodeSelf } from "./events.ts";
-import { Incoming, installWhole } from "./installer.ts";
+import type { Args, RaftNodeSelf, RaftNodeSettings, ReplyFor } from "./messages.ts";
+import { raftNodeKind, type RaftReading } from "./messages.ts";
 import { LogWriter } from "./log-writer.ts";
-import { raftNodeKind, type RaftNodeSettings, type RaftReading } from "./messages.ts";
-import { openStore, writeRecoveryPoint } from "./metadata-store.ts";
-import { ORIGIN_FILE, readOrigin, writeOrigin } from "./origin.ts";
+import type { OpenedStore } from "./metadata-store.ts";
+import {
+  openStore,
+  ORIGIN_FILE,
+  readOrigin,
+  writeOrigin,
+  writeRecoveryPoint,
+} from "./metadata-store.ts";
 import { writeVote } from "./quorum-state.ts";
-import { RaftMeter } from "./raft-meter.ts";
 import { notLeading, Requests } from "./requests.ts";
 import { Sender } from "./sender.ts";
-import { Snapshots } from "./snapshots.ts";
-import { setTimer } from "./timers.ts";
-import { voterStates } from "./voter-states.ts";
 
 /**
  * Election timeouts that a node waits for the other voters after a reboot, in case its volume was
@@ -48,13 +65,13 @@ type Running = {
   readonly log: Log;
   readonly writer: LogWriter;
   readonly sender: Sender;
-  readonly incoming: Incoming;
+  readonly incoming: IncomingSnapshot;
   readonly applier: Applier;
   readonly snapshots: Snapshots;
   readonly meter: RaftMeter;
 };
 
-export class RaftNode implements Handlers<RaftNodeSelf> {
+class RaftNode implements Handlers<RaftNodeSelf> {
   readonly #out: Outbox<RaftNodeSelf>;
   readonly #environment: Environment;
   readonly #settings: RaftNodeSettings;
@@ -64,9 +81,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
    */
   readonly #logQueue: SerialQueue;
   readonly #voteQueue: SerialQueue;
-  readonly #tellQueue: SerialQueue;
+  readonly #applyQueue: SerialQueue;
   readonly #requests: Requests;
-  readonly #colleagues: Colleagues;
+  readonly #peers: RaftPeers;
   #running: Running | undefined;
   #isFollowed = false;
   #isWriting = false;
@@ -89,9 +106,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#environment = environment;
     this.#logQueue = new SerialQueue(out);
     this.#voteQueue = new SerialQueue(out);
-    this.#tellQueue = new SerialQueue(out);
+    this.#applyQueue = new SerialQueue(out);
     this.#requests = new Requests(out);
-    this.#colleagues = new Colleagues(settings, out);
+    this.#peers = new RaftPeers(settings, out);
     this.#logQueue.enter(() => this.#open());
   }
 
@@ -99,11 +116,11 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     const opened = yield* attempt(openStore(this.#settings, this.#environment.wallMs()));
     if (!opened.ok) return this.#stop("the metadata log cannot be opened", opened);
     const store = opened.value;
-    noteOpened(store, this.#out);
+    logOpened(store, this.#out);
     const { log } = store;
     const snapshots = new Snapshots(this.#settings.directory, log, store.snapshots);
-    const doubtTimeouts = yield* this.#doubtTimeouts();
-    const durable = { ...durableFrom(this.#settings, store, snapshots), doubtTimeouts };
+    const restoreCheckTimeouts = yield* this.#restoreCheckTimeouts();
+    const durable = { ...durableFrom(this.#settings, store, snapshots), restoreCheckTimeouts };
     const { state: raft, effects } = startRaft(durable);
     const meter = new RaftMeter(raft, this.#environment);
     this.#running = {
@@ -116,22 +133,22 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
         failed: (fault) => this.#stop("the metadata log cannot be written", fault),
       }),
       sender: new Sender(raft, log, snapshots, {
-        send: (to, message) => this.#colleagues.send(to, message),
+        send: (to, message) => this.#peers.send(to, message),
         run: (routine) => this.#out.run(routine),
         failed: (detail) => this.#out.log("error", "cannot read the metadata log", { detail }),
       }),
-      incoming: new Incoming(),
+      incoming: new IncomingSnapshot(),
       applier: new Applier(this.#out, log, store.snapshot, meter),
       meter,
       snapshots,
     };
-    this.#carryOut(effects);
+    this.#execute(effects);
     // Streams may have opened before the log did.
-    for (const peer of this.#colleagues.found) this.#step({ event: "peerFound", peer });
-    this.#tell();
+    for (const peer of this.#peers.connected) this.#step({ event: "peerFound", peer });
+    this.#apply();
   }
 
-  *#doubtTimeouts(): Routine<number | undefined> {
+  *#restoreCheckTimeouts(): Routine<number | undefined> {
     const { directory, listen } = this.#settings;
     if (listen === null) return undefined;
     const origin = yield* readOrigin(directory);
@@ -156,10 +173,10 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
 
   onFollow(): void {
     this.#isFollowed = true;
-    this.#tell();
+    this.#apply();
   }
 
-  onPropose({ term, records }: Args<"propose">, replyTo: Answer<"propose">): void {
+  onPropose({ term, records }: Args<"propose">, replyTo: ReplyFor<"propose">): void {
     const tooLarge = this.#requests.tooLarge(records);
     if (tooLarge !== undefined) return this.#out.reply(replyTo, tooLarge);
     if (this.#isBusy()) return this.#out.reply(replyTo, notLeading);
@@ -167,15 +184,15 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#step({ event: "proposed", proposal, term, recordCount: records.length });
   }
 
-  onConfirm({ term }: Args<"confirm">, replyTo: Answer<"confirm">): void {
+  onConfirm({ term }: Args<"confirm">, replyTo: ReplyFor<"confirm">): void {
     if (this.#isBusy()) return this.#out.reply(replyTo, notLeading);
     this.#step({ event: "read", read: this.#requests.addRead(replyTo), term });
   }
 
-  onChangeVoters({ kind, voter }: Args<"changeVoters">, replyTo: Answer<"changeVoters">): void {
+  onChangeVoters({ kind, voter }: Args<"changeVoters">, replyTo: ReplyFor<"changeVoters">): void {
     if (this.#isBusy()) return this.#out.reply(replyTo, { result: "notLeading" });
-    const wish = kind === "add" ? { add: voter } : { remove: voter };
-    this.#step({ event: "changeVoters", change: this.#requests.addChange(replyTo), wish });
+    const update = kind === "add" ? { add: voter } : { remove: voter };
+    this.#step({ event: "changeVoters", change: this.#requests.addChange(replyTo), update });
   }
 
   #isBusy(): boolean {
@@ -186,7 +203,9 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     const running = this.#running;
     if (running === undefined || this.#isClosing) return;
     assert(offset < running.raft.highWatermark, "a snapshot contains only committed entries");
-    this.#logQueue.enter(() => this.#careful(this.#takeSnapshot(running, offset + 1, records)));
+    this.#logQueue.enter(() =>
+      this.#tolerateFullDisk(this.#takeSnapshot(running, offset + 1, records)),
+    );
   }
 
   *#takeSnapshot(running: Running, end: number, records: readonly Uint8Array[]): Routine<void> {
@@ -194,15 +213,15 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     if (taken !== undefined) this.#step({ event: "snapshotTaken", ...taken });
   }
 
-  onDescribeQuorum(_: Args<"describeQuorum">, replyTo: Answer<"describeQuorum">): void {
+  onDescribeQuorum(_: Args<"describeQuorum">, replyTo: ReplyFor<"describeQuorum">): void {
     const raft = this.#running?.raft;
     const nowMs = this.#environment.wallMs();
-    this.#out.reply(replyTo, describeQuorum(this.#settings, raft, this.#colleagues, nowMs));
+    this.#out.reply(replyTo, describeQuorum(this.#settings, raft, this.#peers, nowMs));
   }
 
   onRead(_: Args<"read">, replyTo: ReplyTo<RaftReading | null>): void {
     if (this.#running === undefined) return this.#out.reply(replyTo, null);
-    const { times } = this.#colleagues;
+    const { times } = this.#peers;
     const { electionTimeoutMs } = this.#settings;
     const nowMs = this.#environment.wallMs();
     const states = voterStates(this.#running.raft, times, electionTimeoutMs, nowMs);
@@ -220,7 +239,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   // ------------------------------------------------------------ peers
 
   onPeersListening({ address }: Args<"peersListening">): void {
-    this.#colleagues.listening(address);
+    this.#peers.listening(address);
   }
 
   onPeersFailed({ fault }: Args<"peersFailed">): void {
@@ -228,36 +247,36 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   }
 
   onPeerOpened(opened: Args<"peerOpened">): void {
-    this.#colleagues.opened(opened);
+    this.#peers.opened(opened);
     this.#step({ event: "peerFound", peer: opened.nodeId });
   }
 
-  onPeerMessage(said: Args<"peerMessage">): void {
+  onPeerMessage(message: Args<"peerMessage">): void {
     if (this.#isClosing || this.#running === undefined) return;
     const { raft } = this.#running;
-    const received = this.#colleagues.understand(said, raft, this.#environment.wallMs());
+    const received = this.#peers.decode(message, raft, this.#environment.wallMs());
     if (received !== undefined) this.#step(received);
   }
 
   onPeerClosed(closed: Args<"peerClosed">): void {
-    this.#colleagues.closed(closed);
+    this.#peers.closed(closed);
     if (!this.#isClosing) this.#step({ event: "peerLost", peer: closed.nodeId });
   }
 
-  onBulkOpened = ({ nodeId }: Args<"bulkOpened">) => void this.#colleagues.bulk.add(nodeId);
-  onBulkMessage = (said: Args<"bulkMessage">) => this.onPeerMessage(said);
-  onBulkClosed = ({ nodeId }: Args<"bulkClosed">) => void this.#colleagues.bulk.delete(nodeId);
+  onBulkOpened = ({ nodeId }: Args<"bulkOpened">) => this.#peers.bulkOpened(nodeId);
+  onBulkMessage = (message: Args<"bulkMessage">) => this.onPeerMessage(message);
+  onBulkClosed = ({ nodeId }: Args<"bulkClosed">) => this.#peers.bulkClosed(nodeId);
   onBulkFull = (): void => {};
   onBulkDrained = (): void => {};
 
   // ------------------------------------------------------------ shutdown
 
-  onResign(_: Args<"resign">, replyTo: Answer<"resign">): void {
+  onResign(_: Args<"resign">, replyTo: ReplyFor<"resign">): void {
     this.#resign(() => this.#out.reply(replyTo, {}));
   }
 
   /** Earlier proposals are written before the log closes. */
-  onClose(_: Args<"close">, replyTo: Answer<"close">): void {
+  onClose(_: Args<"close">, replyTo: ReplyFor<"close">): void {
     this.#resign(() => this.#finish(replyTo));
   }
 
@@ -273,17 +292,17 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     for (const then of this.#resigning.splice(0)) then();
   }
 
-  #finish(replyTo: Answer<"close">): void {
+  #finish(replyTo: ReplyFor<"close">): void {
     this.#isClosing = true;
     ["election", "heartbeat", "resign"].forEach((timer) => this.#out.stopTimer(timer));
     this.#logQueue.enter(() => this.#close(replyTo));
   }
 
-  *#close(replyTo: Answer<"close">): Routine<void> {
+  *#close(replyTo: ReplyFor<"close">): Routine<void> {
     if (this.#running !== undefined) {
       const { log } = this.#running;
-      yield* this.#careful(log.close());
-      yield* this.#careful(writeRecoveryPoint(log));
+      yield* this.#tolerateFullDisk(log.close());
+      yield* this.#tolerateFullDisk(writeRecoveryPoint(log));
     }
     this.#out.reply(replyTo, {});
   }
@@ -293,15 +312,15 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   #step(event: RaftEvent): void {
     const running = this.#running;
     if (running === undefined) return;
-    this.#carryOut(running.steps.take(event));
-    this.#colleagues.heed(running.raft, this.#environment.wallMs());
-    running.meter.heed();
+    this.#execute(running.steps.take(event));
+    this.#peers.afterStep(running.raft, this.#environment.wallMs());
+    running.meter.afterStep();
     this.#watchDisk(running.raft);
     if (running.writer.hasWork && !this.#isWriting) {
       this.#isWriting = true;
       this.#logQueue.enter(() => this.#write(running));
     }
-    this.#tell();
+    this.#apply();
   }
 
   /**
@@ -325,11 +344,11 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#isWriting = false;
   }
 
-  #carryOut(effects: readonly RaftEffect[]): void {
-    for (const effect of effects) this.#carryOutOne(effect, this.#running!);
+  #execute(effects: readonly RaftEffect[]): void {
+    for (const effect of effects) this.#executeOne(effect, this.#running!);
   }
 
-  #carryOutOne(effect: RaftEffect, running: Running): void {
+  #executeOne(effect: RaftEffect, running: Running): void {
     const { applier, sender } = running;
     switch (effect.effect) {
       case "saveVote":
@@ -344,7 +363,7 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
           this.#append(running, batch, effect.truncates && at === 0),
         );
       case "send":
-        return this.#colleagues.send(effect.to, effect.message);
+        return this.#peers.send(effect.to, effect.message);
       case "sendEntries":
         return sender.sendEntries(effect);
       case "sendSnapshot":
@@ -356,16 +375,16 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
       case "commit":
         return applier.commit(effect.end);
       case "answer":
-        return applier.afterwards(() => this.#requests.answerProposal(effect));
+        return applier.afterCommitted(() => this.#requests.answerProposal(effect));
       case "answerRead":
-        return applier.afterwards(() => this.#requests.answerRead(effect.read, effect.end));
+        return applier.afterCommitted(() => this.#requests.answerRead(effect.read, effect.end));
       case "answerChange":
         return this.#requests.answerChange(effect.change, effect.result);
-      case "doubtEnded":
+      case "restoreCheckEnded":
         return this.#voteQueue.enter(() => writeOrigin(this.#settings.directory));
       case "lead":
-      case "leadNoMore":
-        return this.#tellOfLeadership(effect, applier);
+      case "stepDown":
+        return this.#reportLeadership(effect, applier);
       default:
         return setTimer(effect, this.#settings.electionTimeoutMs, this.#out, this.#environment);
     }
@@ -381,22 +400,22 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     const { raft, writer, sender, applier, log } = running;
     const { baseOffset, bytes } = batch;
     if (truncates) {
-      applier.cutBack(baseOffset);
-      sender.recent.cutBack(baseOffset);
+      applier.truncate(baseOffset);
+      sender.recent.truncate(baseOffset);
     }
     writer.append(bytes, raft.generation, truncates ? baseOffset : null);
     sender.recent.append(batch, log.logEndOffset);
     applier.appended(batch);
   }
 
-  #tellOfLeadership(
-    { effect, term }: Extract<RaftEffect, { effect: "lead" | "leadNoMore" }>,
+  #reportLeadership(
+    { effect, term }: Extract<RaftEffect, { effect: "lead" | "stepDown" }>,
     applier: Applier,
   ): void {
     const fact = effect === "lead" ? "becameLeader" : "lostLeadership";
     this.#out.log("info", `${effect === "lead" ? "won" : "lost"} metadata leadership`, { term });
-    applier.afterwards(() => this.#out.tell(controllerRef(), fact, { term }));
-    if (effect === "leadNoMore") this.onResignDue();
+    applier.afterCommitted(() => this.#out.tell(controllerRef(), fact, { term }));
+    if (effect === "stepDown") this.onResignDue();
   }
 
   /**
@@ -423,19 +442,24 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
   #onNoRoom(end: number, { detail }: Fault): void {
     const { applier, sender } = this.#running!;
     this.#out.log("error", "disk full: metadata log not written", { end, detail });
-    applier.cutBack(end);
-    sender.recent.cutBack(end);
+    applier.truncate(end);
+    sender.recent.truncate(end);
     this.#step({ event: "appendFailed", end });
   }
 
   *#install({ incoming, snapshots, applier, sender }: Running, place: LogPlace): Routine<void> {
     const whole = incoming.whole({ endOffset: place.offset, epoch: place.epoch });
-    const installing = installWhole(whole, snapshots, this.#tellQueue, this.#environment.wallMs());
+    const installing = installReceived(
+      whole,
+      snapshots,
+      this.#applyQueue,
+      this.#environment.wallMs(),
+    );
     const done = yield* attempt(installing);
     if (done.ok) {
       const { id, records, voters } = done.value;
-      sender.recent.cutBack(0);
-      applier.beginWith({ id, records });
+      sender.recent.truncate(0);
+      applier.resetTo({ id, records });
       this.#out.log("info", "installed the leader's snapshot", { ...id });
       const set = voters === null ? null : { offset: id.endOffset - 1, voters };
       return this.#step({ event: "snapshotInstalled", snapshot: place, voters: set });
@@ -443,21 +467,22 @@ export class RaftNode implements Handlers<RaftNodeSelf> {
     this.#out.log("error", "cannot install the leader's snapshot", { ...done });
     // Continue if the snapshot was invalid or the disk is full. After any other error, the log's
     // state is unknown.
-    if (whole.ok && done.fault !== "ENOSPC") return this.#stop("the leader's snapshot cannot be installed", done);
+    if (whole.ok && done.fault !== "ENOSPC")
+      return this.#stop("the leader's snapshot cannot be installed", done);
     this.#step({ event: "snapshotNotInstalled", snapshot: place });
   }
 
-  #tell(): void {
+  #apply(): void {
     const applier = this.#running?.applier;
-    if (applier?.hasWork !== true || !this.#isFollowed || this.#tellQueue.isBusy) return;
-    this.#tellQueue.enter(() => this.#careful(applier.run()));
+    if (applier?.hasWork !== true || !this.#isFollowed || this.#applyQueue.isBusy) return;
+    this.#applyQueue.enter(() => this.#tolerateFullDisk(applier.run()));
   }
 
   /**
    * Tolerates a full disk. Any other error stops the node, because the disk's contents are then
    * unknown.
    */
-  *#careful(work: Routine<void>): Routine<void> {
+  *#tolerateFullDisk(work: Routine<void>): Routine<void> {
     const done = yield* attempt(work);
     if (done.ok) return;
     if (done.fault !== "ENOSPC") return this.#stop("the metadata log has failed", done);
@@ -471,3 +496,80 @@ export const raftNodeActor: ActorKind<RaftNodeSelf, RaftNodeSettings> = {
   placeOn: (_key, _workerCount, asideIndex) => asideIndex,
   mailbox: { messagesMax: 100_000, bytesMax: 1024 * 1024 * 1024 },
 };
+
+// ------------------------------------------------------------------ startup
+
+function durableFrom(
+  settings: RaftNodeSettings,
+  { log, vote, snapshot, voterSets }: OpenedStore,
+  snapshots: Snapshots,
+): Durable {
+  const { nodeId, directoryId, joins, isController, endpoints, voters } = settings;
+  const carried = snapshot?.voters ?? null;
+  const first =
+    snapshot === null || carried === null
+      ? { offset: -1, voters }
+      : { offset: snapshot.id.endOffset - 1, voters: carried };
+  return {
+    nodeId,
+    directoryId,
+    joins,
+    isController,
+    endpoints,
+    ...vote,
+    logStart: placeOfStart(log, snapshots),
+    logEnd: log.logEndOffset,
+    epochs: log.epochs.entries,
+    snapshot: snapshot === null ? null : placeOf(snapshot.id),
+    voterSets: [first, ...voterSets],
+  };
+}
+
+function logOpened(
+  { log, report, snapshot, vote, notes }: OpenedStore,
+  out: Pick<Outbox<RaftNodeSelf>, "log">,
+): void {
+  for (const note of notes)
+    out.log("error", "found a problem while opening the metadata log", { note });
+  out.log("info", "opened the metadata log", {
+    term: vote.term,
+    snapshotEnd: snapshot?.id.endOffset ?? 0,
+    logEnd: log.logEndOffset,
+    tornBytes: report.tornBytes,
+  });
+}
+
+// ------------------------------------------------------------------ timers
+
+/** Long enough for one node to request votes before the next one does. */
+const SHORT_MS = 50;
+
+function setTimer(
+  effect: Extract<RaftEffect, { effect: `${string}Timer` }>,
+  timeoutMs: number,
+  out: Pick<Outbox<RaftNodeSelf>, "startTimer" | "stopTimer">,
+  { uint32 }: Pick<Environment, "uint32">,
+): void {
+  switch (effect.effect) {
+    case "startElectionTimer":
+      return out.startTimer("election", delayMs(effect.wait, timeoutMs, uint32), "electionDue", {});
+    case "stopElectionTimer":
+      return out.stopTimer("election");
+    case "startHeartbeatTimer":
+      return out.startTimer("heartbeat", timeoutMs / HEARTBEATS_PER_TIMEOUT, "heartbeatDue", {});
+    case "stopHeartbeatTimer":
+      return out.stopTimer("heartbeat");
+    default:
+      return unreachable(effect);
+  }
+}
+
+/**
+ * A full wait is between one and two timeouts, so that voters rarely stand at the same time (Raft
+ * 5.2).
+ */
+function delayMs(wait: "none" | "short" | "full", timeoutMs: number, random: () => number): number {
+  if (wait === "none") return 0;
+  if (wait === "short") return random() % SHORT_MS;
+  return timeoutMs + (random() % (timeoutMs + 1));
+}

@@ -6,27 +6,26 @@
 // replaces it completely.
 
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
-import type { MetadataImage } from "../../metadata/image.ts";
+import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
+import type { MetadataImage, PartitionRegistration } from "../../metadata/image.ts";
 import { Replay } from "../../metadata/replay.ts";
 import { encodeSnapshot } from "../../metadata/snapshot-file.ts";
-import { encodeMetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { disk } from "../../runtime/routine.ts";
-import { readSmallFile } from "../../storage/disk-steps.ts";
 import type { MetaProperties } from "../../storage/data-directory/meta-properties.ts";
 import {
   decodeMetaProperties,
   META_PROPERTIES_BYTES_MAX,
   META_PROPERTIES_FILE,
 } from "../../storage/data-directory/meta-properties.ts";
+import { readSmallFile } from "../../storage/disk-steps.ts";
 import { addEntries } from "./applier.ts";
 import type { VoterSet } from "./core/voters.ts";
 import { isVacant, isVoter, LOST_DIRECTORY, majorityOf, voterOf } from "./core/voters.ts";
 import type { CommittedEntry } from "./messages.ts";
 import type { OpenedStore } from "./metadata-store.ts";
 import { METADATA_TOPIC, openStore, walkLog } from "./metadata-store.ts";
-import type { Prospect } from "./recovered-image.ts";
-import { prospectOf, recoveredRecords } from "./recovered-image.ts";
 import { Snapshots } from "./snapshots.ts";
 
 const TERMS_SKIPPED = 10_000;
@@ -34,7 +33,7 @@ const OFFSETS_SKIPPED = 100_000_000;
 /** Nothing is appended, so any size works. */
 const SEGMENT_BYTES = 1024 * 1024 * 1024;
 
-export type Survivor = {
+type Survivor = {
   /** The first directory of `log.dirs`, whose id identifies the voter. */
   readonly dataDirectory: string;
   readonly metadataLogDirectory: string;
@@ -67,8 +66,8 @@ export function* planRecovery(survivor: Survivor, nowMs: number): Routine<Recove
   const { log } = store;
   const voters = store.voterSets.at(-1)?.voters ?? store.snapshot?.voters ?? [];
   const image = yield* imageOf(store);
-  const objection = objectionTo(survivor, own, voters, image);
-  if (objection !== undefined) need(failure("refused", objection));
+  const problem = problemOf(survivor, own, voters, image);
+  if (problem !== undefined) need(failure("refused", problem));
   const id = {
     endOffset: log.logEndOffset + OFFSETS_SKIPPED,
     epoch: store.vote.term + TERMS_SKIPPED,
@@ -117,7 +116,7 @@ function* imageOf({ log, snapshot }: OpenedStore): Routine<MetadataImage> {
   return replay.image;
 }
 
-function objectionTo(
+function problemOf(
   { dataDirectory, lost }: Survivor,
   { nodeId, directoryId }: MetaProperties,
   voters: VoterSet,
@@ -149,4 +148,69 @@ function prospectsOf(image: MetadataImage, lost: readonly number[]): RecoveryPla
     }
   }
   return names;
+}
+
+// ------------------------------------------------------------------ the recovered metadata
+
+// The lost voters may have committed changes that the survivor never received, so skip ahead.
+// Clients ignore metadata with lower epochs than they've seen, and two producers with the same id
+// would have their records dropped as duplicates.
+const EPOCHS_SKIPPED = 1_000;
+const PRODUCER_IDS_SKIPPED = 1_000_000;
+
+/** `whole`: a remaining replica has every acknowledged record. `behind`: none was in sync. `gone`: none remains. */
+type Prospect = "whole" | "behind" | "gone";
+
+function prospectOf(partition: PartitionRegistration, lost: readonly number[]): Prospect {
+  if (partition.replicas.every((id) => lost.includes(id))) return "gone";
+  return wholeReplicas(partition, lost).length > 0 ? "whole" : "behind";
+}
+
+function wholeReplicas(
+  { isr, eligibleLeaderReplicas }: PartitionRegistration,
+  lost: readonly number[],
+): readonly number[] {
+  return [...isr, ...(eligibleLeaderReplicas ?? [])].filter((id) => !lost.includes(id));
+}
+
+function recoveredRecords(
+  image: MetadataImage,
+  lost: readonly number[],
+): readonly MetadataRecord[] {
+  const records = image.snapshot().records.flatMap((record): MetadataRecord[] => {
+    const { kind, value } = record;
+    if (kind === "ProducerIdsRecord") return [];
+    if (kind === "RegisterBrokerRecord" && lost.includes(value.brokerId)) {
+      return [{ kind, value: { ...value, fenced: true } }];
+    }
+    if (kind !== "PartitionRecord") return [record];
+    return [{ kind, value: { ...value, ...withoutLost(value, lost), ...laterEpochs(value) } }];
+  });
+  const nextProducerId = image.nextProducerId + PRODUCER_IDS_SKIPPED;
+  const value = { brokerId: -1, brokerEpoch: -1, nextProducerId };
+  return [...records, { kind: "ProducerIdsRecord", value }];
+}
+
+function laterEpochs({ leaderEpoch, partitionEpoch }: PartitionRegistration) {
+  return {
+    leaderEpoch: leaderEpoch + EPOCHS_SKIPPED,
+    partitionEpoch: partitionEpoch + EPOCHS_SKIPPED,
+  };
+}
+
+/**
+ * Removes the lost nodes from a partition's state. Otherwise, the restarting survivor would leave
+ * the ISR to them, and the partition would wait for them forever. The controller then elects an
+ * eligible replica, or else the first last known one.
+ */
+function withoutLost(
+  partition: PartitionRegistration,
+  lost: readonly number[],
+): Partial<PartitionRegistration> {
+  const remaining = partition.replicas.filter((id) => !lost.includes(id));
+  if (remaining.length === partition.replicas.length) return {};
+  if (remaining.length === 0) return { leader: -1 };
+  const whole = wholeReplicas(partition, lost);
+  const lastKnownElr = whole.length > 0 ? whole : remaining;
+  return { leader: -1, isr: [], eligibleLeaderReplicas: whole, lastKnownElr };
 }

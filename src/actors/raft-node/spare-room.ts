@@ -1,6 +1,6 @@
 // A placeholder file that reserves disk space next to the metadata log. If other programs fill the
 // disk completely, it's deleted to make room for the writes needed to free space: a few metadata
-// entries, a vote, checkpoints. Records can't use that room (see the disk reserve in storage). The
+// entries, a vote, checkpoints. Records can't use that room (storage/data-directory/disk-reserve.ts). The
 // file is recreated once there's space.
 
 import { need } from "../../../protocol/src/base/outcome.ts";

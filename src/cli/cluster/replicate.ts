@@ -3,7 +3,7 @@
 
 import { StartRefused } from "../../base/start-refused.ts";
 import { monotonicMs, pause } from "../../../protocol/src/base/timers.ts";
-import { withMoreReplicas } from "../../metadata/more-replicas.ts";
+import { withMoreReplicas } from "../../metadata/reassignment.ts";
 import { describeError, ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import {
   AlterPartitionReassignmentsRequest,

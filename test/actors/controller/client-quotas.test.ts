@@ -10,8 +10,8 @@ import { planCreateTopics } from "../../../src/actors/controller/operations/crea
 import { planDeleteTopics } from "../../../src/actors/controller/operations/delete-topics.ts";
 import { planAlterClientQuotas } from "../../../src/actors/controller/operations/alter-client-quotas.ts";
 import { MetadataImage } from "../../../src/metadata/image.ts";
-import type { QuotaEntity } from "../../../src/metadata/quota-book.ts";
-import { partsOf } from "../../../src/metadata/quota-book.ts";
+import type { QuotaEntity } from "../../../src/metadata/client-quotas.ts";
+import { partsOf } from "../../../src/metadata/client-quotas.ts";
 import { describeError } from "../../../protocol/src/kafka/error-codes.ts";
 import { execute, contextOf } from "./plan-context.ts";
 

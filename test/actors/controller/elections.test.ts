@@ -12,7 +12,7 @@ import { planElectLeaders } from "../../../src/actors/controller/operations/elec
 import { planStopBroker } from "../../../src/actors/controller/operations/stop-broker.ts";
 import type { PlanContext } from "../../../src/actors/controller/plan.ts";
 import type { PartitionRegistration } from "../../../src/metadata/image.ts";
-import { minInSyncOf } from "../../../src/metadata/min-in-sync.ts";
+import { minInSyncOf } from "../../../src/metadata/replicas.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
 import { execute, contextOf, killed, lostPower, cleanShutdown, withEpoch } from "./plan-context.ts";
 

@@ -38,11 +38,11 @@ class Partition {
 
   /** `there` lists the brokers that may lead. */
   change(
-    wish: PartitionUpdate,
+    update: PartitionUpdate,
     there: readonly number[],
     rules: Partial<PartitionRules> = {},
   ): string {
-    const record = changePartition("t", this.state, wish, {
+    const record = changePartition("t", this.state, update, {
       mayLead: (brokerId) => there.includes(brokerId),
       isBlocked: () => false,
       minInSync: 2,
@@ -209,8 +209,8 @@ describe("a partition that is reassigned", () => {
     assert.deepEqual(partition.state.directories, ["d4", "d2"]);
 
     const fewer = new Partition();
-    const wish = { assignment: towards(fewer.state, [1, 2]) };
-    assert.equal(fewer.change(wish, [1, 2, 3]), "1/6 isr 1,2 elr ");
+    const update = { assignment: towards(fewer.state, [1, 2]) };
+    assert.equal(fewer.change(update, [1, 2, 3]), "1/6 isr 1,2 elr ");
   });
 
   test("returns to its old replicas when the reassignment is canceled", () => {

@@ -13,7 +13,7 @@ import { controllerRef } from "../../../src/actors/controller/messages.ts";
 import type {
   FoundCluster,
   FoundTopic,
-  Stock,
+  ImportScan,
 } from "../../../src/actors/log-directory/messages.ts";
 import { logDirectoryKind } from "../../../src/actors/log-directory/messages.ts";
 import { raftNodeKind } from "../../../src/actors/raft-node/messages.ts";
@@ -50,7 +50,7 @@ class Stage {
   private nextOffset = 0;
   /** Epoch of the latest proposed registration. */
   private brokerEpoch = -1;
-  private stock: Stock = { topics: [], cluster: null };
+  private scan: ImportScan = { topics: [], cluster: null };
   private readonly out: string[] = [];
 
   run(command: string): string[] {
@@ -102,7 +102,7 @@ class Stage {
 
   private start(word: (name: string, otherwise?: string) => string): void {
     const found = word("found") === "" ? [] : word("found").split(",");
-    this.stock = {
+    this.scan = {
       topics: found.map((text, at) => foundTopic(text, idOf(500 + at))),
       cluster: word("kafka") === "" ? null : foundCluster(word("kafka").split(",")),
     };
@@ -223,10 +223,10 @@ class Stage {
   /** The log directory replies immediately. */
   private hear(): readonly Heard[] {
     const heard = this.harness.take();
-    const asked = heard.findIndex(({ message }) => message === "takeStock");
+    const asked = heard.findIndex(({ message }) => message === "scanForImport");
     if (asked === -1) return heard;
     const [{ replyTo }] = heard.splice(asked, 1) as [Heard];
-    this.harness.act((out) => out.reply(replyTo!, success(this.stock)));
+    this.harness.act((out) => out.reply(replyTo!, success(this.scan)));
     return [...heard, ...this.hear()];
   }
 

@@ -120,7 +120,7 @@ class Node {
   #asked(kind: string, message: string, args: unknown, { context, into }: AskOptions): void {
     const answer = (value: unknown): void => this.tell(into, { outcome: success(value), context });
     if (kind === "controller") return this.ask(message, args, answer);
-    if (message === "takeStock") return answer(success({ topics: [], cluster: null }));
+    if (message === "scanForImport") return answer(success({ topics: [], cluster: null }));
     if (message === "confirm") return answer(success({ end: this.#lastOffset + 1 }));
     if (message !== "propose") return;
     this.#commit((args as { records: readonly Uint8Array[] }).records);

@@ -2,8 +2,8 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import type { QuotaEntity } from "../../../src/metadata/quota-book.ts";
-import { partsOf } from "../../../src/metadata/quota-book.ts";
+import type { QuotaEntity } from "../../../src/metadata/client-quotas.ts";
+import { partsOf } from "../../../src/metadata/client-quotas.ts";
 import {
   ProduceRequest,
   ProduceResponse,

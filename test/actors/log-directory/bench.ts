@@ -1,11 +1,12 @@
-// A log-directory actor over a disk in memory, and what others may have left on it.
+// A log directory actor on an in-memory disk, with helpers to create the files that other brokers
+// leave.
 
 import { strict as assert } from "node:assert";
 import { logDirectoryActor } from "../../../src/actors/log-directory/log-directory.ts";
 import type {
   DirectoryFacts,
   NewIdentity,
-  Stock,
+  ImportScan,
 } from "../../../src/actors/log-directory/messages.ts";
 import { logDirectoryRef } from "../../../src/actors/log-directory/messages.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -31,7 +32,7 @@ export class Bench {
     this.harness = this.started();
   }
 
-  /** A new life of the actor on the same disk. */
+  /** Restarts the actor on the same disk. */
   restart(): void {
     this.harness = this.started();
   }
@@ -61,9 +62,9 @@ export class Bench {
     return value.value;
   }
 
-  /** What there is to take over. */
-  stock(nodeId = 1, isAlone = true): Stock {
-    const { value } = this.harness.ask(logDirectoryRef(), "takeStock", { nodeId, isAlone });
+  /** Scans for data to import. */
+  scan(nodeId = 1, isAlone = true): ImportScan {
+    const { value } = this.harness.ask(logDirectoryRef(), "scanForImport", { nodeId, isAlone });
     assert.ok(value.ok, JSON.stringify(value));
     return value.value;
   }
@@ -93,7 +94,7 @@ export class Bench {
     this.byHand.makeDirectory(`${DIRECTORY}/${name}`);
   }
 
-  /** As a node of Kafka's would have left it. */
+  /** Writes the file as Kafka would. */
   writeMetaProperties(nodeId = 1): void {
     const lines = [
       "#",

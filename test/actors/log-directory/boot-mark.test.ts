@@ -1,4 +1,5 @@
-// What a start finds out about the end of the run before: a kill leaves all that was written with the system.
+// How startup determines how the previous run ended. After a kill, the OS still has everything that
+// was written.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -20,9 +21,9 @@ const asked = {
   isOnlyVoter: true,
 };
 
-/** A machine that can be started anew; nothing is lost on its disk by that. */
+/** A machine that can reboot without losing anything on its disk. */
 class Machine {
-  /** Null: nobody can tell. */
+  /** Null if the OS provides no boot id. */
   bootId: string | null = "first";
   #runs = 0;
   readonly #disk: Disk;
@@ -36,7 +37,7 @@ class Machine {
     };
   }
 
-  /** The next process: how it finds the disk. */
+  /** Starts a new process, and returns the state that it finds. */
   start() {
     this.#harness = new ActorHarness({ kinds: [logDirectoryActor], disk: this.#disk });
     const settings = { directories, metadataDirectory: "/one" };
@@ -48,10 +49,10 @@ class Machine {
     return { cleanStart, hasAllWritten };
   }
 
-  /** Of each directory: the epoch of the run that left it. */
+  /** The broker epoch found in each directory. */
   epochs: readonly number[] = [];
 
-  /** Each run has an epoch of its own. */
+  /** Registers the run with a new epoch. */
   registered(): void {
     const brokerEpoch = ++this.#runs * 10;
     this.#harness!.tell(logDirectoryRef(), "registered", { brokerEpoch, hasOthers: true });
@@ -70,17 +71,17 @@ class Machine {
 const killed = { cleanStart: false, hasAllWritten: true };
 const lostPower = { cleanStart: false, hasAllWritten: false };
 
-describe("a start finds all that was written", () => {
-  test("after a kill, however often, once the cluster knew of the run before", () => {
+describe("startup finds that no write was lost", () => {
+  test("after any number of kills, once an earlier run has registered", () => {
     const machine = new Machine();
     assert.deepEqual(machine.start(), lostPower, "a new directory");
-    assert.deepEqual(machine.start(), lostPower, "the cluster had heard nothing");
+    assert.deepEqual(machine.start(), lostPower, "the broker never registered");
     machine.registered();
     assert.deepEqual(machine.start(), killed);
     assert.deepEqual(machine.start(), killed);
   });
 
-  test("after a stop in good order, and after a kill that follows it", () => {
+  test("after a clean shutdown, and after a kill that follows it", () => {
     const machine = new Machine();
     machine.start();
     machine.registered();
@@ -90,8 +91,8 @@ describe("a start finds all that was written", () => {
   });
 });
 
-describe("each directory carries the epoch of the run that left it", () => {
-  test("after a stop in good order, and after a kill", () => {
+describe("each directory records the epoch of the run that last used it", () => {
+  test("after a clean shutdown, and after a kill", () => {
     const machine = new Machine();
     machine.start();
     machine.registered();
@@ -103,7 +104,7 @@ describe("each directory carries the epoch of the run that left it", () => {
     assert.deepEqual(machine.epochs, [20, 20]);
   });
 
-  test("of the run before, when the cluster never knew of the last one", () => {
+  test("or that of the run before, if the last one never registered", () => {
     const machine = new Machine();
     machine.start();
     machine.registered();
@@ -114,7 +115,7 @@ describe("each directory carries the epoch of the run that left it", () => {
     assert.deepEqual(machine.epochs, [10, 10]);
   });
 
-  test("none, when the cluster has not heard that the power was cut", () => {
+  test("or no epoch, if no run has registered since a power failure", () => {
     const machine = new Machine();
     machine.start();
     machine.registered();
@@ -126,8 +127,8 @@ describe("each directory carries the epoch of the run that left it", () => {
   });
 });
 
-describe("a start does not count on it", () => {
-  test("when another run of the system has it, and not before the cluster has heard of that", () => {
+describe("startup assumes that writes may be lost", () => {
+  test("after a reboot, until the broker has registered again", () => {
     const machine = new Machine();
     machine.start();
     machine.registered();
@@ -138,7 +139,7 @@ describe("a start does not count on it", () => {
     assert.deepEqual(machine.start(), killed);
   });
 
-  test("where nobody can tell one run of the system from the next", () => {
+  test("if the OS provides no boot id", () => {
     const machine = new Machine();
     machine.bootId = null;
     machine.start();
@@ -147,7 +148,7 @@ describe("a start does not count on it", () => {
   });
 
   for (const when of ["before", "after"]) {
-    test(`when a disk operation has failed, ${when} the registration`, () => {
+    test(`if a disk operation failed ${when} the registration`, () => {
       const machine = new Machine();
       machine.start();
       if (when === "before") machine.mayLackWrites("/two");

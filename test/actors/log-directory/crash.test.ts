@@ -1,6 +1,7 @@
-// Who a data directory is stays what it was told to be: a node that dies in the middle of its first start
-// leaves names that only the page cache has, and the next one must not tell others what a power cut takes
-// back. Every place where it may die is tried, on a disk that loses what it may.
+// A data directory keeps its identity once that has been reported. A node that dies during its
+// first start leaves names that are only in the page cache, and the next start must not report an
+// identity that a power failure could undo. Every crash point is tried, on a disk that drops
+// unsynced data.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -13,7 +14,7 @@ import { DIRECTORY } from "./bench.ts";
 
 const SEEDS = 30;
 
-/** One life of the actor; its answer is there when its disk has not died before. */
+/** Runs the actor once. It replies unless its disk dies first. */
 function live(disk: SimDisk, seed: number) {
   const early: [number, () => void][] = [];
   let start = (delayMs: number, run: () => void): void => void early.push([delayMs, run]);
@@ -47,7 +48,7 @@ function dieAt(disk: SimDisk, operation: number): void {
   };
 }
 
-test("who a directory is outlives a power cut once it has been told, wherever the life before has ended", () => {
+test("a reported directory identity survives a power failure, wherever the previous run crashed", () => {
   let told = 0;
   for (let seed = 1; seed <= SEEDS; seed++) {
     for (let operation = 0; operation < 12; operation++) {

@@ -1,5 +1,5 @@
-// Kafka's metadata log, whole and damaged in every way: what is read is what was there up to some
-// batch, or the log is refused with one line; it never fails otherwise.
+// Reads Kafka's metadata log, intact and with every kind of damage. The result is always either a
+// prefix of its batches, or a one-line rejection.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -55,13 +55,13 @@ function readWell(files: Files) {
   return metadata;
 }
 
-function whyNot(files: Files): string {
+function rejectionOf(files: Files): string {
   const metadata = read(files);
   assert.equal(metadata.state, "unusable");
   return metadata.state === "unusable" ? metadata.why : "";
 }
 
-/** The image in words. */
+/** The image's records. */
 function shown(metadata: KafkaMetadata): readonly MetadataRecord[] {
   return metadata.state === "read" ? metadata.replay.image.snapshot().records : [];
 }
@@ -80,11 +80,11 @@ const batches = batchesOf(entries);
 const whole = joined(batches);
 const endOffset = 14;
 
-/** Images after so many of the batches. */
+/** The image after each prefix of the batches. */
 const prefixes = batches.map((_, at) => shown(read({ [FIRST_LOG]: joined(batches.slice(0, at)) })));
 
 describe("Kafka's metadata log", () => {
-  it("is replayed from its beginning to its end", () => {
+  it("is replayed from start to end", () => {
     const { replay, notes, endOffset: end } = readWell({ [FIRST_LOG]: whole });
     assert.deepEqual(notes, []);
     assert.equal(end, endOffset);
@@ -105,7 +105,7 @@ describe("Kafka's metadata log", () => {
     assert.deepEqual([...replay.removedTopics], [topicIdOf(2)]);
   });
 
-  it("is the same in several segments", () => {
+  it("gives the same image when split into segments", () => {
     const files = {
       [FIRST_LOG]: joined(batches.slice(0, 3)),
       "00000000000000000006.log": joined(batches.slice(3, 5)),
@@ -114,7 +114,7 @@ describe("Kafka's metadata log", () => {
     assert.deepEqual(shown(readWell(files)), shown(read({ [FIRST_LOG]: whole })));
   });
 
-  it("may hold batches larger than what is read at a time", () => {
+  it("may hold batches larger than one read", () => {
     const configs = Array.from({ length: 60 }, (_, n) =>
       config(2, "orders", `key.${n}`, String(n).repeat(15_000)),
     );
@@ -125,7 +125,7 @@ describe("Kafka's metadata log", () => {
     assert.equal(values["last"], "1");
   });
 
-  it("counts transactions that have ended, and no others", () => {
+  it("applies only completed transactions", () => {
     const log = batchesOf([
       "leader",
       [begin, topic(1, "a")],
@@ -142,7 +142,7 @@ describe("Kafka's metadata log", () => {
     assert.equal(notes.length, 1);
   });
 
-  it("tells what it holds and nobody takes over, ACLs not among it", () => {
+  it("reports the record kinds that aren't imported, which don't include ACLs", () => {
     const rule = {
       id: topicIdOf(9),
       resourceType: 2,
@@ -163,20 +163,20 @@ describe("Kafka's metadata log", () => {
       ...batchesOf([[feature(25)]], 2),
     ];
     const { replay } = readWell({ [FIRST_LOG]: joined(log) });
-    assert.deepEqual([...replay.passedOver], ["type 99"]);
+    assert.deepEqual([...replay.skipped], ["type 99"]);
     assert.deepEqual([...replay.image.acls.values()], [rule]);
     assert.equal(replay.image.features().get("metadata.version"), 25);
   });
 
-  it("may not be there", () => {
+  it("may be absent", () => {
     assert.deepEqual(driverOver(memoryDisk()).run(readKafkaMetadata(DIRECTORY)), {
       state: "absent",
     });
-    assert.match(whyNot({}), /neither a log nor a snapshot/);
+    assert.match(rejectionOf({}), /neither a log nor a snapshot/);
   });
 });
 
-describe("a snapshot of Kafka's", () => {
+describe("a Kafka snapshot", () => {
   const upTo = (count: number) =>
     encodeSnapshot(
       { endOffset: count, epoch: 1 },
@@ -189,7 +189,7 @@ describe("a snapshot of Kafka's", () => {
   const older = snapshotName({ endOffset: 1, epoch: 1 });
   const empty = encodeSnapshot({ endOffset: 1, epoch: 1 }, [], 1_000);
 
-  it("goes before the log that follows it", () => {
+  it("is applied before the log that follows it", () => {
     const files = { [name]: upTo(8), "00000000000000000008.log": joined(batches.slice(4)) };
     const { replay, endOffset: end } = readWell(files);
     assert.equal(end, endOffset);
@@ -199,7 +199,7 @@ describe("a snapshot of Kafka's", () => {
     );
   });
 
-  it("is enough when there is no log, or one that ends before it", () => {
+  it("is sufficient if the log is missing or ends before it", () => {
     for (const files of [{}, { [FIRST_LOG]: joined(batches.slice(0, 2)) }]) {
       const { replay, endOffset: end } = readWell({ ...files, [name]: upTo(8) });
       assert.equal(end, 8);
@@ -207,7 +207,7 @@ describe("a snapshot of Kafka's", () => {
     }
   });
 
-  it("makes what lies before it unimportant, but for what was deleted there", () => {
+  it("supersedes the log before it, except for remembering deleted topics", () => {
     const late = snapshotName({ endOffset: 13, epoch: 2 });
     const records = [topic(1, "orders"), partition(1, 0)].map((record) =>
       encodeMetadataRecord(record),
@@ -220,7 +220,7 @@ describe("a snapshot of Kafka's", () => {
     assert.ok(replay.removedTopics.has(topicIdOf(2)));
   });
 
-  it("gives way to an older one when it is damaged, and to the log", () => {
+  it("falls back to an older one or to the log if it's damaged", () => {
     const damaged = upTo(8).slice(0, -1);
     const all = shown(read({ [FIRST_LOG]: whole }));
     for (const others of [{ [older]: empty }, {}]) {
@@ -230,15 +230,15 @@ describe("a snapshot of Kafka's", () => {
     }
   });
 
-  it("must reach to where the log begins", () => {
+  it("must reach the start of the log", () => {
     const log = { "00000000000000000008.log": joined(batches.slice(4)) };
-    assert.match(whyNot(log), /the log begins at 8 and there is no snapshot/);
-    assert.match(whyNot({ ...log, [older]: empty }), /begins at 8 and the snapshot ends at 1/);
+    assert.match(rejectionOf(log), /the log begins at 8 and there is no snapshot/);
+    assert.match(rejectionOf({ ...log, [older]: empty }), /begins at 8 and the snapshot ends at 1/);
   });
 });
 
 describe("a damaged metadata log", () => {
-  it("that is torn anywhere ends with its last whole batch", () => {
+  it("ends at its last complete batch, wherever it's torn", () => {
     for (let length = 0; length <= whole.length; length++) {
       let count = 0;
       let size = 0;
@@ -253,14 +253,14 @@ describe("a damaged metadata log", () => {
     }
   });
 
-  it("with zeros at its end is a torn one", () => {
+  it("is treated as torn if it ends in zeros", () => {
     const zeros = new Uint8Array(4096);
     const metadata = readWell({ [FIRST_LOG]: joined([whole, zeros]) });
     assert.deepEqual(shown(metadata), shown(read({ [FIRST_LOG]: whole })));
     assert.equal(metadata.notes.length, 1);
   });
 
-  it("with any bit flipped is whole up to its last batch, or refused", () => {
+  it("loses at most its last batch, or is rejected, if any bit is flipped", () => {
     const lastAt = whole.length - batches.at(-1)!.length;
     const all = JSON.stringify(shown(read({ [FIRST_LOG]: whole })));
     const most = JSON.stringify(prefixes.at(-1));
@@ -274,7 +274,7 @@ describe("a damaged metadata log", () => {
         continue;
       }
       const image = JSON.stringify(shown(metadata));
-      // A leader epoch is outside of every checksum, and some others would do as well.
+      // No checksum covers the leader epoch, and some other values are valid too.
       if (image === all) continue;
       assert.equal(image, most, `bit ${bit}`);
       assert.ok(bit >>> 3 >= lastAt, `bit ${bit} has lost batches behind it`);
@@ -282,14 +282,14 @@ describe("a damaged metadata log", () => {
     assert.ok(refused > lastAt * 7, `${refused} of ${whole.length * 8}`);
   });
 
-  it("with a segment missing is refused", () => {
+  it("is rejected if a segment is missing", () => {
     const files = {
       [FIRST_LOG]: joined(batches.slice(0, 3)),
       "00000000000000000009.log": joined(batches.slice(5)),
     };
     assert.match(
-      whyNot(files),
-      /holds no batch of offset 6 at byte 0, but a whole one of offset 9/,
+      rejectionOf(files),
+      /holds no batch with offset 6 at byte 0, but a complete batch at offset 9/,
     );
   });
 
@@ -305,19 +305,19 @@ describe("a damaged metadata log", () => {
     ["the end of no transaction", [end]],
   ] as const;
   for (const [what, records] of nonsense) {
-    it(`that tells of ${what} is refused`, () => {
+    it(`is rejected if it contains ${what}`, () => {
       const log = joined(batchesOf(["leader", records]));
-      assert.match(whyNot({ [FIRST_LOG]: log }), /^the record at offset \d+ in /);
+      assert.match(rejectionOf({ [FIRST_LOG]: log }), /^the record at offset \d+ in /);
     });
   }
 
-  it("of a newer release is refused where its records are of a newer version", () => {
+  it("is rejected if it has records of a newer version", () => {
     const value = Uint8Array.of(1, 2, 9, 0);
     const log = buildBatch([{ value, timestampMs: 0 }]);
-    assert.match(whyNot({ [FIRST_LOG]: log }), /TopicRecord of version 9/);
+    assert.match(rejectionOf({ [FIRST_LOG]: log }), /TopicRecord of version 9/);
   });
 
-  it("of any bytes at all is refused or read, and nothing else", () => {
+  it("is either read or rejected, whatever its bytes", () => {
     const value = fc.uint8Array({ maxLength: 40 });
     const anything = fc.array(fc.array(value, { minLength: 1, maxLength: 4 }), { maxLength: 5 });
     fc.assert(
@@ -347,13 +347,14 @@ describe("the metadata log of a real Kafka", () => {
   };
   const log = new Uint8Array(unpacked(FIRST_LOG));
 
-  it("comes to the same from its snapshots on as from its beginning", () => {
+  it("gives the same image from each snapshot as from the start", () => {
     const words = ["-tzf", archive, "--wildcards", "data/__cluster_metadata-0/*.checkpoint"];
     const names = spawnSync("tar", words).stdout.toString().trim().split("\n");
     assert.ok(names.length > 3);
     const sorted = (metadata: KafkaMetadata) =>
       shown(metadata)
-        // Features are in any order, and a snapshot forgets to whom ids were given.
+        // Features may be in any order, and a snapshot doesn't record which broker got the producer
+        // ids.
         .filter(({ kind }) => kind !== "RegisterBrokerRecord" && kind !== "ProducerIdsRecord")
         .map((record) => JSON.stringify(record))
         .toSorted();
@@ -370,7 +371,7 @@ describe("the metadata log of a real Kafka", () => {
     }
   });
 
-  it("may be bent and cut", () => {
+  it("can be corrupted and truncated without crashing the reader", () => {
     const places = fc.array(fc.nat(log.length * 8 - 1), { minLength: 1, maxLength: 3 });
     fc.assert(
       fc.property(places, fc.nat(log.length), (bits, length) => {

@@ -4,13 +4,13 @@ import { decodeMetaProperties } from "../../../src/storage/data-directory/meta-p
 import { Bench, CLUSTER_ID, DIRECTORY, DIRECTORY_ID, MARK, TOPIC_IDS } from "./bench.ts";
 
 describe("preparing a new data directory", () => {
-  it("makes it, names it, and knows it again", () => {
+  it("creates it, gives it ids, and recognizes it on restart", () => {
     const bench = new Bench();
     const first = bench.prepare(7);
     assert.match(first.clusterId, /^[A-Za-z0-9_-]{22}$/);
     assert.match(first.directoryId, /^[A-Za-z0-9_-]{22}$/);
     assert.equal(first.cleanStart, false);
-    assert.deepEqual(bench.stock(), { topics: [], cluster: null });
+    assert.deepEqual(bench.scan(), { topics: [], cluster: null });
     const { clusterId, directoryId } = first;
     assert.equal(
       bench.read("meta.properties"),
@@ -20,7 +20,7 @@ describe("preparing a new data directory", () => {
     assert.deepEqual(bench.prepare(7), first);
   });
 
-  it("makes its name, and that of its meta.properties, outlive a power cut", () => {
+  it("makes it and its meta.properties survive a power failure", () => {
     const bench = new Bench();
     bench.prepare();
     const { requests } = bench.harness.disk;
@@ -29,7 +29,7 @@ describe("preparing a new data directory", () => {
     assert.ok(requests.indexOf(`syncDirectory ${DIRECTORY}`, renamed) > renamed);
   });
 
-  it("takes what a node puts there before: its lock, and what an interrupted start has left", () => {
+  it("accepts a lock file and the leftovers of an interrupted start", () => {
     for (const name of [".lock", ".lock.socket", "meta.properties.tmp", "recovery.tmp"]) {
       const bench = new Bench();
       bench.write(name, "");
@@ -43,7 +43,7 @@ describe("preparing a new data directory", () => {
   });
 
   for (const name of ["notes.txt", "meta.properties.old", "orders-0x", "orders-12345678"]) {
-    it(`refuses one that holds ${name}, and leaves it as it is`, () => {
+    it(`rejects one that holds ${name}, and leaves it unchanged`, () => {
       const bench = new Bench();
       bench.write(name, "mine");
       const sentence = `${DIRECTORY} is not a Kafka data directory: it holds "${name}" and no`;
@@ -52,15 +52,15 @@ describe("preparing a new data directory", () => {
     });
   }
 
-  it("refuses a file that is named like a partition", () => {
+  it("rejects a file that is named like a partition", () => {
     const bench = new Bench();
     bench.write("orders-0", "a file");
     assert.match(bench.refusal(), /it holds "orders-0"/);
   });
 });
 
-describe("preparing a data directory that is there", () => {
-  it("takes what Kafka has written", () => {
+describe("preparing an existing data directory", () => {
+  it("accepts one that Kafka wrote", () => {
     const bench = new Bench();
     bench.writeMetaProperties(3);
     bench.write("bootstrap.checkpoint", "");
@@ -68,11 +68,11 @@ describe("preparing a data directory that is there", () => {
     const before = bench.read("meta.properties");
     const { clusterId, directoryId } = bench.prepare(3);
     assert.deepEqual([clusterId, directoryId], [CLUSTER_ID, DIRECTORY_ID]);
-    assert.deepEqual(bench.stock(3).topics, []);
+    assert.deepEqual(bench.scan(3).topics, []);
     assert.equal(bench.read("meta.properties"), before);
   });
 
-  it("refuses another cluster's where the cluster is named, and nothing where it is not", () => {
+  it("rejects another cluster's only if the cluster id is set explicitly", () => {
     const bench = new Bench();
     bench.writeMetaProperties(3);
     const before = bench.read("meta.properties");
@@ -84,11 +84,11 @@ describe("preparing a data directory that is there", () => {
       `${DIRECTORY} belongs to cluster ${CLUSTER_ID}, and gofka.cluster.id is ${other}; choose another directory`,
     );
     assert.equal(bench.read("meta.properties"), before);
-    // What follows from a list of voters may change with the list.
+    // An id derived from the voters may change when the voters do.
     assert.ok(bench.ask(3, { clusterId: other }).value.ok);
   });
 
-  it("begins no cluster for a node that comes to one", () => {
+  it("doesn't create a cluster for a joining node", () => {
     const bench = new Bench();
     const refused = bench.ask(3, { begins: false }).value;
     assert.ok(!refused.ok);
@@ -96,11 +96,11 @@ describe("preparing a data directory that is there", () => {
     const named = bench.ask(3, { clusterId: CLUSTER_ID, isNamed: true }).value;
     assert.ok(named.ok);
     assert.equal(named.value.clusterId, CLUSTER_ID);
-    // Now it knows.
+    // Now the directory has the cluster id.
     assert.ok(bench.ask(3, { begins: false }).value.ok);
   });
 
-  it("refuses another node's, and says which it is and what to do", () => {
+  it("rejects another node's, naming that node and the fix", () => {
     const bench = new Bench();
     bench.writeMetaProperties(3);
     bench.write(MARK, '{"version":0,"brokerEpoch":1}');
@@ -120,7 +120,7 @@ describe("preparing a data directory that is there", () => {
     ["a directory id that is none", "version=1\nnode.id=1\ncluster.id=x\ndirectory.id=short\n"],
   ];
   for (const [what, text] of damaged) {
-    it(`refuses a meta.properties that says ${what}`, () => {
+    it(`rejects a meta.properties with ${what}`, () => {
       const bench = new Bench();
       bench.write("meta.properties", text);
       assert.match(bench.refusal(), /^\/data\/logs\/meta\.properties cannot be used: .+$/);
@@ -132,7 +132,7 @@ describe("preparing a data directory that is there", () => {
     `version=1\nnode.id=1\ncluster.id=${CLUSTER_ID}\n`,
     `version=0\nbroker.id=1\ncluster.id=${CLUSTER_ID}\n`,
   ]) {
-    it(`gives an id to a directory of times before they had any: ${text.slice(0, 9)}`, () => {
+    it(`adds an id to a directory that predates directory ids: ${text.slice(0, 9)}`, () => {
       const bench = new Bench();
       bench.write("meta.properties", text);
       const { clusterId, directoryId } = bench.prepare();
@@ -145,7 +145,7 @@ describe("preparing a data directory that is there", () => {
     });
   }
 
-  it("hands on what the disk says when it cannot be read", () => {
+  it("reports the disk error if it can't be read", () => {
     const bench = new Bench();
     bench.harness.disk.failNext("list", "EIO");
     assert.match(bench.refusal(), /^cannot read the data directory \/data\/logs: /);
@@ -156,8 +156,8 @@ describe("preparing a data directory that is there", () => {
   });
 });
 
-describe("the mark of a clean stop", () => {
-  it("is told once: it is gone, for good, before anything else is written", () => {
+describe("the clean shutdown mark", () => {
+  it("is reported once, and durably removed before anything else is written", () => {
     const bench = new Bench();
     bench.prepare();
     assert.deepEqual(bench.markClean(), { ok: true, value: null });
@@ -176,7 +176,7 @@ describe("the mark of a clean stop", () => {
     ["of a Kafka before 3.7, empty", "", true],
     ["that is damaged", "{", false],
   ] as const) {
-    it(`may be one ${what}`, () => {
+    it(`handles a mark ${what}`, () => {
       const bench = new Bench();
       bench.writeMetaProperties();
       bench.write(MARK, text);
@@ -185,7 +185,7 @@ describe("the mark of a clean stop", () => {
     });
   }
 
-  it("is written whole or not at all", () => {
+  it("is written atomically", () => {
     const bench = new Bench();
     bench.prepare();
     bench.harness.disk.failNext("rename", "ENOSPC");
@@ -196,7 +196,7 @@ describe("the mark of a clean stop", () => {
     assert.equal(bench.prepare().cleanStart, false);
   });
 
-  it("is not believed when it cannot be taken away", () => {
+  it("fails the start if it can't be removed", () => {
     const bench = new Bench();
     bench.prepare();
     bench.markClean();
@@ -208,14 +208,14 @@ describe("the mark of a clean stop", () => {
 });
 
 describe("topics found in a data directory", () => {
-  it("have name, id, partitions and the last leader epoch of any of them", () => {
+  it("have a name, an id, a partition count and the highest leader epoch", () => {
     const bench = new Bench();
     bench.writeMetaProperties();
     bench.writePartition("orders-0", TOPIC_IDS[0], [0, 3]);
     bench.writePartition("orders-2", TOPIC_IDS[0], [0, 5, 9]);
     bench.writePartition("a.b_c-1-0", TOPIC_IDS[1]);
     assert.deepEqual(
-      new Set(bench.stock().topics),
+      new Set(bench.scan().topics),
       new Set([
         {
           name: "orders",
@@ -235,14 +235,14 @@ describe("topics found in a data directory", () => {
     );
   });
 
-  it("have the id that any of their partitions tells", () => {
+  it("take their id from any partition that has one", () => {
     const bench = new Bench();
     bench.writeMetaProperties();
     bench.writePartition("orders-0", null);
     bench.writePartition("orders-1", TOPIC_IDS[0]);
     bench.writePartition("nameless-0", null);
     bench.writePartition("damaged-0", "not an id");
-    const ids = new Map(bench.stock().topics.map(({ name, topicId }) => [name, topicId]));
+    const ids = new Map(bench.scan().topics.map(({ name, topicId }) => [name, topicId]));
     assert.deepEqual(
       ids,
       new Map([
@@ -253,7 +253,7 @@ describe("topics found in a data directory", () => {
     );
   });
 
-  it("are no metadata logs, nothing that is on its way out or in, and no files", () => {
+  it("exclude metadata logs, directories being deleted or moved, and files", () => {
     const bench = new Bench();
     bench.writeMetaProperties();
     for (const name of [
@@ -267,14 +267,14 @@ describe("topics found in a data directory", () => {
       bench.makeDirectory(name);
     }
     bench.write("file-0", "");
-    assert.deepEqual(bench.stock().topics, []);
+    assert.deepEqual(bench.scan().topics, []);
   });
 
-  it("may be Kafka's own", () => {
+  it("include Kafka's internal topics", () => {
     const bench = new Bench();
     bench.writeMetaProperties();
     bench.writePartition("__consumer_offsets-49", TOPIC_IDS[0]);
-    assert.deepEqual(bench.stock().topics, [
+    assert.deepEqual(bench.scan().topics, [
       {
         name: "__consumer_offsets",
         topicId: TOPIC_IDS[0],

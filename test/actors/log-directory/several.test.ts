@@ -19,7 +19,7 @@ function partition(bench: Bench, path: string, topicId: string): void {
 }
 
 describe("several data directories", () => {
-  it("have one cluster, each an id of its own, and are known again", () => {
+  it("share a cluster id, have distinct directory ids, and are recognized on restart", () => {
     const bench = benchOfTwo();
     const facts = bench.prepare(7);
     const [first, second] = facts.directories;
@@ -31,7 +31,7 @@ describe("several data directories", () => {
     assert.deepEqual(bench.prepare(7), facts);
   });
 
-  it("take a new one into the cluster of the old one, wherever it is named", () => {
+  it("add a new one to the existing cluster, wherever it's listed", () => {
     const bench = benchOfTwo();
     bench.byHand.makeDirectory(SECOND);
     const text = `version=1\nnode.id=1\ncluster.id=${CLUSTER_ID}\n`;
@@ -39,7 +39,7 @@ describe("several data directories", () => {
     assert.equal(bench.prepare().clusterId, CLUSTER_ID);
   });
 
-  it("each keep the mark of their own clean stop", () => {
+  it("each have their own clean shutdown mark", () => {
     const bench = benchOfTwo();
     bench.prepare();
     bench.markClean([SECOND]);
@@ -52,7 +52,7 @@ describe("several data directories", () => {
     );
   });
 
-  it("go on without one that cannot be read, which is told, and is back when it can be", () => {
+  it("skip and report an unreadable one, and use it again once it's readable", () => {
     const bench = benchOfTwo();
     const before = bench.prepare();
     bench.restart();
@@ -65,13 +65,13 @@ describe("several data directories", () => {
     assert.equal(bench.prepare().directories[1]!.directoryId, before.directories[1]!.directoryId);
   });
 
-  it("need the first", () => {
+  it("require the first one", () => {
     const bench = benchOfTwo();
     bench.harness.disk.failNext("list", "EIO");
     assert.match(bench.refusal(), /^cannot read the data directory \/data\/logs/);
   });
 
-  it("refuse one partition in both, and name it", () => {
+  it("reject a partition that is in both, and name it", () => {
     const bench = benchOfTwo();
     bench.prepare();
     for (const path of [DIRECTORY, SECOND]) partition(bench, `${path}/orders-0`, TOPIC_IDS[0]);
@@ -82,7 +82,7 @@ describe("several data directories", () => {
     );
   });
 
-  it("take two of one name that are not of one topic", () => {
+  it("accept two partition directories with the same name but different topic ids", () => {
     const bench = benchOfTwo();
     bench.prepare();
     partition(bench, `${DIRECTORY}/orders-0`, TOPIC_IDS[0]);
@@ -91,7 +91,7 @@ describe("several data directories", () => {
     bench.prepare();
   });
 
-  it("refuse a copy of a directory, and one of another cluster", () => {
+  it("reject a copy of a directory, and one from another cluster", () => {
     const bench = benchOfTwo();
     bench.prepare();
     const own = bench.byHand.readText(`${DIRECTORY}/meta.properties`)!;
@@ -106,7 +106,7 @@ describe("several data directories", () => {
     assert.match(bench.refusal(), new RegExp(`${SECOND} to cluster ${CLUSTER_ID}`));
   });
 
-  it("refuse to begin anew when the metadata log is in one that is no longer the first", () => {
+  it("refuse to start if the metadata log is in one that is no longer the first", () => {
     const bench = benchOfTwo();
     bench.prepare();
     bench.byHand.makeDirectory(`${SECOND}/gofka-metadata-0`);
@@ -114,7 +114,7 @@ describe("several data directories", () => {
     assert.match(bench.refusal(), /^the metadata log is in \/other\/logs/);
   });
 
-  it("refuse an empty first directory beside one with partitions, unless other nodes have the metadata", () => {
+  it("reject an empty first directory if another has partitions, unless other nodes have the metadata", () => {
     const bench = benchOfTwo();
     partition(bench, `${SECOND}/orders-1`, TOPIC_IDS[0]);
     bench.byHand.writeText(
@@ -125,12 +125,12 @@ describe("several data directories", () => {
     assert.ok(bench.ask(1, { hasOthers: true, isOnlyVoter: false }).value.ok);
   });
 
-  it("are all looked through for what there is to take over", () => {
+  it("are all scanned for topics to import", () => {
     const bench = benchOfTwo();
     bench.prepare();
     partition(bench, `${DIRECTORY}/orders-0`, TOPIC_IDS[0]);
     partition(bench, `${SECOND}/orders-1`, TOPIC_IDS[0]);
-    const [topic] = bench.stock().topics;
+    const [topic] = bench.scan().topics;
     assert.deepEqual([topic?.name, topic?.partitionCount], ["orders", 2]);
   });
 });

@@ -9,7 +9,7 @@ import { driverOver } from "../../support/run-routine.ts";
 const nothing = new Uint8Array(0);
 const value = new Uint8Array([1]);
 
-/** Delivers one entry from a log whose reads bring this, one after the other. */
+/** Delivers one entry from a log whose successive reads return these bytes. */
 function deliver(...reads: Uint8Array[]) {
   const told: unknown[] = [];
   const log = {
@@ -22,8 +22,8 @@ function deliver(...reads: Uint8Array[]) {
   return { outcome: driverOver(memoryDisk()).try(applier.run()), told };
 }
 
-describe("telling what is committed", () => {
-  it("reads once more when the log's end was cut off under a read", () => {
+describe("the applier", () => {
+  it("reads again if the log was truncated during a read", () => {
     const { outcome, told } = deliver(nothing, buildBatch([{ value, timestampMs: 0 }]));
     assert.equal(outcome?.ok, true);
     assert.deepEqual(told, [
@@ -31,7 +31,7 @@ describe("telling what is committed", () => {
     ]);
   });
 
-  it("says so when what is committed is not there", () => {
+  it("reports corruption if a committed entry is missing", () => {
     const { outcome, told } = deliver();
     assert.equal(outcome?.ok === false && outcome.fault, "corrupt");
     assert.deepEqual(told, []);

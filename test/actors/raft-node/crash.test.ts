@@ -7,10 +7,10 @@ import { RaftLife } from "./raft-harness.ts";
 
 type Crash = "kill" | "powerCut";
 
-/** One machine: a disk, and what was promised over all the lives on it. */
+/** A machine: its disk, and everything acknowledged across all its runs. */
 class Machine {
   readonly disk: SimDisk;
-  /** Every text proposed, in order, and whether it was answered as committed. */
+  /** Every proposed text in order, with its reply. */
   readonly proposed: { text: string; asked: Proposed }[] = [];
   latestTerm = 0;
   isDown = false;
@@ -27,7 +27,7 @@ class Machine {
     };
     const port = this.disk.port((delayMs, run) => start(delayMs, run));
     const life = new RaftLife(port, { seed, segmentBytes: 600 }).follow();
-    // Whole milliseconds: the wall clock knows no others.
+    // The wall clock has only whole milliseconds.
     start = (delayMs, run) => void life.harness.clock.startTimer(Math.ceil(delayMs), run);
     for (const [delayMs, run] of early) start(delayMs, run);
     return life;
@@ -43,7 +43,7 @@ class Machine {
     };
   }
 
-  /** Proposes, and takes a snapshot now and then, until the crash or the end of the work. */
+  /** Proposes entries and takes occasional snapshots, until it crashes or is done. */
   work(life: RaftLife, entries: number): void {
     let made = 0;
     for (let step = 0; step < 2000 && !this.isDown; step++) {
@@ -57,7 +57,7 @@ class Machine {
     }
   }
 
-  /** The state machine of a life that has caught up holds all that was promised, in order, once. */
+  /** Checks that a caught-up run has every acknowledged entry, in order and exactly once. */
   check(life: RaftLife, where: string): void {
     assert.equal(life.harness.stopNodeReason, undefined, where);
     const { term } = life;
@@ -82,7 +82,7 @@ function caughtUp(machine: Machine, seed: number): RaftLife {
   return life;
 }
 
-/** A crash before operation `operation` of the first life, and another in the second. */
+/** Crashes before disk operation `operation` of the first run, and again in the second. */
 function run(seed: number, operation: number, crash: Crash): boolean {
   const machine = new Machine(seed);
   machine.crashAt(operation, crash);
@@ -100,16 +100,16 @@ function run(seed: number, operation: number, crash: Crash): boolean {
   return hasCrashed;
 }
 
-describe("raft node, whenever it crashes", () => {
+describe("a Raft node that crashes", () => {
   for (const crash of ["kill", "powerCut"] as const) {
-    test(`${crash} before every operation of its disk loses nothing that was committed`, () => {
+    test(`loses nothing committed to a ${crash} before any disk operation`, () => {
       let operation = 0;
       while (run(operation + 1, operation, crash)) operation += 1;
       assert.ok(operation > 50, `only ${operation} operations`);
     });
   }
 
-  test("power cuts at random, many lives in a row", () => {
+  test("survives many random crashes in a row", () => {
     for (let seed = 1; seed <= 12; seed++) {
       const prng = new Prng(seed, "crashes");
       const machine = new Machine(seed);

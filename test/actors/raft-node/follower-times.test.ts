@@ -1,16 +1,16 @@
-// What the leader remembers of when a follower was heard of and had everything.
+// The leader's record of when a follower last responded and was last caught up.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RaftState } from "../../../src/actors/raft-node/core/state.ts";
-import { FollowerTimes } from "../../../src/actors/raft-node/follower-times.ts";
+import { FollowerTimes } from "../../../src/actors/raft-node/quorum-health.ts";
 
 function heard(times: FollowerTimes, raft: object, end: number, nowMs: number, term = 3): void {
   const message = { kind: "appendReply", term, round: 1, accepted: true, end, epoch: 1 } as const;
   times.note({ event: "received", from: 2, directoryId: null, message }, raft as RaftState, nowMs);
 }
 
-test("a follower has caught up when it has all there was, now or when it was heard of before", () => {
+test("a follower is caught up once it reaches the leader's current or previous log end", () => {
   const times = new FollowerTimes();
   const leader = (end: number) => ({ role: { name: "leader" }, term: 3, log: { end } });
   assert.deepEqual(times.of(2), { lastFetchMs: -1, lastCaughtUpMs: -1 });

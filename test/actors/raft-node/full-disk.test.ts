@@ -1,4 +1,4 @@
-// A Raft node whose disk is full: what it still takes, and what it tells of the rest.
+// What a Raft node with a full disk still accepts, and how it reports the rest.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -16,8 +16,8 @@ function withoutRoomForVote(options: ConstructorParameters<typeof RaftLife>[1]):
   return life;
 }
 
-describe("raft node and a full disk", () => {
-  test("a full disk ends the term; when there is room again another begins", () => {
+describe("a Raft node with a full disk", () => {
+  test("ends its term, and starts another once there's room", () => {
     const life = started(memoryDisk());
     life.propose("kept");
     life.harness.disk.failNext(
@@ -38,17 +38,17 @@ describe("raft node and a full disk", () => {
     assert.equal(life.harness.stopNodeReason, undefined);
   });
 
-  test("what was written before the disk was full commits with the next term", () => {
+  test("commits entries written before the disk filled up in the next term", () => {
     const life = started(memoryDisk());
     const { disk } = life.harness;
     disk.failNext("datasync", "ENOSPC", 2);
     const unsure = life.propose("written");
-    assert.equal(unsure.value.ok, false, "nobody is told that it is safe");
+    assert.equal(unsure.value.ok, false, "the proposal must not be acknowledged");
     life.settle(2000);
     assert.deepEqual(life.texts(), ["written"]);
   });
 
-  test("a disk that others have filled still takes what deletes something", () => {
+  test("uses its spare room to write when other programs have filled the disk", () => {
     const life = started(memoryDisk());
     life.propose("a");
     const { disk } = life.harness;
@@ -63,14 +63,14 @@ describe("raft node and a full disk", () => {
     assert.ok(disk.requests.lastIndexOf(`create ${directory}/spare-room`) > 0);
   });
 
-  test("no room for the vote: nothing is told of the term, the next one is", () => {
+  test("doesn't lead a term whose vote it couldn't save, but leads the next", () => {
     const life = withoutRoomForVote({ listen: { host: "127.0.0.1", port: 0 } });
     assert.equal(life.term, undefined);
     life.settle(2000);
     assert.equal(life.term, 2);
   });
 
-  test("a node that speaks to no other does without a vote: so it starts on a full disk", () => {
+  test("starts without saving its vote if it has no peers", () => {
     const life = withoutRoomForVote({});
     assert.equal(life.term, 1);
     assert.equal(life.propose("a").value.ok, true);

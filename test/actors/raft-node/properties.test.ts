@@ -1,5 +1,5 @@
-// Random schedules of one to five Raft nodes against what must always hold (model/checker.ts), and the
-// same with known bugs planted: each has to be found.
+// Runs random schedules of one to five Raft nodes against the invariants in model/checker.ts. Then
+// repeats that with planted bugs, each of which must be found.
 
 import { strict as nodeAssert } from "node:assert";
 import { describe, test } from "node:test";
@@ -22,8 +22,8 @@ function run(seed: number, spoil?: Spoil): World {
   return world;
 }
 
-describe("raft, under random schedules", () => {
-  test("keeps its promises and makes progress when all is well again", () => {
+describe("Raft under random schedules", () => {
+  test("keeps its invariants, and makes progress once the faults end", () => {
     let commits = 0;
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
       commits += run(seed).checker.commits;

@@ -2,12 +2,11 @@ import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
 import type { RaftState } from "../../../src/actors/raft-node/core/state.ts";
 import { VoterHistory } from "../../../src/actors/raft-node/core/voters.ts";
-import { FollowerTimes } from "../../../src/actors/raft-node/follower-times.ts";
-import { QuorumHealth } from "../../../src/actors/raft-node/quorum-health.ts";
+import { FollowerTimes, QuorumHealth } from "../../../src/actors/raft-node/quorum-health.ts";
 
 const TIMEOUT_MS = 1000;
 
-/** Node 1 leads 2 and 3, who both have all of its ten entries. */
+/** Node 1 leads nodes 2 and 3, which by default have all ten of its entries. */
 function leader(durable = 10): RaftState {
   const voters = [1, 2, 3].map((nodeId) => ({ nodeId, directoryId: null, endpoints: [] }));
   const progress = new Map(
@@ -44,20 +43,20 @@ function hear(times: FollowerTimes, raft: RaftState, from: number, end: number, 
 
 const SINCE_MS = Date.UTC(2030, 0, 1);
 
-describe("the health of a quorum", () => {
-  it("is told when it changes, and only then", () => {
+describe("quorum health", () => {
+  it("is logged only when it changes", () => {
     const { health, lines } = told();
     const times = new FollowerTimes();
     const raft = leader();
     assert.equal(health.leaderSinceMs, -1);
-    health.look(raft, times, SINCE_MS);
+    health.check(raft, times, SINCE_MS);
     assert.equal(health.leaderSinceMs, SINCE_MS);
     for (let second = 1; second <= 10; second++) {
       const nowMs = SINCE_MS + 1000 * second;
       hear(times, raft, 2, 10, nowMs);
       if (second <= 5) hear(times, raft, 3, 10, nowMs);
-      health.look(raft, times, nowMs);
-      health.look(raft, times, nowMs + 10);
+      health.check(raft, times, nowMs);
+      health.check(raft, times, nowMs + 10);
     }
     assert.equal(health.leaderSinceMs, SINCE_MS);
     const common = { leaderId: 1, term: 4, since: "2030-01-01T00:00:00.000Z", committed: 10 };
@@ -75,7 +74,7 @@ describe("the health of a quorum", () => {
     ]);
   });
 
-  it("names who is heard of and does not keep up", () => {
+  it("names voters that respond but lag", () => {
     const { health, lines } = told();
     const times = new FollowerTimes();
     const raft = leader(4);
@@ -83,7 +82,7 @@ describe("the health of a quorum", () => {
       const nowMs = SINCE_MS + 1000 * second;
       hear(times, raft, 2, 10, nowMs);
       hear(times, raft, 3, 4, nowMs);
-      health.look(raft, times, nowMs);
+      health.check(raft, times, nowMs);
     }
     assert.equal(lines.length, 1);
     assert.deepEqual(lines[0]!.slice(0, 2), [
@@ -103,7 +102,7 @@ describe("the health of a quorum", () => {
     for (let second = 0; second <= 4; second++) {
       const nowMs = SINCE_MS + 1000 * second;
       for (const nodeId of [2, 3]) hear(times, raft, nodeId, 10, nowMs);
-      health.look(raft, times, nowMs);
+      health.check(raft, times, nowMs);
     }
     assert.equal(lines.length, 1);
     assert.equal(lines[0]![0], "warn");
@@ -111,18 +110,18 @@ describe("the health of a quorum", () => {
     assert.deepEqual({ silent, withoutVote }, { silent: [], withoutVote: [3] });
   });
 
-  it("begins anew with another leader, of whom a follower tells nothing but the time", () => {
+  it("resets with a new leader, and a follower tracks only since when it has led", () => {
     const { health, lines } = told();
     const times = new FollowerTimes();
-    health.look(leader(), times, SINCE_MS);
+    health.check(leader(), times, SINCE_MS);
     const other = { ...leader(), leaderId: 2, term: 5, role: { name: "follower" } };
     for (const laterMs of [5000, 10_000, 15_000]) {
-      health.look(other as unknown as RaftState, times, SINCE_MS + laterMs);
+      health.check(other as unknown as RaftState, times, SINCE_MS + laterMs);
     }
     assert.equal(health.leaderSinceMs, SINCE_MS + 5000);
     assert.deepEqual(lines, []);
     const nobody = { ...other, leaderId: null };
-    health.look(nobody as unknown as RaftState, times, SINCE_MS + 16_000);
+    health.check(nobody as unknown as RaftState, times, SINCE_MS + 16_000);
     assert.equal(health.leaderSinceMs, -1);
   });
 });

@@ -6,7 +6,7 @@ import { decodeVote, encodeVote } from "../../../src/actors/raft-node/quorum-sta
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe("the vote file", () => {
-  test("holds term and vote", () => {
+  test("round-trips the term and vote", () => {
     const property = fc.property(
       fc.nat({ max: 0x7fff_ffff }),
       fc.option(fc.nat({ max: 0x7fff_ffff })),
@@ -18,7 +18,7 @@ describe("the vote file", () => {
     fc.assert(property);
   });
 
-  test("is read as Kafka writes it, in both versions", () => {
+  test("is read in both of Kafka's versions", () => {
     const v1 =
       '{"leaderId":1,"leaderEpoch":7,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}';
     assert.deepEqual(decodeVote(bytes(v1)), { ok: true, value: { term: 7, votedFor: null } });
@@ -34,7 +34,7 @@ describe("the vote file", () => {
     );
   });
 
-  test("is refused when it makes no sense", () => {
+  test("is rejected if it's invalid", () => {
     const texts = ["", "{", "null", "[]", "7", "{}", '{"leaderEpoch":-1,"votedId":1}'];
     const more = ['{"leaderEpoch":1.5,"votedId":1}', '{"leaderEpoch":1,"votedId":"1"}'];
     for (const text of [...texts, ...more, '{"leaderEpoch":4294967296,"votedId":1}']) {

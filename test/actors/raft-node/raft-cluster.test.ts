@@ -1,5 +1,5 @@
-// Whole Raft nodes that speak to one another: election, replication, and what happens to both when nodes
-// die, disks forget and wires are cut.
+// Complete Raft nodes talking to each other: election and replication while nodes die, disks lose
+// data and links are cut.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -9,7 +9,7 @@ import { diskOf, RaftCluster, TIMEOUT_MS } from "./raft-cluster.ts";
 
 const seeds = [1, 2, 3, 4, 5];
 
-/** The node starts again with an empty disk. */
+/** Restarts the node with an empty disk. */
 function replaceDisk(node: ClusterNode, time: number): void {
   node.powerCut();
   node.directoryId = diskOf(100 * (time + 1) + node.nodeId);
@@ -29,36 +29,39 @@ function votersAre(cluster: RaftCluster): boolean {
   return observers.length === 0 && voters.every((each) => own.includes(each.directoryId ?? ""));
 }
 
-describe("a quorum of raft nodes", () => {
-  test("elects one and has every entry on every node", () => {
+describe("a quorum of Raft nodes", () => {
+  test("elects one leader and replicates every entry to every node", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       const texts = Array.from({ length: 20 }, (_, at) => `entry ${at}`);
       for (const text of texts) cluster.commit(text);
       cluster.allHave(texts);
-      assert.equal(cluster.nodes.filter(({ told }) => told.term !== undefined).length, 1);
+      assert.equal(
+        cluster.nodes.filter(({ controller }) => controller.term !== undefined).length,
+        1,
+      );
     }
   });
 
-  test("goes on when its leader dies, and takes it back with all it missed", () => {
+  test("continues when its leader dies, and catches it up when it returns", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       cluster.commit("before");
       const dead = cluster.leader();
-      const { term } = dead.told;
+      const { term } = dead.controller;
       dead.powerCut();
       const diedAt = cluster.scheduler.nowMs();
       cluster.commit("after");
-      // The broken stream tells: nobody waits for an election timeout.
+      // The closed stream triggers an election before the timeout.
       const tookMs = cluster.scheduler.nowMs() - diedAt;
       assert.ok(tookMs < TIMEOUT_MS, `${tookMs} ms`);
-      assert.ok(cluster.leader().told.term! > term!);
+      assert.ok(cluster.leader().controller.term! > term!);
       dead.start();
       cluster.allHave(["before", "after"]);
     }
   });
 
-  test("nothing is answered by a leader that is cut off, and what it alone had is undone", () => {
+  test("gets no replies from a partitioned leader, and discards that leader's uncommitted entries", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       cluster.commit("before");
@@ -69,8 +72,10 @@ describe("a quorum of raft nodes", () => {
         cluster.network.cut(other.machine, old.machine);
       }
       const lost = old.propose("lost");
-      const read = old.ask("confirm", { term: old.told.term! });
-      cluster.until("another leads", () => others.some(({ told }) => told.term !== undefined));
+      const read = old.ask("confirm", { term: old.controller.term! });
+      cluster.until("another leads", () =>
+        others.some(({ controller }) => controller.term !== undefined),
+      );
       assert.ok(lost.outcome === undefined || !lost.outcome.ok || !lost.outcome.value.ok);
       cluster.commit("kept");
       cluster.until("it is told", () => read.outcome !== undefined);
@@ -80,17 +85,17 @@ describe("a quorum of raft nodes", () => {
     }
   });
 
-  test("confirms that it leads by asking the others", () => {
+  test("confirms leadership with a majority", () => {
     const cluster = new RaftCluster(7, 3).startAll();
     cluster.commit("entry");
     const leader = cluster.leader();
-    const read = leader.ask("confirm", { term: leader.told.term! });
+    const read = leader.ask("confirm", { term: leader.controller.term! });
     cluster.until("confirmed", () => read.outcome !== undefined);
     assert.ok(read.outcome?.ok === true && read.outcome.value.ok);
     assert.ok(read.outcome.value.value.end >= 2);
   });
 
-  test("power cuts of all at once lose nothing that was committed", () => {
+  test("loses nothing committed when all nodes lose power at once", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       const texts: string[] = [];
@@ -105,7 +110,7 @@ describe("a quorum of raft nodes", () => {
     }
   });
 
-  test("hands over before it closes", () => {
+  test("transfers leadership before the leader closes", () => {
     const cluster = new RaftCluster(3, 3).startAll();
     cluster.commit("entry");
     const old = cluster.leader();
@@ -114,14 +119,14 @@ describe("a quorum of raft nodes", () => {
     const others = cluster.nodes.filter((node) => node !== old);
     cluster.until(
       "another leads",
-      () => others.some(({ told }) => told.term !== undefined),
+      () => others.some(({ controller }) => controller.term !== undefined),
       TIMEOUT_MS / 2,
     );
     old.kill();
     cluster.commit("more");
   });
 
-  test("sends one that was away for long a snapshot, voters and all", () => {
+  test("sends a snapshot with the voters to a node that was away for a long time", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       const texts: string[] = [];
@@ -139,7 +144,7 @@ describe("a quorum of raft nodes", () => {
       }
       away.start();
       cluster.allHave(texts);
-      assert.ok(away.told.snapshots > 0, "it came as a snapshot");
+      assert.ok(away.controller.snapshots > 0, "it came as a snapshot");
       away.powerCut();
       away.start();
       add("last");
@@ -147,7 +152,7 @@ describe("a quorum of raft nodes", () => {
     }
   });
 
-  test("a voter with a new disk has no vote before the old one's is taken away", () => {
+  test("gives a new disk no vote until the old disk's vote is revoked", () => {
     const cluster = new RaftCluster(11, 3).startAll();
     cluster.commit("entry");
     cluster.run(2000);
@@ -155,7 +160,7 @@ describe("a quorum of raft nodes", () => {
     const [lost, other] = cluster.nodes.filter((node) => node !== leader);
     replaceDisk(lost!, 1);
     cluster.allHave(["entry"]);
-    // Without a second voter nothing is committed, whatever the empty one has.
+    // Nothing is committed without a second voter, whatever the new disk holds.
     other!.kill();
     const proposed = leader.propose("not yet");
     cluster.run(500);
@@ -164,7 +169,7 @@ describe("a quorum of raft nodes", () => {
     cluster.commit("now");
   });
 
-  test("disks that are replaced one after another all vote again", () => {
+  test("restores the votes of disks that are replaced one after another", () => {
     for (const seed of seeds) {
       const cluster = new RaftCluster(seed, 3).startAll();
       const texts: string[] = [];
@@ -182,7 +187,7 @@ describe("a quorum of raft nodes", () => {
     }
   });
 
-  test("shows a lost disk as a voter that is not there, and the new one as an observer", () => {
+  test("describes a lost disk as an absent voter, and the new one as an observer", () => {
     const cluster = new RaftCluster(2, 3).startAll();
     cluster.until("all disks vote", () => votersAre(cluster));
     const leader = cluster.leader();
@@ -200,7 +205,7 @@ describe("a quorum of raft nodes", () => {
     );
   });
 
-  test("a voter whose disk was full for a moment votes in the same term", () => {
+  test("lets a voter whose disk was briefly full vote in the same term", () => {
     const cluster = new RaftCluster(4, 3);
     const [first, second, third] = cluster.nodes;
     second!.disk.failNext(
@@ -215,7 +220,7 @@ describe("a quorum of raft nodes", () => {
     cluster.commit("two are enough");
   });
 
-  test("an observer that joins is sent everything, votes, and can be voted out", () => {
+  test("catches up a joining observer, makes it a voter, and can remove it again", () => {
     const cluster = new RaftCluster(5, 1).startAll();
     cluster.commit("alone");
     const second = cluster.add(2);

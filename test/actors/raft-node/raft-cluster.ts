@@ -1,5 +1,5 @@
-// Several whole Raft nodes (the actor, its log, its vote, its streams) on simulated machines: disks that
-// lose what was not synced, streams that break, wires that can be cut. Their controllers are played.
+// Complete Raft nodes (actor, log, vote and streams) on simulated machines, where disks lose
+// unsynced data, streams break and links can be cut. Their controllers are faked.
 
 import { controllerKind } from "../../../src/actors/controller/messages.ts";
 import type { RaftNodeProtocol, RaftNodeSettings } from "../../../src/actors/raft-node/messages.ts";
@@ -22,17 +22,21 @@ import { Scheduler } from "../../../simulator/src/scheduler.ts";
 const PORT = 9093;
 export const TIMEOUT_MS = 1000;
 
-type Told = { snapshot: boolean; entries: { record: Uint8Array }[]; lastOffset: number };
-type Asked<R> = { outcome: Outcome<R> | undefined };
+type CommittedMessage = {
+  snapshot: boolean;
+  entries: { record: Uint8Array }[];
+  lastOffset: number;
+};
+type PendingCall<R> = { outcome: Outcome<R> | undefined };
 
-/** What a controller has been told. */
+/** Records what a controller receives. */
 class Listener {
   texts: string[] = [];
   lastOffset = -1;
   snapshots = 0;
   term: number | undefined;
 
-  onCommitted({ snapshot, entries, lastOffset }: Told): void {
+  onCommitted({ snapshot, entries, lastOffset }: CommittedMessage): void {
     if (snapshot) {
       this.texts = [];
       this.snapshots += 1;
@@ -59,7 +63,7 @@ export class ClusterNode {
   readonly #cluster: RaftCluster;
   #life: Life | undefined;
   #worker: Worker | undefined;
-  told = new Listener();
+  controller = new Listener();
   stopped: string | undefined;
   readonly logged: string[] = [];
   #starts = 0;
@@ -83,8 +87,8 @@ export class ClusterNode {
     const { scheduler, peers } = this.#cluster;
     const life = new Life(scheduler, `${this.machine}#${++this.#starts}`);
     const prng = scheduler.stream(life.name);
-    const told = new Listener();
-    const kinds = [raftNodeActor, playedBy(told)] as readonly unknown[] as readonly AnyKind[];
+    const controller = new Listener();
+    const kinds = [raftNodeActor, playedBy(controller)] as readonly unknown[] as readonly AnyKind[];
     const disk = this.disk.port((delayMs, run) => void life.after(delayMs, "disk", run));
     const worker = new Worker(
       {
@@ -116,7 +120,7 @@ export class ClusterNode {
         },
       },
     );
-    this.told = told;
+    this.controller = controller;
     this.#life = life;
     this.#worker = worker;
     worker.spawn(raftNodeActor, "0", { ...this.#cluster.settingsOf(this), ...more });
@@ -126,8 +130,8 @@ export class ClusterNode {
   ask<K extends Calls<RaftNodeProtocol>>(
     kind: K,
     args: RaftNodeProtocol[K]["args"],
-  ): Asked<NonNullable<RaftNodeProtocol[K]["reply"]>> {
-    const asked: Asked<NonNullable<RaftNodeProtocol[K]["reply"]>> = { outcome: undefined };
+  ): PendingCall<NonNullable<RaftNodeProtocol[K]["reply"]>> {
+    const asked: PendingCall<NonNullable<RaftNodeProtocol[K]["reply"]>> = { outcome: undefined };
     this.#worker?.askFromOutside<NonNullable<RaftNodeProtocol[K]["reply"]>>(
       raftNodeRef(),
       kind,
@@ -140,13 +144,13 @@ export class ClusterNode {
     return asked;
   }
 
-  propose(...texts: string[]): Asked<Outcome<{ lastOffset: number }>> {
+  propose(...texts: string[]): PendingCall<Outcome<{ lastOffset: number }>> {
     const records = texts.map((text) => new TextEncoder().encode(text));
-    return this.ask("propose", { term: this.told.term ?? -1, records });
+    return this.ask("propose", { term: this.controller.term ?? -1, records });
   }
 
   takeSnapshot(): void {
-    const { texts, lastOffset } = this.told;
+    const { texts, lastOffset } = this.controller;
     const records = texts.map((text) => new TextEncoder().encode(text));
     const asked = this.#worker;
     asked?.askFromOutside(
@@ -174,15 +178,15 @@ function unused(): never {
   throw new Error("a Raft node needs no such thing");
 }
 
-function playedBy(told: Listener): AnyKind {
+function playedBy(controller: Listener): AnyKind {
   return {
     kind: controllerKind,
     create: (_settings, out) => {
       out.tell(raftNodeRef() as never, "follow" as never, {} as never);
       return {
-        onCommitted: (args: Told) => told.onCommitted(args),
-        onBecameLeader: (args: { term: number }) => told.onBecameLeader(args),
-        onLostLeadership: () => told.onLostLeadership(),
+        onCommitted: (args: CommittedMessage) => controller.onCommitted(args),
+        onBecameLeader: (args: { term: number }) => controller.onBecameLeader(args),
+        onLostLeadership: () => controller.onLostLeadership(),
         onLeaderIs: () => {},
         onMetadataStuck: () => {},
         onTellRaft: (args: unknown) =>
@@ -252,21 +256,23 @@ export class RaftCluster {
     this.scheduler.runFor(spanMs);
   }
 
-  private portrait({ nodeId, told, isUp }: ClusterNode): string {
-    return `${nodeId} ${isUp ? "up" : "down"} term ${told.term} told ${told.texts.length}`;
+  private portrait({ nodeId, controller, isUp }: ClusterNode): string {
+    return `${nodeId} ${isUp ? "up" : "down"} term ${controller.term} controller ${controller.texts.length}`;
   }
 
-  /** The one that leads, waiting for it. */
+  /** Waits for a leader and returns it. */
   leader(): ClusterNode {
     const leads = (): ClusterNode | undefined => {
-      const leading = this.nodes.filter(({ isUp, told }) => isUp && told.term !== undefined);
-      return leading.sort((a, b) => b.told.term! - a.told.term!)[0];
+      const leading = this.nodes.filter(
+        ({ isUp, controller }) => isUp && controller.term !== undefined,
+      );
+      return leading.sort((a, b) => b.controller.term! - a.controller.term!)[0];
     };
-    this.until("somebody leads", () => leads() !== undefined);
+    this.until("a leader is elected", () => leads() !== undefined);
     return leads()!;
   }
 
-  /** Proposes at whoever leads until it is committed. */
+  /** Proposes to the current leader until the entry is committed. */
   commit(...texts: string[]): void {
     for (let attempt = 0; attempt < 20; attempt++) {
       const asked = this.leader().propose(...texts);
@@ -281,12 +287,12 @@ export class RaftCluster {
   allHave(texts: readonly string[]): void {
     const up = this.nodes.filter(({ isUp }) => isUp);
     this.until(`all have ${texts.length} entries`, () =>
-      up.every(({ told }) => told.texts.join() === texts.join()),
+      up.every(({ controller }) => controller.texts.join() === texts.join()),
     );
   }
 }
 
-/** A directory id that is easily told from others. */
+/** A readable directory id. */
 export function diskOf(nodeId: number): string {
   return `disk-${nodeId}-`.padEnd(22, "A");
 }

@@ -1,5 +1,5 @@
-// A Raft node on a real worker with a controller that is played: what it was told, proposals to it, and
-// a disk that outlives its lives.
+// A Raft node on a real worker with a fake controller, which records what it receives and makes
+// proposals. The disk survives restarts.
 
 import { strict as assert } from "node:assert";
 import { controllerKind } from "../../../src/actors/controller/messages.ts";
@@ -12,7 +12,7 @@ import { ActorHarness } from "../../support/actor-harness.ts";
 
 export const directory = "/data/gofka-metadata-0";
 
-type Told = {
+type CommittedMessage = {
   snapshot: boolean;
   entries: { offset: number; record: Uint8Array }[];
   lastOffset: number;
@@ -20,16 +20,18 @@ type Told = {
 type Options = { seed?: number; segmentBytes?: number; listen?: SocketAddress };
 export type Proposed = Asked<RaftNodeProtocol["propose"]["reply"]>;
 
-/** No other node is ever heard of. */
-const nobody: Peers = { listen: () => ({ close: (done) => done() }), connect: () => {} };
+/** Never connects to another node. */
+const noPeers: Peers = { listen: () => ({ close: (done) => done() }), connect: () => {} };
 
 export class RaftLife {
   readonly harness: ActorHarness;
-  /** What the controller knows: a record's text by offset; a snapshot's records have its offset. */
+  /**
+   * Each delivered record's text by offset. A snapshot's records all have the snapshot's offset.
+   */
   entries: [offset: number, text: string][] = [];
   lastOffset = -1;
   term: number | undefined;
-  /** Times it was told to forget everything and begin with a snapshot. */
+  /** Number of snapshots delivered. */
   snapshots = 0;
 
   constructor(disk: Disk, { seed = 1, segmentBytes = 1024 * 1024, listen }: Options = {}) {
@@ -38,7 +40,7 @@ export class RaftLife {
       puppets: [[controllerKind, "0"]],
       disk,
       seed,
-      ...(listen === undefined ? {} : { peers: nobody }),
+      ...(listen === undefined ? {} : { peers: noPeers }),
     });
     this.harness.mayEnd = false;
     const settings = {
@@ -58,23 +60,23 @@ export class RaftLife {
     this.harness.spawn(raftNodeActor, "0", settings);
   }
 
-  /** The controller is there. */
+  /** Subscribes the fake controller. */
   follow(): this {
     this.harness.tell(raftNodeRef(), "follow", {});
     return this;
   }
 
-  /** Lets time pass and takes in what the controller is told. */
+  /** Advances time and collects the messages to the controller. */
   settle(byMs = 0): void {
     this.harness.advance(byMs);
     for (const { message, args } of this.harness.take()) {
       if (message === "becameLeader") this.term = args["term"] as number;
       if (message === "lostLeadership") this.term = undefined;
-      if (message === "committed") this.take(args as Told);
+      if (message === "committed") this.take(args as CommittedMessage);
     }
   }
 
-  private take({ snapshot, entries, lastOffset }: Told): void {
+  private take({ snapshot, entries, lastOffset }: CommittedMessage): void {
     if (snapshot) {
       this.entries = [];
       this.snapshots += 1;

@@ -37,12 +37,12 @@ function appendToLog(disk: Disk, bytes: Uint8Array): void {
   disk.submit({ operation: "write", args: { path, position, chunks: [bytes] } }, () => {});
 }
 
-describe("raft node, a quorum of one", () => {
-  test("leads at once, and tells so when its first entry is on disk", () => {
+describe("a single Raft node", () => {
+  test("elects itself immediately, and reports that once its first entry is on disk", () => {
     const life = new RaftLife(memoryDisk()).follow();
     life.harness.disk.hold("datasync");
     life.settle();
-    // The vote first.
+    // The vote is saved first.
     assert.deepEqual(life.harness.disk.heldBack(), [`datasync ${directory}/quorum-state.tmp`]);
     assert.equal(life.term, undefined);
     life.harness.release();
@@ -56,7 +56,7 @@ describe("raft node, a quorum of one", () => {
     assert.deepEqual(life.entries, []);
   });
 
-  test("does not wait for ever for a new voter that is not there", () => {
+  test("gives up on a new voter that never connects", () => {
     const life = started(memoryDisk());
     const add = (nodeId: number) => {
       const voter = { nodeId, directoryId: null, endpoints: [] };
@@ -69,7 +69,7 @@ describe("raft node, a quorum of one", () => {
     assert.equal(add(2).answered, false, "another one has its chance");
   });
 
-  test("tells nobody anything before the controller is there", () => {
+  test("delivers nothing until the controller subscribes", () => {
     const life = new RaftLife(memoryDisk());
     life.settle(5000);
     assert.deepEqual([life.lastOffset, life.term], [-1, undefined]);
@@ -77,7 +77,7 @@ describe("raft node, a quorum of one", () => {
     assert.deepEqual([life.lastOffset, life.term], [0, 1]);
   });
 
-  test("answers a proposal when it is committed, after having told of it", () => {
+  test("answers a proposal after committing and delivering it", () => {
     const life = started(memoryDisk());
     life.harness.disk.hold("datasync");
     const proposed = life.propose("a", "b");
@@ -93,7 +93,7 @@ describe("raft node, a quorum of one", () => {
     assert.equal(life.lastOffset, 2);
   });
 
-  test("makes one sync for all that gathers while another is under way", () => {
+  test("uses one sync for all proposals that arrive during another", () => {
     const life = started(memoryDisk());
     life.harness.disk.hold("datasync");
     const first = life.propose("a");
@@ -109,7 +109,7 @@ describe("raft node, a quorum of one", () => {
     assert.deepEqual(life.texts(), ["a", "b", "c", "d"]);
   });
 
-  test("refuses proposals of another term, and such as are too large", () => {
+  test("rejects proposals for another term, and oversized ones", () => {
     const life = started(memoryDisk());
     const { harness } = life;
     const stale = harness.ask(raftNodeRef(), "propose", { term: 7, records: [new Uint8Array(1)] });
@@ -122,7 +122,7 @@ describe("raft node, a quorum of one", () => {
     assert.ok(!large.value.ok && large.value.fault === "tooLarge");
   });
 
-  test("remembers everything over restarts, in later and later terms", () => {
+  test("keeps all entries across restarts, with increasing terms", () => {
     const disk = memoryDisk();
     for (let run = 1; run <= 3; run++) {
       const life = started(disk);
@@ -156,9 +156,9 @@ describe("raft node, a quorum of one", () => {
   });
 });
 
-describe("raft node and a disk in trouble", () => {
+describe("a Raft node with a faulty disk", () => {
   for (const operation of ["write", "datasync"] as const) {
-    test(`EIO of a ${operation} stops the node, answers nothing and is never tried again`, () => {
+    test(`stops on EIO from ${operation}, without replying or retrying`, () => {
       const life = started(memoryDisk());
       life.harness.disk.failNext(operation, "EIO");
       const before = life.harness.disk.requests.length;
@@ -173,7 +173,7 @@ describe("raft node and a disk in trouble", () => {
     });
   }
 
-  test("a vote file that makes no sense is read from the log by a node that is alone", () => {
+  test("recovers the term from the log if its vote file is invalid and it's alone", () => {
     const disk = memoryDisk();
     started(disk).propose("a");
     damage(disk, "quorum-state", 0);
@@ -183,7 +183,7 @@ describe("raft node and a disk in trouble", () => {
     assert.match(JSON.stringify(life.harness.logged), /not JSON/);
   });
 
-  test("such a vote is not made up for by one that began alone and was joined since", () => {
+  test("refuses to start with an invalid vote file if other voters have joined", () => {
     const disk = memoryDisk();
     const life = started(disk);
     life.propose("a");
@@ -197,7 +197,7 @@ describe("raft node and a disk in trouble", () => {
     assert.match(again.harness.stopNodeReason ?? "", /not JSON/);
   });
 
-  test("a log that is damaged in its middle is not started from", () => {
+  test("refuses to start if the log is damaged in the middle", () => {
     const disk = memoryDisk();
     const life = started(disk);
     for (const text of ["a", "b", "c"]) life.propose(text);
@@ -208,7 +208,7 @@ describe("raft node and a disk in trouble", () => {
     assert.match(again.harness.stopNodeReason ?? "", /damaged/);
   });
 
-  test("a torn end is cut off", () => {
+  test("truncates a torn tail", () => {
     const disk = memoryDisk();
     const life = started(disk);
     life.propose("a");
@@ -220,8 +220,8 @@ describe("raft node and a disk in trouble", () => {
   });
 });
 
-describe("snapshots of the metadata", () => {
-  /** Five entries and a snapshot after each of the last `count`. */
+describe("metadata snapshots", () => {
+  /** Writes five entries, with a snapshot after each of the last `count`. */
   function withSnapshots(disk: Disk, count: number): void {
     const life = started(disk);
     for (let n = 1; n <= 5; n++) {
@@ -235,7 +235,7 @@ describe("snapshots of the metadata", () => {
   const snapshotsOf = (disk: Disk): string[] =>
     names(disk).filter((name) => name.endsWith(".checkpoint"));
 
-  test("take the place of the log before them", () => {
+  test("replace the log before them", () => {
     const disk = memoryDisk();
     withSnapshots(disk, 1);
     assert.deepEqual(snapshotsOf(disk), ["00000000000000000006-0000000001.checkpoint"]);
@@ -245,14 +245,14 @@ describe("snapshots of the metadata", () => {
     assert.equal(life.propose("more").value.ok, true);
   });
 
-  test("the one before the newest is kept, older ones go", () => {
+  test("are deleted except for the newest two", () => {
     const disk = memoryDisk();
     withSnapshots(disk, 4);
     assert.equal(snapshotsOf(disk).length, 2);
     assert.deepEqual(started(disk).texts(), everything);
   });
 
-  test("a damaged one gives way to the one before it and the log", () => {
+  test("fall back to the previous one and the log if the newest is damaged", () => {
     for (const position of [0, 20, 100, 180]) {
       const disk = memoryDisk();
       withSnapshots(disk, 3);
@@ -264,7 +264,7 @@ describe("snapshots of the metadata", () => {
     }
   });
 
-  /** Its next `times` reads of snapshots fail, and there is nothing wrong with them. */
+  /** Fails the next `times` reads of snapshots, although the files are intact. */
   function stumbling(disk: Disk, times: number): Disk {
     let left = times;
     return {
@@ -278,7 +278,7 @@ describe("snapshots of the metadata", () => {
     };
   }
 
-  test("one that cannot be read just now is passed over, and stays where it is", () => {
+  test("are skipped but kept if they're temporarily unreadable", () => {
     const disk = memoryDisk();
     withSnapshots(disk, 3);
     const before = snapshotsOf(disk);
@@ -286,7 +286,7 @@ describe("snapshots of the metadata", () => {
     assert.deepEqual(snapshotsOf(disk), before);
   });
 
-  test("a log that begins later waits for a snapshot that cannot be read just now", () => {
+  test("prevent startup while a required one is temporarily unreadable", () => {
     const disk = memoryDisk();
     const life = started(disk, 200);
     for (let n = 1; n <= 20; n++) {
@@ -299,7 +299,7 @@ describe("snapshots of the metadata", () => {
     assert.equal(started(disk, 200).texts().length, 20);
   });
 
-  test("one that is cut short is damaged, wherever the cut is", () => {
+  test("are treated as damaged if truncated at any position", () => {
     const disk = memoryDisk();
     withSnapshots(disk, 2);
     const newest = snapshotsOf(disk).at(-1)!;
@@ -315,7 +315,7 @@ describe("snapshots of the metadata", () => {
     }
   });
 
-  test("without any that can be read, a log that begins later is never taken for the whole", () => {
+  test("are required if the log has been trimmed", () => {
     const disk = memoryDisk();
     const life = started(disk, 200);
     for (let n = 1; n <= 20; n++) {
@@ -331,7 +331,7 @@ describe("snapshots of the metadata", () => {
     assert.match(again.harness.stopNodeReason ?? "", /begins at \d+ and there is no snapshot/);
   });
 
-  test("a log that is gone behind a snapshot is begun anew where the snapshot ends", () => {
+  test("restart a missing log at their end offset", () => {
     const disk = memoryDisk();
     withSnapshots(disk, 1);
     for (const name of names(disk)) {

@@ -1,5 +1,6 @@
-// Runs the dialogues of transcripts/*.txt: a command, `----`, and everything it caused. Rewritten with
-// REWRITE_TRANSCRIPTS=1; commit a change only when you know what caused it.
+// Runs the scripts in transcripts/*.txt. Each step has a command, `----`, and everything that it
+// caused. REWRITE_TRANSCRIPTS=1 regenerates the output. Commit a change only if you know what
+// caused it.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Raft messages between nodes: what is said is understood, and what makes no sense is not.
+// Raft messages between nodes: valid ones round-trip, and invalid ones are rejected.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -67,8 +67,8 @@ const messages: readonly RaftMessage[] = [
   },
 ];
 
-describe("a message of Raft", () => {
-  test("arrives as it was sent, whichever it is", () => {
+describe("a Raft message", () => {
+  test("round-trips for every kind", () => {
     for (const message of messages) {
       const arrived = decodePeerMessage(encodePeerMessage(toWire(message)));
       assert.ok(arrived.ok);
@@ -76,12 +76,12 @@ describe("a message of Raft", () => {
     }
   });
 
-  test("brings who votes with the batch that says so", () => {
+  test("carries the voters of a voters batch", () => {
     assert.deepEqual(batchFrom(change).voters, voters);
     assert.equal(batchFrom(records).voters, null);
   });
 
-  test("makes no sense without any one of its fields, or with another in its place", () => {
+  test("is rejected if any field is missing or has the wrong type", () => {
     for (const message of messages) {
       const fields = toWire(message);
       for (const name of Object.keys(fields)) {
@@ -99,7 +99,7 @@ describe("a message of Raft", () => {
     fc.assert(fc.property(fc.anything(), (anything) => void fromWire(anything)));
   });
 
-  test("has whole batches or none: any damaged byte is noticed", () => {
+  test("is rejected if a batch is damaged or incomplete", () => {
     for (let at = 12; at < records.length; at++) {
       if (at >= 12 && at < 16) continue; // The leader epoch lies outside the checksum.
       const damaged = records.slice();

@@ -1,8 +1,8 @@
 // AlterClientQuotas, with Kafka's checks and error codes (`ClientQuotaControlManager`). Each entity
 // succeeds or fails as a whole, independently of the others.
 
-import type { QuotaEntity } from "../../../metadata/quota-book.ts";
-import { addressQuota, isEntityType, userQuotas } from "../../../metadata/quota-book.ts";
+import type { QuotaEntity } from "../../../metadata/client-quotas.ts";
+import { addressQuota, isEntityType, userQuotas } from "../../../metadata/client-quotas.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
 import { isAddress } from "../../../security/host-bits.ts";

@@ -2,8 +2,8 @@
 // (`DelegationTokenControlManager`). The controller sees only token ids. The HMAC stays with the
 // front door that received the request.
 
-import type { Token } from "../../../metadata/token-book.ts";
-import { endOf } from "../../../metadata/token-book.ts";
+import type { Token } from "../../../metadata/security-images.ts";
+import { endOf } from "../../../metadata/security-images.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { requireLevel } from "../feature-levels.ts";
 import { planned } from "../operation.ts";

@@ -9,8 +9,8 @@ import {
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
 } from "../../../../protocol/src/kafka/messages/49-alter-client-quotas.ts";
-import type { EntityQuotas, QuotaEntity } from "../../../metadata/quota-book.ts";
-import { isEntityType, partsOf } from "../../../metadata/quota-book.ts";
+import type { EntityQuotas, QuotaEntity } from "../../../metadata/client-quotas.ts";
+import { isEntityType, partsOf } from "../../../metadata/client-quotas.ts";
 import { onCluster } from "../../../security/authorizer.ts";
 import { askControllerOrRefuse } from "../ask-controller.ts";
 import { errorText } from "../responses.ts";

@@ -23,7 +23,7 @@ import {
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponse,
 } from "../../../../protocol/src/kafka/messages/41-describe-delegation-token.ts";
-import type { Token } from "../../../metadata/token-book.ts";
+import type { Token } from "../../../metadata/security-images.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { anyOf, noNeed, onToken, onUser } from "../../../security/authorizer.ts";
 import type { Principal } from "../../../security/principal.ts";

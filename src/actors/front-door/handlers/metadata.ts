@@ -16,7 +16,7 @@ import type {
   PartitionRegistration,
   TopicState,
 } from "../../../metadata/image.ts";
-import { isInOfflineDirectory } from "../../../metadata/offline-replicas.ts";
+import { isInOfflineDirectory } from "../../../metadata/replicas.ts";
 import { isInternalTopic, topicNameProblem } from "../../../metadata/topic-names.ts";
 import type { Need } from "../../../security/authorizer.ts";
 import {

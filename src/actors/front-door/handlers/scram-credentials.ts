@@ -12,7 +12,7 @@ import {
   AlterUserScramCredentialsResponse,
 } from "../../../../protocol/src/kafka/messages/51-alter-user-scram-credentials.ts";
 import { credentialOf } from "../../../../protocol/src/sasl/scram-keys.ts";
-import type { ScramBook } from "../../../metadata/scram-book.ts";
+import type { ScramImage } from "../../../metadata/security-images.ts";
 import { onCluster } from "../../../security/authorizer.ts";
 import { askControllerOrRefuse } from "../ask-controller.ts";
 import { handler } from "./handler.ts";
@@ -53,7 +53,7 @@ const namedTwice =
   "Cannot describe SCRAM credentials for the same user twice in a single request: ";
 const notThere = "Attempt to describe a user credential that does not exist: ";
 
-function described(scram: ScramBook, name: string) {
+function described(scram: ScramImage, name: string) {
   const credentialInfos = scram
     .of(name)
     .map(({ mechanism, iterations }) => ({ mechanism, iterations }));

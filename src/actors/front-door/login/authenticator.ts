@@ -7,7 +7,7 @@ import type { ListenerSettings } from "../../../config/listeners.ts";
 import type { LoginSettings, ScramMechanism } from "../../../config/login-config.ts";
 import { PrincipalRules } from "../../../config/principal-rules.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
-import { ScramCode } from "../../../metadata/scram-book.ts";
+import { ScramCode } from "../../../metadata/security-images.ts";
 import type { TokenKey } from "../../../security/jwt.ts";
 import type { Principal } from "../../../security/principal.ts";
 import { ANONYMOUS } from "../../../security/principal.ts";

@@ -4,8 +4,8 @@
 import { base64Of } from "../../../../protocol/src/base/base64.ts";
 import type { ScramMechanism } from "../../../config/login-config.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
-import type { Token } from "../../../metadata/token-book.ts";
-import { endOf } from "../../../metadata/token-book.ts";
+import type { Token } from "../../../metadata/security-images.ts";
+import { endOf } from "../../../metadata/security-images.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import { runJob } from "../../../runtime/routine.ts";
 import { tokenCodeOf } from "../../../security/delegation-token.ts";

@@ -8,8 +8,8 @@
 
 import type { BrokerSettings } from "../../../config/broker-config.ts";
 import type { MetadataImage } from "../../../metadata/image.ts";
-import type { UserQuota } from "../../../metadata/quota-book.ts";
-import { addressQuota, QuotaBook } from "../../../metadata/quota-book.ts";
+import type { UserQuota } from "../../../metadata/client-quotas.ts";
+import { addressQuota, QuotaImage } from "../../../metadata/client-quotas.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { Allowance } from "../../../security/allowance.ts";
 import { bitsOfAddress } from "../../../security/host-bits.ts";
@@ -29,7 +29,7 @@ export class Quotas {
   timesRequests = false;
   readonly allowances: Allowances;
   readonly #monotonicMs: () => number;
-  #limits = new QuotaBook();
+  #limits = new QuotaImage();
   /**
    * `#seen` is the last generation of `#limits`. `#generation` also changes when `#limits` is
    * replaced.
@@ -202,7 +202,7 @@ export class Account {
     );
   }
 
-  open(payer: Payer, generation: number, limits: QuotaBook, allowances: Allowances): void {
+  open(payer: Payer, generation: number, limits: QuotaImage, allowances: Allowances): void {
     const { principal, clientId } = payer;
     const find = (name: UserQuota, unitsPerSecond = 1): Allowance | undefined => {
       if (!limits.has(name)) return undefined;

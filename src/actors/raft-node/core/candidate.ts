@@ -11,7 +11,7 @@ import {
   otherVoters,
   saveVote,
   send,
-  speaksForVoter,
+  isFromVoter,
   votersOf,
 } from "./state.ts";
 import { isVacant, majorityOf } from "./voters.ts";
@@ -25,7 +25,7 @@ export function becomeProspective(state: RaftState, effects: Effects): void {
 
 export function becomeCandidate(state: RaftState, effects: Effects): void {
   state.role = { name: "candidate", granted: new Set(), refused: new Set() };
-  state.hasStood = true;
+  state.hasCampaigned = true;
   saveVote(state, state.term + 1, state.nodeId, effects);
   askForVotes(state, "voteRequest", effects);
 }
@@ -59,7 +59,7 @@ export function stepProspective(
     return askForLog(state, [event.message.leaderId], effects);
   }
   if (event.message.kind !== "preVoteReply") return;
-  if (!event.message.granted || !speaksForVoter(state, event)) return;
+  if (!event.message.granted || !isFromVoter(state, event)) return;
   role.granted.add(event.from);
   if (isGrantedByMajority(state, role)) becomeCandidate(state, effects);
 }
@@ -78,7 +78,7 @@ export function stepCandidate(
       if (isVoteSaved(state)) count(state, role, state.nodeId, effects);
       return;
     case "received":
-      if (event.message.kind !== "voteReply" || !speaksForVoter(state, event)) return;
+      if (event.message.kind !== "voteReply" || !isFromVoter(state, event)) return;
       if (event.message.granted) return count(state, role, event.from, effects);
       role.refused.add(event.from);
       // After a split vote, retry soon instead of waiting for votes that won't come.

@@ -5,9 +5,9 @@ import { assert } from "../../../../protocol/src/base/assert.ts";
 import { becomeCandidate, becomeProspective } from "./candidate.ts";
 import type { MessageOf, RaftBatch } from "./messages.ts";
 import { stepSnapshotChunk } from "./snapshot-receiver.ts";
-import { askForLog, commitKnown, replyAccepted, tellLeader } from "./following.ts";
+import { askForLog, commitKnown, replyAccepted, redirectToLeader } from "./following.ts";
 import type { Effects, Follower, RaftEvent, RaftState } from "./state.ts";
-import { isVoterItself, mayStand, otherVoters, send } from "./state.ts";
+import { isVoterItself, mayCampaign, otherVoters, send } from "./state.ts";
 
 export function stepFollower(
   state: RaftState,
@@ -45,21 +45,21 @@ function receive(
   const { from, message } = event;
   switch (message.kind) {
     case "append":
-      if (hearsLeader(state, role, from, message.round, effects)) {
+      if (acceptLeader(state, role, from, message.round, effects)) {
         takeAppend(state, role, from, message, effects);
       }
       return;
     case "snapshotChunk":
-      if (hearsLeader(state, role, from, message.round, effects)) {
+      if (acceptLeader(state, role, from, message.round, effects)) {
         stepSnapshotChunk(state, role, from, message, effects);
       }
       return;
     case "timeoutNow":
-      if (from === state.leaderId && mayStand(state)) becomeCandidate(state, effects);
+      if (from === state.leaderId && mayCampaign(state)) becomeCandidate(state, effects);
       return;
     case "observe":
       if (state.leaderId === null) return;
-      return tellLeader(state, state.leaderId, from, effects);
+      return redirectToLeader(state, state.leaderId, from, effects);
     case "leaderIs":
       if (state.leaderId === null) askForLog(state, [message.leaderId], effects);
       return;
@@ -74,11 +74,11 @@ function receive(
 
 function missLeader(state: RaftState, effects: Effects): void {
   // Don't stand for election while a snapshot is replacing the log.
-  if (mayStand(state) && state.installing?.isWhole !== true) {
+  if (mayCampaign(state) && state.installing?.isComplete !== true) {
     return becomeProspective(state, effects);
   }
   state.leaderId = null;
-  if (!mayStand(state)) {
+  if (!mayCampaign(state)) {
     const voters = otherVoters(state);
     askForLog(state, voters.length > 0 ? voters : [...state.found], effects);
   }
@@ -100,7 +100,7 @@ function loseLeader(state: RaftState, effects: Effects): void {
   effects.push({ effect: "startElectionTimer", wait: "short" });
 }
 
-function hearsLeader(
+function acceptLeader(
   state: RaftState,
   role: Follower,
   from: number,
@@ -125,7 +125,7 @@ function takeAppend(
   message: MessageOf<"append">,
   effects: Effects,
 ): void {
-  if (state.installing?.isWhole === true) return;
+  if (state.installing?.isComplete === true) return;
   const { log } = state;
   const place = { offset: message.from, epoch: message.prevEpoch };
   // Entries before the log's start are in a snapshot. They're committed, so they match everywhere.
@@ -160,12 +160,12 @@ function takeBatches(
   let truncates = false;
   for (const batch of batches) {
     if (batch.baseOffset !== end || batch.nextOffset <= end || batch.epoch > state.term) break;
-    if (fresh.length === 0 && isThere(state, batch)) {
+    if (fresh.length === 0 && isInLog(state, batch)) {
       end = batch.nextOffset;
       continue;
     }
     if (batch.baseOffset < log.end) {
-      cutBack(state, batch.baseOffset);
+      truncate(state, batch.baseOffset);
       truncates = true;
     }
     if (batch.epoch < log.lastEpoch) break;
@@ -180,12 +180,12 @@ function takeBatches(
   if (fresh.length > 0) effects.push({ effect: "appendBatches", batches: fresh, truncates });
 }
 
-function isThere({ log, highWatermark }: RaftState, { nextOffset, epoch }: RaftBatch): boolean {
+function isInLog({ log, highWatermark }: RaftState, { nextOffset, epoch }: RaftBatch): boolean {
   if (nextOffset > log.end) return false;
   return nextOffset <= highWatermark || log.epochBefore(nextOffset) === epoch;
 }
 
-function cutBack(state: RaftState, end: number): void {
+function truncate(state: RaftState, end: number): void {
   assert(end >= state.highWatermark, "committed entries are never truncated");
   state.log.truncateTo(end);
   state.voterHistory.truncateTo(end);

@@ -12,7 +12,7 @@ import { voterOf } from "./voters.ts";
 export function becomeFollower(state: RaftState, effects: Effects): void {
   const matched = Math.min(state.highWatermark, state.log.end);
   state.role = { name: "follower", matched, commitEnd: 0, round: 0 };
-  const wait = isAlone(state) && !state.hasStood ? "none" : "full";
+  const wait = isAlone(state) && !state.hasCampaigned ? "none" : "full";
   effects.push({ effect: "startElectionTimer", wait });
 }
 
@@ -35,7 +35,12 @@ export function replyAccepted(
   send(state, to, { kind: "appendReply", term, round, accepted: true, end, epoch: 0 }, effects);
 }
 
-export function tellLeader(state: RaftState, leaderId: number, to: number, effects: Effects): void {
+export function redirectToLeader(
+  state: RaftState,
+  leaderId: number,
+  to: number,
+  effects: Effects,
+): void {
   const { term } = state;
   const endpoints = voterOf(votersOf(state), leaderId)?.endpoints ?? [];
   send(state, to, { kind: "leaderIs", term, leaderId, endpoints }, effects);

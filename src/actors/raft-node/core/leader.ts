@@ -15,7 +15,7 @@ import {
   pinDirectories,
   startChange,
 } from "./membership.ts";
-import { newProgress, noteHeard, sayOf, sendNext, sendToAll } from "./progress.ts";
+import { newProgress, noteContact, voterValue, sendNext, sendToAll } from "./progress.ts";
 import type { Progress } from "./progress.ts";
 import { countHeartbeat, takeReply, takeSnapshotReply } from "./progress.ts";
 import { answerReads, beginRound, startRead } from "./reads.ts";
@@ -68,7 +68,7 @@ export function stepLeader(
     case "synced":
       return commitReached(state, role, effects);
     case "heartbeatDue":
-      return beat(state, role, effects);
+      return sendHeartbeats(state, role, effects);
     case "received":
       return receive(state, role, event, effects);
     case "read":
@@ -76,7 +76,7 @@ export function stepLeader(
     case "transfer":
       return startTransfer(state, role, event.to, effects);
     case "changeVoters":
-      return startChange(state, role, event.change, event.wish, effects);
+      return startChange(state, role, event.change, event.update, effects);
     default:
       return;
   }
@@ -119,7 +119,7 @@ function receive(
   const progress = role.progress.get(from);
   // A reply to a message from an earlier term doesn't count in this one.
   if (progress === undefined || message.round > role.round) return;
-  noteHeard(role, progress, directoryId, message.round);
+  noteContact(role, progress, directoryId, message.round);
   if (message.kind === "snapshotReply") takeSnapshotReply(state, role, from, message, effects);
   else takeReply(state, role, from, message, effects);
   commitReached(state, role, effects);
@@ -141,14 +141,14 @@ function takeObserver(
   let progress = role.progress.get(from);
   // An observer repeats its request after each heartbeat. Answering with another heartbeat would
   // loop forever.
-  const isFollowing = progress?.isHeard === true && progress.directoryId === directoryId;
+  const isFollowing = progress?.isActive === true && progress.directoryId === directoryId;
   if (progress === undefined) {
     if (role.progress.size >= OBSERVERS_MAX) return;
     progress = newProgress(state.log.end, directoryId);
     if (role.progress.size === 0) effects.push({ effect: "startHeartbeatTimer" });
     role.progress.set(from, progress);
   }
-  noteHeard(role, progress, directoryId, 0);
+  noteContact(role, progress, directoryId, 0);
   progress.joins = joins;
   progress.isController = isController;
   progress.endpoints = endpoints;
@@ -184,10 +184,10 @@ function commitReached(state: RaftState, role: Leader, effects: Effects): void {
 
 // ------------------------------------------------------------------ heartbeats
 
-function beat(state: RaftState, role: Leader, effects: Effects): void {
+function sendHeartbeats(state: RaftState, role: Leader, effects: Effects): void {
   role.heartbeats += 1;
   countHeartbeatOfChange(role, effects);
-  if (role.heartbeats % HEARTBEATS_PER_TIMEOUT === 0 && !isQuorumThere(state, role)) {
+  if (role.heartbeats % HEARTBEATS_PER_TIMEOUT === 0 && !checkQuorum(state, role)) {
     // This node may be partitioned from the others, so it must stop serving (dissertation 6.2).
     resign(state, role, effects);
     return becomeFollower(state, effects);
@@ -196,32 +196,32 @@ function beat(state: RaftState, role: Leader, effects: Effects): void {
   if (transfer !== null && role.heartbeats - transfer.since > HEARTBEATS_PER_TIMEOUT) {
     // The transfer timed out. Proposals were rejected in the meantime, so end the term instead of
     // resuming.
-    resignOpenly(state, role, effects);
+    resignAndNotify(state, role, effects);
     return becomeFollower(state, effects);
   }
   for (const progress of role.progress.values()) countHeartbeat(progress);
   sendToAll(state, role, true, effects);
-  if (isBeating(role)) effects.push({ effect: "startHeartbeatTimer" });
+  if (needsHeartbeats(role)) effects.push({ effect: "startHeartbeatTimer" });
 }
 
 /** Whether heartbeats are needed: there's a peer to send to, or a new voter to wait for. */
-function isBeating({ progress, change }: Leader): boolean {
+function needsHeartbeats({ progress, change }: Leader): boolean {
   return progress.size > 0 || change !== null;
 }
 
-function isQuorumThere(state: RaftState, role: Leader): boolean {
+function checkQuorum(state: RaftState, role: Leader): boolean {
   const voters = votersOf(state);
-  const heard = voters.filter(({ nodeId }) => {
+  const responded = voters.filter(({ nodeId }) => {
     if (nodeId === state.nodeId) return isVoterItself(state);
-    return sayOf(state, role, nodeId, ({ isHeard }) => Number(isHeard)) > 0;
+    return voterValue(state, role, nodeId, ({ isActive }) => Number(isActive)) > 0;
   });
   for (const [nodeId, progress] of role.progress) {
-    progress.silentChecks = progress.isHeard ? 0 : progress.silentChecks + 1;
-    progress.isHeard = false;
+    progress.silentChecks = progress.isActive ? 0 : progress.silentChecks + 1;
+    progress.isActive = false;
     const isObserver = !voters.some((voter) => voter.nodeId === nodeId);
     if (isObserver && progress.silentChecks > SILENT_CHECKS_MAX) role.progress.delete(nodeId);
   }
-  return heard.length >= majorityOf(voters);
+  return responded.length >= majorityOf(voters);
 }
 
 // ------------------------------------------------------------------ stepping down
@@ -230,7 +230,7 @@ function startTransfer(state: RaftState, role: Leader, to: number | null, effect
   const successor = to ?? bestSuccessor(state, role);
   if (successor === undefined || role.transfer !== null) return;
   if (!otherVoters(state).includes(successor)) return;
-  role.transfer = { to: successor, since: role.heartbeats, told: false };
+  role.transfer = { to: successor, since: role.heartbeats, isNotified: false };
   advanceTransfer(state, role, effects);
 }
 
@@ -242,9 +242,9 @@ function bestSuccessor(state: RaftState, role: Leader): number | undefined {
 /** The successor can win only once it has the whole log. */
 function advanceTransfer(state: RaftState, role: Leader, effects: Effects): void {
   const { transfer } = role;
-  if (transfer === null || transfer.told) return;
+  if (transfer === null || transfer.isNotified) return;
   if (durableOf(state, role, transfer.to) < state.log.end) return;
-  transfer.told = true;
+  transfer.isNotified = true;
   send(state, transfer.to, { kind: "timeoutNow", term: state.term }, effects);
 }
 
@@ -259,19 +259,19 @@ function retire(state: RaftState, role: Leader, effects: Effects): void {
 
 /** Fails everything pending. Uncommitted proposals may still be committed in a later term. */
 export function resign(state: RaftState, role: Leader, effects: Effects): void {
-  const wasBeating = isBeating(role);
+  const hadHeartbeats = needsHeartbeats(role);
   for (const { proposal } of role.pending) {
     effects.push({ effect: "answer", proposal, lastOffset: null });
   }
   for (const { read } of role.reads) effects.push({ effect: "answerRead", read, end: null });
   endChange(role, "notLeading", effects);
-  if (role.announced) effects.push({ effect: "leadNoMore", term: state.term });
-  if (wasBeating) effects.push({ effect: "stopHeartbeatTimer" });
+  if (role.announced) effects.push({ effect: "stepDown", term: state.term });
+  if (hadHeartbeats) effects.push({ effect: "stopHeartbeatTimer" });
   state.leaderId = null;
 }
 
 /** Resigns and notifies the voters, so they don't wait for their election timeouts. */
-export function resignOpenly(state: RaftState, role: Leader, effects: Effects): void {
+export function resignAndNotify(state: RaftState, role: Leader, effects: Effects): void {
   for (const [to, { directoryId }] of role.progress) {
     if (!isVoter(votersOf(state), to, directoryId)) continue;
     send(state, to, { kind: "resigned", term: state.term }, effects);

@@ -63,7 +63,7 @@ export class RaftLog {
   }
 
   /** Discards all entries. The log continues after a snapshot. */
-  beginAt(place: LogPlace): void {
+  resetTo(place: LogPlace): void {
     this.#start = place;
     this.#end = place.offset;
     this.#epochs.clear();

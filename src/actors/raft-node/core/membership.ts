@@ -8,14 +8,14 @@
 // the vacant entry and continues.
 
 import type { Progress } from "./progress.ts";
-import { newProgress, sayOf, sendToAll } from "./progress.ts";
+import { newProgress, voterValue, sendToAll } from "./progress.ts";
 import type {
   ChangeResult,
   Effects,
   Leader,
   PendingChange,
   RaftState,
-  VoterWish,
+  VoterUpdate,
 } from "./state.ts";
 import { HEARTBEATS_PER_TIMEOUT, isVoterItself, votersOf } from "./state.ts";
 import type { Voter, VoterSet } from "./voters.ts";
@@ -34,28 +34,32 @@ export function startChange(
   state: RaftState,
   role: Leader,
   change: number,
-  wish: VoterWish,
+  update: VoterUpdate,
   effects: Effects,
 ): void {
-  const refused = whyNot(state, role, wish);
+  const refused = rejectionOf(state, role, update);
   if (refused !== undefined) {
     effects.push({ effect: "answerChange", change, result: refused });
     return;
   }
-  role.change = { change, wish, offset: null, heartbeats: 0 };
+  role.change = { change, update, offset: null, heartbeats: 0 };
   // A leader without peers has no heartbeat timer, but needs one to time out the change.
   if (role.progress.size === 0) effects.push({ effect: "startHeartbeatTimer" });
   advanceChange(state, role, effects);
 }
 
-function whyNot(state: RaftState, role: Leader, wish: VoterWish): ChangeResult | undefined {
+function rejectionOf(
+  state: RaftState,
+  role: Leader,
+  update: VoterUpdate,
+): ChangeResult | undefined {
   if (!mayChange(state, role)) return "busy";
   const voters = votersOf(state);
-  if ("add" in wish) {
-    const known = voterOf(voters, wish.add.nodeId);
+  if ("add" in update) {
+    const known = voterOf(voters, update.add.nodeId);
     return known === undefined || isVacant(known) ? undefined : "duplicate";
   }
-  const { nodeId, directoryId } = "remove" in wish ? wish.remove : wish.vacate;
+  const { nodeId, directoryId } = "remove" in update ? update.remove : update.vacate;
   if (!isVoter(voters, nodeId, directoryId)) return "unknown";
   // A sole voter is listed without a directory id, so compare with its actual disk.
   const own = nodeId === state.nodeId ? state.directoryId : null;
@@ -72,20 +76,20 @@ function mayChange(state: RaftState, role: Leader): boolean {
 /** Appends the pending change once its conditions are met. */
 export function advanceChange(state: RaftState, role: Leader, effects: Effects): void {
   const { change } = role;
-  if (change === null || change.offset !== null || change.wish === null) return;
-  const { wish } = change;
+  if (change === null || change.offset !== null || change.update === null) return;
+  const { update } = change;
   const voters = votersOf(state);
-  if ("remove" in wish) {
-    const rest = voters.filter(({ nodeId }) => nodeId !== wish.remove.nodeId);
+  if ("remove" in update) {
+    const rest = voters.filter(({ nodeId }) => nodeId !== update.remove.nodeId);
     return appendVoters(state, role, change, rest, effects);
   }
-  if ("vacate" in wish) {
-    const vacant = { ...wish.vacate, directoryId: LOST_DIRECTORY };
+  if ("vacate" in update) {
+    const vacant = { ...update.vacate, directoryId: LOST_DIRECTORY };
     return appendVoters(state, role, change, withVoter(voters, vacant), effects);
   }
-  const progress = role.progress.get(wish.add.nodeId);
-  if (progress === undefined || !hasCaughtUp(state, progress, wish.add)) return;
-  appendVoters(state, role, change, withVoter(voters, wish.add), effects);
+  const progress = role.progress.get(update.add.nodeId);
+  if (progress === undefined || !hasCaughtUp(state, progress, update.add)) return;
+  appendVoters(state, role, change, withVoter(voters, update.add), effects);
 }
 
 /** Replaces the node's entry, or appends one. */
@@ -97,7 +101,7 @@ function withVoter(voters: VoterSet, voter: Voter): VoterSet {
 
 function hasCaughtUp(state: RaftState, progress: Progress, { directoryId }: Voter): boolean {
   if (directoryId !== null && directoryId !== progress.directoryId) return false;
-  return progress.isHeard && progress.durable >= state.highWatermark;
+  return progress.isActive && progress.durable >= state.highWatermark;
 }
 
 function appendVoters(
@@ -157,7 +161,7 @@ export function pinDirectories(state: RaftState, role: Leader, effects: Effects)
     directoryId: directoryOf(state, role, voter),
   }));
   if (pinned.some(({ directoryId }) => directoryId === null)) return;
-  const change = { change: null, wish: null, offset: null, heartbeats: 0 };
+  const change = { change: null, update: null, offset: null, heartbeats: 0 };
   role.change = change;
   appendVoters(state, role, change, pinned, effects);
 }
@@ -166,7 +170,7 @@ function directoryOf(state: RaftState, role: Leader, voter: Voter): string | nul
   if (voter.directoryId !== null) return voter.directoryId;
   if (voter.nodeId === state.nodeId) return state.directoryId;
   const progress = role.progress.get(voter.nodeId);
-  return progress?.isHeard === true ? progress.directoryId : null;
+  return progress?.isActive === true ? progress.directoryId : null;
 }
 
 /** Makes a caught-up node a voter if it asks to join, or if it replaces a lost disk. */
@@ -183,8 +187,8 @@ export function letJoin(state: RaftState, role: Leader, from: number, effects: E
   if (!isAsking || !hasCaughtUp(state, progress, joining)) return;
   const isHeld = known !== undefined && !isVacant(known);
   if (isHeld && (!isReplaced(role, progress) || countVotes(voters) === 1)) return;
-  const wish = isHeld ? { vacate: known } : { add: joining };
-  role.change = { change: null, wish, offset: null, heartbeats: 0 };
+  const update = isHeld ? { vacate: known } : { add: joining };
+  role.change = { change: null, update, offset: null, heartbeats: 0 };
   advanceChange(state, role, effects);
 }
 
@@ -198,5 +202,5 @@ function isReplaced({ heartbeats }: Leader, { directorySince }: Progress): boole
 export function durableOf(state: RaftState, role: Leader, nodeId: number): number {
   // A node with a different disk can be elected by others without being a voter itself.
   if (nodeId === state.nodeId) return isVoterItself(state) ? state.durableEnd : 0;
-  return sayOf(state, role, nodeId, (progress) => progress.durable);
+  return voterValue(state, role, nodeId, (progress) => progress.durable);
 }

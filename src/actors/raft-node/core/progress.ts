@@ -30,9 +30,9 @@ export type Progress = {
   awaiting: number | null;
   ackedRound: number;
   /** The latest commit offset sent to the peer. */
-  toldCommit: number;
+  sentCommit: number;
   /** Whether the peer has responded since the last quorum check. */
-  isHeard: boolean;
+  isActive: boolean;
   silentChecks: number;
   /** Whether the peer asks to become a voter, or to take over its lost disk's vote. */
   joins: boolean;
@@ -50,8 +50,8 @@ export function newProgress(next: number, directoryId: string | null = null): Pr
     durable: 0,
     awaiting: null,
     ackedRound: 0,
-    toldCommit: 0,
-    isHeard: false,
+    sentCommit: 0,
+    isActive: false,
     silentChecks: 0,
     joins: false,
     isController: false,
@@ -61,7 +61,7 @@ export function newProgress(next: number, directoryId: string | null = null): Pr
 }
 
 /** Returns `valueOf` for a voter, and 0 for a non-voter or a voter's node with a different disk. */
-export function sayOf(
+export function voterValue(
   state: RaftState,
   role: Leader,
   nodeId: number,
@@ -90,9 +90,9 @@ export function sendNext(
   if (prevEpoch === undefined) return sendSnapshot(state, role, to, progress, effects);
   progress.snapshot = null;
   const hasEntries = progress.awaiting === null && progress.next < state.log.end;
-  const hasNews = progress.awaiting === null && progress.toldCommit < state.highWatermark;
+  const hasNews = progress.awaiting === null && progress.sentCommit < state.highWatermark;
   if (!hasEntries && !hasNews && !always) return;
-  progress.toldCommit = state.highWatermark;
+  progress.sentCommit = state.highWatermark;
   role.round += 1;
   const message = {
     kind: "append",
@@ -149,7 +149,7 @@ export function countHeartbeat(progress: Progress): void {
 // ------------------------------------------------------------------ replies
 
 /** Records a message in this term, which shows that the peer accepts this node as its leader. */
-export function noteHeard(
+export function noteContact(
   { heartbeats }: Leader,
   progress: Progress,
   directoryId: string | null,
@@ -165,7 +165,7 @@ export function noteHeard(
     progress.joins = false;
     progress.isController = false;
   }
-  progress.isHeard = true;
+  progress.isActive = true;
   progress.silentChecks = 0;
   progress.ackedRound = Math.max(progress.ackedRound, round);
 }

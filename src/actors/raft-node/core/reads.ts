@@ -2,7 +2,7 @@
 // arrival, once a majority has answered a message sent after that. No clock is involved, because
 // leases could let two leaders overlap.
 
-import { sayOf, sendToAll } from "./progress.ts";
+import { voterValue, sendToAll } from "./progress.ts";
 import type { Effects, Leader, RaftState } from "./state.ts";
 import { isVoterItself, votersOf } from "./state.ts";
 import { reachedByMajority } from "./voters.ts";
@@ -41,7 +41,7 @@ export function answerReads(state: RaftState, role: Leader, effects: Effects): v
   if (role.reads.length === 0) return;
   const own = isVoterItself(state) ? Infinity : 0;
   const acked = reachedByMajority(votersOf(state), (nodeId) =>
-    nodeId === state.nodeId ? own : sayOf(state, role, nodeId, (each) => each.ackedRound),
+    nodeId === state.nodeId ? own : voterValue(state, role, nodeId, (each) => each.ackedRound),
   );
   while (role.reads[0] !== undefined && role.reads[0].end >= 0 && role.reads[0].round <= acked) {
     const { read, end } = role.reads.shift()!;

@@ -22,7 +22,7 @@ export function stepSnapshotChunk(
 ): void {
   const { snapshot, position, bytes, isLast } = message;
   const { installing } = state;
-  if (installing?.isWhole === true) {
+  if (installing?.isComplete === true) {
     if (isSame(installing.snapshot, snapshot))
       reply(state, from, message, installing.received, effects);
     return;
@@ -38,18 +38,18 @@ export function stepSnapshotChunk(
   }
   if (installing === null || !isSame(installing.snapshot, snapshot)) {
     if (position !== 0) return reply(state, from, message, 0, effects);
-    state.installing = { snapshot, received: 0, isWhole: false };
+    state.installing = { snapshot, received: 0, isComplete: false };
   }
   const coming = state.installing!;
   const isNext = position === coming.received && (bytes.length > 0 || isLast);
   if (isNext) {
     coming.received += bytes.length;
-    coming.isWhole = isLast;
+    coming.isComplete = isLast;
     effects.push({ effect: "keepChunk", snapshot, position, bytes });
     if (isLast) effects.push({ effect: "installSnapshot", snapshot });
   }
   // The last chunk is acknowledged only after the snapshot is installed.
-  if (!coming.isWhole) reply(state, from, message, coming.received, effects);
+  if (!coming.isComplete) reply(state, from, message, coming.received, effects);
 }
 
 function reply(
@@ -71,9 +71,9 @@ export function becomeSnapshot(
 ): void {
   state.installing = null;
   state.snapshot = snapshot;
-  state.log.beginAt(snapshot);
+  state.log.resetTo(snapshot);
   // A snapshot without voters predates any voter record, so the configured voters apply.
-  state.voterHistory.beginWith(voters ?? state.voterHistory.before(0));
+  state.voterHistory.resetTo(voters ?? state.voterHistory.before(0));
   state.generation += 1;
   state.durableEnd = snapshot.offset;
   state.highWatermark = Math.max(state.highWatermark, snapshot.offset);

@@ -62,7 +62,7 @@ export type RaftEvent =
   | { readonly event: "read"; readonly read: number; readonly term: number }
   /** Transfers leadership to a node, or to the most up-to-date voter if `to` is null. */
   | { readonly event: "transfer"; readonly to: number | null }
-  | { readonly event: "changeVoters"; readonly change: number; readonly wish: VoterWish }
+  | { readonly event: "changeVoters"; readonly change: number; readonly update: VoterUpdate }
   /**
    * Everything below `end` that was appended in `generation` is on disk. A sync requested before a
    * truncation says nothing about the entries that are there now.
@@ -83,7 +83,7 @@ export type RaftEvent =
     }
   | { readonly event: "snapshotNotInstalled"; readonly snapshot: LogPlace };
 
-export type VoterWish =
+export type VoterUpdate =
   | { readonly add: Voter }
   | { readonly remove: Voter }
   /**
@@ -177,9 +177,9 @@ export type RaftEffect =
   | { readonly effect: "answerChange"; readonly change: number; readonly result: ChangeResult }
   /** This node leads in `term`, and all entries of earlier terms are committed. */
   | { readonly effect: "lead"; readonly term: number }
-  | { readonly effect: "leadNoMore"; readonly term: number }
+  | { readonly effect: "stepDown"; readonly term: number }
   /** The log is no longer suspected to be an older copy. */
-  | { readonly effect: "doubtEnded" }
+  | { readonly effect: "restoreCheckEnded" }
   /**
    * `none`: no other node can lead, so don't wait. `short`: the leader is known to be gone, so wait
    * just long enough to avoid a split vote.
@@ -195,7 +195,7 @@ export type Installing = {
   readonly snapshot: LogPlace;
   received: number;
   /** True once all chunks have arrived and the snapshot is being installed. */
-  isWhole: boolean;
+  isComplete: boolean;
 };
 
 export type Follower = {
@@ -229,7 +229,7 @@ export type PendingChange = {
   /** Null for an automatic change, which needs no reply. */
   readonly change: number | null;
   /** Null if the change only pins the directory ids of the same voters. */
-  readonly wish: VoterWish | null;
+  readonly update: VoterUpdate | null;
   offset: number | null;
   heartbeats: number;
 };
@@ -245,7 +245,7 @@ export type Leader = {
   /** The round of the latest message sent. */
   round: number;
   heartbeats: number;
-  transfer: { readonly to: number; readonly since: number; told: boolean } | null;
+  transfer: { readonly to: number; readonly since: number; isNotified: boolean } | null;
   change: PendingChange | null;
   /** Whether the `lead` effect has been emitted. */
   announced: boolean;
@@ -254,9 +254,9 @@ export type Leader = {
 export type Role = Follower | Prospective | Candidate | Leader;
 
 /** State of a node whose log may be an older copy (restore-check.ts). */
-export type Doubt = {
+export type RestoreCheck = {
   /** Nodes that have sent a message since startup. */
-  readonly heard: Set<number>;
+  readonly responded: Set<number>;
   /** The log ends that other nodes have reported. */
   readonly ends: Map<number, LogPlace>;
   /** Election timeouts left until the node trusts its log anyway. */
@@ -297,8 +297,8 @@ export type RaftState = {
   /** Messages held back because their term or vote isn't on disk yet. */
   unsent: { readonly to: number; readonly message: RaftMessage }[];
   /** Whether this node has been a candidate since startup. */
-  hasStood: boolean;
-  doubt: Doubt | null;
+  hasCampaigned: boolean;
+  restoreCheck: RestoreCheck | null;
   /** The last leader, if it resigned. Its disk may be too full to save a vote. */
   resignedId: number | null;
 };
@@ -325,11 +325,18 @@ export type Durable = {
    * Set if this state may be an older copy: the number of election timeouts to wait for other
    * voters.
    */
-  readonly doubtTimeouts?: number | undefined;
+  readonly restoreCheckTimeouts?: number | undefined;
 };
 
 export function startingState(durable: Durable): RaftState {
-  const { logStart, logEnd, epochs, voterSets, doubtTimeouts: timeoutsLeft, ...rest } = durable;
+  const {
+    logStart,
+    logEnd,
+    epochs,
+    voterSets,
+    restoreCheckTimeouts: timeoutsLeft,
+    ...rest
+  } = durable;
   // Everything in a snapshot is committed.
   const committed = Math.max(logStart.offset, durable.snapshot?.offset ?? 0);
   return {
@@ -347,9 +354,10 @@ export function startingState(durable: Durable): RaftState {
     savesDone: 0,
     hasSaveFailed: false,
     unsent: [],
-    hasStood: false,
+    hasCampaigned: false,
     resignedId: null,
-    doubt: timeoutsLeft === undefined ? null : { heard: new Set(), ends: new Map(), timeoutsLeft },
+    restoreCheck:
+      timeoutsLeft === undefined ? null : { responded: new Set(), ends: new Map(), timeoutsLeft },
   };
 }
 
@@ -367,7 +375,12 @@ export function isVoterItself(state: RaftState): boolean {
  * Whether this node may stand for election. A voter whose removal isn't committed yet may be needed
  * to commit or undo it (dissertation 4.2.2).
  */
-export function mayStand({ voterHistory, highWatermark, nodeId, directoryId }: RaftState): boolean {
+export function mayCampaign({
+  voterHistory,
+  highWatermark,
+  nodeId,
+  directoryId,
+}: RaftState): boolean {
   const sets = voterHistory.since(highWatermark);
   return sets.some(({ voters }) => isVoter(voters, nodeId, directoryId));
 }
@@ -382,7 +395,7 @@ export function otherVoters(state: RaftState): readonly number[] {
  * Whether the sender is a voter. The node id isn't enough, because the vote may belong to a lost
  * disk.
  */
-export function speaksForVoter(
+export function isFromVoter(
   state: RaftState,
   { from, directoryId }: { readonly from: number; readonly directoryId: string | null },
 ): boolean {

@@ -2,10 +2,10 @@
 
 import { unreachable } from "../../../../protocol/src/base/assert.ts";
 import { stepCandidate, stepProspective } from "./candidate.ts";
-import { stepInDoubt } from "./doubt.ts";
+import { stepRestoreCheck } from "./restore-check.ts";
 import { stepFollower } from "./follower.ts";
 import { becomeFollower } from "./following.ts";
-import { resign, resignOpenly, stepLeader } from "./leader.ts";
+import { resign, resignAndNotify, stepLeader } from "./leader.ts";
 import { becomeSnapshot } from "./snapshot-receiver.ts";
 import type { Durable, Effects, RaftEffect, RaftEvent, RaftState } from "./state.ts";
 import { isVoteSaved, saveVote, send, sendUnsent, startingState } from "./state.ts";
@@ -33,13 +33,14 @@ export function startRaft(durable: Durable): { state: RaftState; effects: RaftEf
 
 export function stepRaft(state: RaftState, event: RaftEvent): RaftEffect[] {
   const effects: RaftEffect[] = [];
-  if (state.doubt !== null && !stepInDoubt(state, state.doubt, event, effects)) return effects;
-  if (beforeTheRole(state, event, effects)) stepRole(state, event, effects);
+  if (state.restoreCheck !== null && !stepRestoreCheck(state, state.restoreCheck, event, effects))
+    return effects;
+  if (stepAnyRole(state, event, effects)) stepRole(state, event, effects);
   return effects;
 }
 
 /** Returns false if the event was consumed or is obsolete. */
-function beforeTheRole(state: RaftState, event: RaftEvent, effects: Effects): boolean {
+function stepAnyRole(state: RaftState, event: RaftEvent, effects: Effects): boolean {
   switch (event.event) {
     case "voteSaved":
       state.savesDone = Math.max(state.savesDone, event.save);
@@ -105,7 +106,7 @@ function appendFailed(state: RaftState, end: number, effects: Effects): void {
   const { role } = state;
   if (role.name === "follower") role.matched = Math.min(role.matched, end);
   if (role.name !== "leader") return;
-  resignOpenly(state, role, effects);
+  resignAndNotify(state, role, effects);
   becomeFollower(state, effects);
 }
 

@@ -84,7 +84,7 @@ export class VoterHistory {
   }
 
   /** Replaces the history with the set from a snapshot. */
-  beginWith(set: VotersAt): void {
+  resetTo(set: VotersAt): void {
     this.#sets = [set];
   }
 }

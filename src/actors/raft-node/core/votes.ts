@@ -1,10 +1,10 @@
 // Replies to vote requests, which are the same in every role.
 
-import { isNotBehind } from "./doubt.ts";
-import { becomeFollower, tellLeader } from "./following.ts";
+import { isNotBehind } from "./restore-check.ts";
+import { becomeFollower, redirectToLeader } from "./following.ts";
 import type { MessageOf } from "./messages.ts";
 import type { Effects, RaftEvent, RaftState } from "./state.ts";
-import { isVoteSaved, saveVote, send, speaksForVoter } from "./state.ts";
+import { isVoteSaved, saveVote, send, isFromVoter } from "./state.ts";
 
 type Received = Extract<RaftEvent, { event: "received" }>;
 type VoteRequest = MessageOf<"preVoteRequest" | "voteRequest">;
@@ -22,9 +22,9 @@ export function answerPreVote(
     state.role.name !== "leader" && state.leaderId === null && mayWin(state, event, request);
   send(state, event.from, { kind: "preVoteReply", term: state.term, granted }, effects);
   const { leaderId } = state;
-  if (leaderId === null || leaderId === state.nodeId || speaksForVoter(state, event)) return;
+  if (leaderId === null || leaderId === state.nodeId || isFromVoter(state, event)) return;
   // The sender was removed, and this may be the only current voter that it knows.
-  tellLeader(state, leaderId, event.from, effects);
+  redirectToLeader(state, leaderId, event.from, effects);
 }
 
 export function answerVote(
@@ -61,10 +61,13 @@ export function refuseVote(
  * only its configuration distinguishes its cluster from another.
  */
 function mayWin(state: RaftState, event: Received, { lastEpoch, logEnd }: VoteRequest): boolean {
-  const { log, doubt } = state;
-  if (doubt !== null && !isNotBehind(state, doubt, { epoch: lastEpoch, offset: logEnd }))
+  const { log, restoreCheck } = state;
+  if (
+    restoreCheck !== null &&
+    !isNotBehind(state, restoreCheck, { epoch: lastEpoch, offset: logEnd })
+  )
     return false;
-  if (log.end === 0 && !speaksForVoter(state, event)) return false;
+  if (log.end === 0 && !isFromVoter(state, event)) return false;
   if (lastEpoch !== log.lastEpoch) return lastEpoch > log.lastEpoch;
   return logEnd >= log.end;
 }

@@ -19,7 +19,7 @@ import {
   ApiVersionsResponse,
 } from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
 import { GOFKA_VERSION } from "../../../metadata/features.ts";
-import { wantedReplicas } from "../../../metadata/wanted-replicas.ts";
+import { wantedReplicas } from "../../../metadata/replicas.ts";
 import { reserveBytesOf } from "../../../storage/data-directory/disk-reserve.ts";
 import { counted, namesInLine } from "../../frame/text.ts";
 import { isLeaderless, NO_LEADER, voterProblems } from "./voters.ts";

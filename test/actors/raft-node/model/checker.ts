@@ -1,6 +1,11 @@
-// What must hold of all Raft nodes together, checked at every step: one leader per term, votes and terms
-// that are told of are on disk and never taken back, log matching, leader completeness, commits that are
-// on a majority's disks, equal states at equal offsets, reads that see what was committed before them.
+// Invariants across all Raft nodes, checked at every step:
+//
+// - one leader per term;
+// - terms and votes are on disk before they're revealed, and never revert;
+// - log matching and leader completeness;
+// - committed entries are on a majority's disks;
+// - equal states at equal offsets;
+// - reads see everything committed before them.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";
@@ -13,12 +18,12 @@ import type { ModelNode } from "./node.ts";
 type Entry = { readonly key: string; readonly nextOffset: number };
 
 export class Checker {
-  /** Also those that another disk has taken the place of. */
+  /** Includes nodes whose disks have been replaced. */
   readonly nodes: () => readonly ModelNode[];
   private readonly leaders = new Map<number, number>();
   private readonly votes = new Map<string, number>();
   private readonly terms = new Map<string, number>();
-  /** By epoch and offset: what is there, and what comes before it. */
+  /** Each entry and its predecessor, by epoch and offset. */
   private readonly entries = new Map<string, string>();
   private readonly committed = new Map<number, Entry>();
   private readonly voterSets: VotersAt[] = [];
@@ -69,9 +74,9 @@ export class Checker {
       }
     }
     this.logsMatch(node);
-    // A leader that is voted out commits that, and leads no more.
+    // A leader that is removed commits its removal and steps down in the same step.
     const leads =
-      node.state.role.name === "leader" || effects.some(({ effect }) => effect === "leadNoMore");
+      node.state.role.name === "leader" || effects.some(({ effect }) => effect === "stepDown");
     this.commitsHold(
       node,
       leads,
@@ -103,7 +108,7 @@ export class Checker {
       const key = keyOf(batch);
       const place = `${batch.epoch}@${batch.nextOffset}`;
       const known = this.entries.get(place);
-      // The entry before is told by its epoch and end; that of a trimmed log is known the same way.
+      // The previous entry is identified by its epoch and end offset, even in a trimmed log.
       const whole = `${key} after ${before}`;
       assert(known === undefined || known === whole, `${whole} here, ${known} elsewhere`);
       this.entries.set(place, whole);
@@ -139,7 +144,7 @@ export class Checker {
     }
   }
 
-  /** Who votes follows from what is committed, however a node came to it. */
+  /** A node's voters must match the committed ones, however it learned them. */
   private votersHold({ id, state, appliedEnd }: ModelNode): void {
     const committed = this.voterSets.findLast(({ offset }) => offset < appliedEnd);
     if (committed === undefined) return;

@@ -1,5 +1,4 @@
-// A dialogue between Raft nodes, command by command: what a transcript can say, and how what comes of it
-// is written down.
+// Runs a transcript's commands against model Raft nodes, and formats their results.
 
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftBatch, RaftMessage } from "../../../../src/actors/raft-node/core/messages.ts";
@@ -36,17 +35,17 @@ function said(message: RaftMessage): string {
   return `${message.kind} ${fields(message, ["kind"])}`;
 }
 
-type Given = (name: string, otherwise?: number) => number;
+type NumberArgument = (name: string, otherwise?: number) => number;
 
 export class Dialogue {
   private readonly nodes = new Map<number, ModelNode>();
   private readonly wires = new Map<string, RaftMessage[]>();
   private voters: Voter[] = [];
   private lines: string[] = [];
-  /** What is under way for longer than what was sent after it. */
+  /** Delayed messages, which later ones overtake. */
   private readonly held = new Map<string, RaftMessage[]>();
   private proposals = 0;
-  /** A node that is started with the directory id of an earlier disk has that disk again. */
+  /** Starting a node with an earlier disk's directory id gives it that disk back. */
   private readonly disks = new Map<string, ModelDisk>();
 
   run(command: string): string[] {
@@ -55,7 +54,7 @@ export class Dialogue {
     const given = new Map(
       words.filter((w) => w.includes("=")).map((w) => w.split("=") as [string, string]),
     );
-    const number: Given = (name, otherwise = 0) => Number(given.get(name) ?? otherwise);
+    const number: NumberArgument = (name, otherwise = 0) => Number(given.get(name) ?? otherwise);
     const [first = "", verb = ""] = words;
     if (first === "voters") this.voters = words.slice(1).map((word) => voterFrom(word));
     else if (first === "settle" || first === "talk") {
@@ -86,7 +85,7 @@ export class Dialogue {
 
   // ------------------------------------------------------------ commands
 
-  private start(id: number, number: Given, given: ReadonlyMap<string, string>): void {
+  private start(id: number, number: NumberArgument, given: ReadonlyMap<string, string>): void {
     const name = `${id}:${given.get("directory")}`;
     const before = given.has("directory") ? this.disks.get(name) : undefined;
     const disk = before ?? new ModelDisk();
@@ -125,7 +124,12 @@ export class Dialogue {
     this.state(node);
   }
 
-  private command(node: ModelNode, verb: string, words: readonly string[], number: Given): void {
+  private command(
+    node: ModelNode,
+    verb: string,
+    words: readonly string[],
+    number: NumberArgument,
+  ): void {
     const other = words[2] === undefined ? undefined : voterFrom(words[2]);
     switch (verb) {
       case "saved":
@@ -146,7 +150,7 @@ export class Dialogue {
         node.takeSnapshot();
         break;
       case "crash":
-        // What was not synced is gone.
+        // Unsynced data is lost.
         return this.live(new ModelNode(node.options, node.disk, this.ears()));
       case "append-failed":
         node.queue = [];
@@ -159,7 +163,12 @@ export class Dialogue {
     this.state(node);
   }
 
-  private event(node: ModelNode, verb: string, other: Voter | undefined, number: Given): RaftEvent {
+  private event(
+    node: ModelNode,
+    verb: string,
+    other: Voter | undefined,
+    number: NumberArgument,
+  ): RaftEvent {
     const { state } = node;
     switch (verb) {
       case "timeout":
@@ -179,9 +188,9 @@ export class Dialogue {
       case "lost":
         return { event: "peerLost", peer: other!.nodeId };
       case "add":
-        return { event: "changeVoters", change: 1, wish: { add: other! } };
+        return { event: "changeVoters", change: 1, update: { add: other! } };
       case "remove":
-        return { event: "changeVoters", change: 1, wish: { remove: other! } };
+        return { event: "changeVoters", change: 1, update: { remove: other! } };
       default:
         throw new Error(`no such command: ${verb}`);
     }
@@ -202,7 +211,10 @@ export class Dialogue {
     for (const message of lost) this.lines.push(`lost ${said(message)}`);
   }
 
-  /** Wires and, with `syncs`, logs do what they have to do, among these nodes or all, to the end. */
+  /**
+   * Delivers messages among these nodes (or all), and syncs their logs if `syncs` is set, until
+   * nothing is left.
+   */
   private settle(among: readonly number[], syncs: boolean): void {
     const isIn = (id: number): boolean =>
       (among.length === 0 || among.includes(id)) && this.nodes.has(id);
@@ -226,7 +238,7 @@ export class Dialogue {
     for (const node of this.nodes.values()) if (isIn(node.id)) this.state(node);
   }
 
-  /** Heartbeats of the leader, each of them answered. Only changes of the voters are shown. */
+  /** Runs leader heartbeats and their replies. Shows only voter changes. */
   private pass(heartbeats: number): void {
     const before = this.lines.length;
     for (let beat = 0; beat < heartbeats; beat++) {
@@ -240,7 +252,7 @@ export class Dialogue {
     for (const node of this.nodes.values()) this.state(node);
   }
 
-  // ------------------------------------------------------------ what came of it
+  // ------------------------------------------------------------ output
 
   private note(effect: RaftEffect): void {
     if (effect.effect === "send" || effect.effect === "sendEntries") return;

@@ -1,11 +1,11 @@
-// A disk under a modelled Raft node: what has been asked of it and not been done yet, in order, and
-// what a power cut leaves. A log of batches, a vote, and the newest snapshot.
+// The disk of a model Raft node: a log of batches, a vote and the newest snapshot. Also models
+// pending operations, and what survives a power failure.
 
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
 import type { RaftBatch } from "../../../../src/actors/raft-node/core/messages.ts";
 import type { VotersAt } from "../../../../src/actors/raft-node/core/voters.ts";
 
-/** All that was applied before `place`. */
+/** Everything applied before `place`. */
 export type ModelSnapshot = {
   readonly place: LogPlace;
   readonly voters: VotersAt | null;
@@ -18,8 +18,8 @@ export type DiskOp =
   | { readonly op: "append"; readonly batch: RaftBatch }
   | { readonly op: "truncate"; readonly end: number }
   | { readonly op: "keepSnapshot"; readonly snapshot: ModelSnapshot }
-  /** The log is begun anew behind the snapshot, or only trimmed to it. */
-  | { readonly op: "beginAt"; readonly place: LogPlace }
+  /** Restarts the log after the snapshot, or only trims it. */
+  | { readonly op: "resetTo"; readonly place: LogPlace }
   | { readonly op: "trim"; readonly place: LogPlace };
 
 export class ModelLog {
@@ -50,7 +50,7 @@ export class ModelLog {
       case "keepSnapshot":
         this.snapshot = op.snapshot;
         return;
-      case "beginAt":
+      case "resetTo":
         this.start = op.place;
         this.batches = [];
         return;
@@ -61,7 +61,7 @@ export class ModelLog {
     }
   }
 
-  /** What a start makes of it: a log that does not lead to the snapshot is begun anew behind it. */
+  /** Startup recovery: a log that doesn't lead up to the snapshot restarts after it. */
   recover(): void {
     if (this.snapshot === null) return;
     const { place } = this.snapshot;
@@ -69,6 +69,6 @@ export class ModelLog {
     const meets =
       (this.start.offset === place.offset && this.start.epoch === place.epoch) ||
       last?.epoch === place.epoch;
-    if (!meets) this.apply({ op: "beginAt", place });
+    if (!meets) this.apply({ op: "resetTo", place });
   }
 }

@@ -1,6 +1,6 @@
-// A Raft node around the real steps, with everything outside them modelled: it carries effects out on
-// a modelled disk and puts messages where its owner finds them. Nothing is written, synced or delivered
-// before the owner says so.
+// A model Raft node: the real core, with everything around it simulated. It executes effects on a
+// model disk and hands messages to the test. Nothing is written, synced or delivered until the test
+// says so.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { LogPlace } from "../../../../src/actors/raft-node/core/log.ts";
@@ -25,7 +25,7 @@ export type NodeOptions = {
   readonly configured: VoterSet;
 };
 
-/** What outlives a crash. */
+/** The state that survives a crash. */
 export class ModelDisk {
   vote: ModelVote = { term: 0, votedFor: null };
   log = new ModelLog();
@@ -34,7 +34,7 @@ export class ModelDisk {
 export type NodeEvents = {
   send(from: number, to: number, message: RaftMessage): void;
   caused?(effect: RaftEffect): void;
-  /** After each step, with what it caused. */
+  /** Called after each step, with its effects. */
   stepped?(node: ModelNode, event: RaftEvent, effects: readonly RaftEffect[]): void;
 };
 
@@ -47,16 +47,16 @@ export class ModelNode {
   readonly options: NodeOptions;
   readonly disk: ModelDisk;
   readonly state: RaftState;
-  /** As if all of `queue` had been carried out. */
+  /** The log as it will be once `queue` is written. */
   readonly log: ModelLog;
-  /** What is to be written, with the generation it was handed over in. */
+  /** Pending writes, each with the generation in which it was queued. */
   queue: { readonly op: DiskOp; readonly generation: number }[] = [];
   saves: { readonly save: number; readonly vote: ModelVote }[] = [];
-  /** The state machine: labels of what is committed. */
+  /** The state machine: the labels of the committed entries. */
   applied: string[] = [];
   appliedEnd = 0;
   electionTimer: Timer | null = null;
-  /** A planted bug: its snapshots say nothing of who votes. */
+  /** A planted bug: snapshots omit the voters. */
   forgetsVoters = false;
   batchesPerMessage = 3;
   beats = false;
@@ -104,13 +104,13 @@ export class ModelNode {
 
   // ------------------------------------------------------------ the disk
 
-  /** The first so many operations happen and are synced. */
+  /** Executes and syncs the first `count` operations. */
   sync(count = this.queue.length): void {
     const done = this.queue.splice(0, count);
     for (const { op } of done) this.disk.log.apply(op);
     const generation = done.at(-1)?.generation ?? this.state.generation;
     for (const { op } of done) {
-      if (op.op !== "beginAt") continue;
+      if (op.op !== "resetTo") continue;
       const { place, voters } = this.disk.log.snapshot!;
       this.log.apply({ op: "keepSnapshot", snapshot: this.disk.log.snapshot! });
       this.log.apply(op);
@@ -129,7 +129,7 @@ export class ModelNode {
     this.step({ event: "voteSaved", save: latest.save });
   }
 
-  /** The disk is full: the file stays as it was. */
+  /** Simulates a full disk, which leaves the vote file unchanged. */
   failSave(): void {
     const latest = this.saves.at(-1);
     if (latest === undefined) return;
@@ -157,7 +157,7 @@ export class ModelNode {
     this.step({ event: "snapshotTaken", snapshot: place, logStart });
   }
 
-  /** As a follower does that believes every append to tell where the log ends. */
+  /** Truncates like a buggy follower that treats every append as the end of the log. */
   cutOff(end: number): void {
     const { state } = this;
     if (end < state.log.start.offset) return;
@@ -173,7 +173,7 @@ export class ModelNode {
   }
 
   private write(op: DiskOp): void {
-    if (op.op !== "keepSnapshot" && op.op !== "beginAt") this.log.apply(op);
+    if (op.op !== "keepSnapshot" && op.op !== "resetTo") this.log.apply(op);
     this.queue.push({ op, generation: this.state.generation });
   }
 
@@ -182,11 +182,11 @@ export class ModelNode {
   private carryOut(effects: readonly RaftEffect[]): void {
     for (const effect of effects) {
       this.events.caused?.(effect);
-      this.carryOutOne(effect);
+      this.executeOne(effect);
     }
   }
 
-  private carryOutOne(effect: RaftEffect): void {
+  private executeOne(effect: RaftEffect): void {
     const { id, state } = this;
     switch (effect.effect) {
       case "saveVote": {
@@ -269,7 +269,7 @@ export class ModelNode {
     const snapshot = JSON.parse(text) as ModelSnapshot;
     assert(snapshot.place.offset === place.offset, "the chunks are of the snapshot asked for");
     this.write({ op: "keepSnapshot", snapshot });
-    this.write({ op: "beginAt", place });
+    this.write({ op: "resetTo", place });
   }
 
   // ------------------------------------------------------------ the state machine
@@ -277,7 +277,7 @@ export class ModelNode {
   private apply(end: number): void {
     for (const batch of this.log.batches) {
       if (batch.baseOffset < this.appliedEnd || batch.nextOffset > end) continue;
-      assert(batch.baseOffset === this.appliedEnd, "what is committed is applied without gaps");
+      assert(batch.baseOffset === this.appliedEnd, "committed entries are applied without gaps");
       this.applied.push(`${batch.epoch}:${decoder.decode(batch.bytes)}`);
       this.appliedEnd = batch.nextOffset;
     }

@@ -1,5 +1,5 @@
-// Known bugs of Raft implementations, put into modelled nodes from outside: a disk that lies, a message
-// that is changed, a state that is bent before a step. The steps themselves have no hook for any of it.
+// Known bugs of Raft implementations, injected into model nodes from outside through a lying disk,
+// an altered message or altered state. The core has no hooks for them.
 
 import type { ModelNode } from "./node.ts";
 import type { Spoil } from "./world.ts";
@@ -17,8 +17,8 @@ function mutable<T>(value: T): { -readonly [K in keyof T]: T[K] } {
 }
 
 export const plantedBugs: Readonly<Record<string, Spoil>> = {
-  /** A power cut then lets it vote for another. */
-  "the vote is told of before it is on disk": {
+  /** After a power failure, the node can then vote for another candidate. */
+  "the vote is revealed before it is on disk": {
     saveVote: (node) => {
       const latest = node.saves.shift();
       if (latest !== undefined) node.step({ event: "voteSaved", save: latest.save });

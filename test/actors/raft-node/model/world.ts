@@ -1,6 +1,7 @@
-// Several modelled Raft nodes and a network that loses, doubles, holds back and reorders, under a
-// schedule drawn from one seed. Disks write and sync when they like; a power cut leaves any beginning of
-// what was not synced. Nodes come back with an empty disk, or with one that they had before.
+// Several model Raft nodes on a network that drops, duplicates, delays and reorders messages, with
+// a schedule drawn from one seed. Disks write and sync at random times, and a power failure keeps
+// an arbitrary prefix of the unsynced writes. Nodes may return with an empty disk or an earlier
+// one.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -19,7 +20,7 @@ type Envelope = {
   readonly message: RaftMessage;
 };
 
-/** Misbehaviour put in from outside, to see whether it is found. */
+/** A bug injected from outside, to check that it's detected. */
 export type Spoil = {
   readonly beforeStep?: (node: ModelNode, envelope: Envelope | null) => void;
   readonly sync?: (node: ModelNode) => void;
@@ -40,12 +41,12 @@ export class World {
   private readonly spoil: Spoil;
   private nextProposal = 1;
   private nextRead = 1;
-  /** Disks that were taken out of their nodes. */
+  /** Disks that were removed from their nodes. */
   private readonly shelf: ModelNode[] = [];
   private disksMade = 0;
   private isHealing = false;
   private readonly batchesPerMessage: number;
-  /** How likely each kind of trouble is in this run, out of 1000 actions. */
+  /** The frequency of each kind of fault in this run, per 1,000 actions. */
   private readonly odds: Record<
     | "crash"
     | "timeout"
@@ -81,7 +82,7 @@ export class World {
     };
     this.batchesPerMessage = prng.between(1, 3);
     const voterCount = prng.between(1, 5);
-    // A disk that is lost while its voter is known by number alone is beyond help (KIP-853).
+    // Raft can't tolerate a lost disk while its voter is identified only by node id (KIP-853).
     const pinned = prng.chance(0.5);
     if (pinned && voterCount > 1 && prng.chance(0.6))
       Object.assign(this.odds, { swap: 300, crash: 8, beat: 90 });
@@ -122,7 +123,7 @@ export class World {
     this.heal();
   }
 
-  // ------------------------------------------------------------ trouble
+  // ------------------------------------------------------------ faults
 
   private act(): void {
     const { prng, odds } = this;
@@ -197,9 +198,9 @@ export class World {
     const { prng } = this;
     const other = prng.pick(this.nodes);
     const voter = { nodeId: other.id, directoryId: other.options.directoryId, endpoints: [] };
-    const wish = isVoterItself(other.state) ? { remove: voter } : { add: voter };
+    const update = isVoterItself(other.state) ? { remove: voter } : { add: voter };
     this.spoil.beforeStep?.(node, null);
-    node.step({ event: "changeVoters", change: 1, wish });
+    node.step({ event: "changeVoters", change: 1, update });
   }
 
   private propose(node: ModelNode): void {
@@ -253,9 +254,12 @@ export class World {
     node.step({ event: "received", from, directoryId, message });
   }
 
-  // ------------------------------------------------------------ and its end
+  // ------------------------------------------------------------ healing
 
-  /** Everything works again: soon one leads, all have the same, and there is progress. */
+  /**
+   * Ends all faults, and checks that a leader is elected, all nodes converge, and new entries are
+   * committed.
+   */
   private heal(): void {
     this.isHealing = true;
     if (this.prng.chance(0.5) || !this.hasMajority()) this.putBackVoters();
@@ -285,7 +289,7 @@ export class World {
     assert(false, `no progress though all is well:\n${states.join("\n")}`);
   }
 
-  /** The node whose log would win any election among these, and the voters that it knows of. */
+  /** The node whose log would win any election among these, and the voters that it knows. */
   private bestOf(nodes: readonly ModelNode[]): { best: ModelNode; voters: VoterSet } {
     const place = ({ disk: { log } }: ModelNode): LogPlace => ({
       epoch: log.batches.at(-1)?.epoch ?? log.start.epoch,
@@ -302,14 +306,17 @@ export class World {
 
   private hasMajority(): boolean {
     const { voters } = this.bestOf(this.nodes);
-    // A node with an empty log votes for nodes of its configuration only.
+    // A node with an empty log votes only for its configured voters.
     const there = this.nodes.filter(
       ({ id, options, disk }) => disk.log.end > 0 && isVoter(voters, id, options.directoryId),
     );
     return there.length >= majorityOf(voters);
   }
 
-  /** Each node gets the disk that votes. A leader that was being voted out has to finish that. */
+  /**
+   * Gives each node the disk that is a voter. A leader that was removing itself has to finish doing
+   * so.
+   */
   private putBackVoters(): void {
     const { best, voters } = this.bestOf([...this.nodes, ...this.shelf]);
     for (const node of [...this.nodes]) {
