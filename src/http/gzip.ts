@@ -1,15 +1,19 @@
-// Gzip of a text in parts. Each part is compressed by itself, so that one that is sent again need not be compressed again.
-// The parts make up a single gzip file: several in a row, though allowed, are not read by browsers.
+// Gzips a response that consists of parts. Large parts are compressed separately and cached, so an
+// unchanged part isn't compressed again. The output is a single gzip member, because browsers don't
+// read concatenated ones.
 
 import { constants, crc32, deflateRawSync } from "node:zlib";
 
-/** Of RFC 1952: deflate, no name, no time, any system. */
+/** RFC 1952 header: deflate, no name, no timestamp, unknown OS. */
 const head = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255);
-/** An empty block that is the last one. */
+/** An empty final block. */
 const end = Uint8Array.of(3, 0);
-/** The least effort is four times as quick as the usual one, and half as good. */
+/** Level 1 is four times as fast as the default, and compresses half as well. */
 const options = { level: 1, finishFlush: constants.Z_SYNC_FLUSH };
-/** To begin takes as long as so many bytes: smaller parts are compressed together. */
+/**
+ * Smaller parts are compressed together, since starting a deflate stream costs about this many
+ * bytes of work.
+ */
 const ALONE_FROM_BYTES = 64 * 1024;
 
 export function acceptsGzip(acceptEncoding: string | undefined): boolean {
@@ -20,7 +24,7 @@ export function acceptsGzip(acceptEncoding: string | undefined): boolean {
 }
 
 export class Gzip {
-  /** As long as somebody keeps the part. */
+  /** Compressed parts, cached for as long as the original is alive. */
   readonly #known = new WeakMap<Uint8Array, Uint8Array>();
 
   of(parts: readonly Uint8Array[]): readonly Uint8Array[] {

@@ -1,5 +1,5 @@
-// How the HTTP thread asks the node it belongs to: by messages to the main thread, which passes them on to the
-// workers. What may be asked is in questions.ts.
+// Queries from the HTTP thread to its node. They go as plain data to the main thread, where
+// start/answer-http.ts answers them with the help of the workers.
 
 import type { MessagePort } from "node:worker_threads";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -12,19 +12,19 @@ import type { NodePhase, NodeReport } from "../node/node-report.ts";
 import type { Call } from "../runtime/actor.ts";
 
 type NodeQuestions = {
-  /** Answered when all threads have answered. */
+  /** Answered once every worker has responded. */
   alive: Call<Record<string, never>, { phase: NodePhase }>;
   readiness: Call<Record<string, never>, Readiness>;
   report: Call<Record<string, never>, NodeReport>;
-  /** Of listeners with TLS. */
+  /** Certificates of the TLS listeners. */
   certificates: Call<Record<string, never>, readonly CertificateFacts[]>;
-  /** Of this node. Where there is an authorizer it tells neither settings nor who asked for a change. */
+  /** This node's history. With an authorizer, setting changes and principals are left out. */
   history: Call<HistoryQuery, HistoryFound>;
 };
 
 type QuestionName = keyof NodeQuestions;
 
-/** `moves`: buffers in it that nobody but the asker needs, so that they need not be copied. */
+/** `moves` lists buffers in the reply that can be transferred instead of copied. */
 export type NodeReply<T> = Outcome<T> & { readonly moves?: readonly ArrayBuffer[] };
 
 export type NodeAnswers = {
@@ -55,7 +55,7 @@ export function linkToNode(port: MessagePort): AskNode {
         waiting.delete(id);
         resolve(outcome as Parameters<typeof resolve>[0]);
       };
-      const late = failure("timeout", `the node has not answered within ${ANSWER_WITHIN_MS} ms`);
+      const late = failure("timeout", `the node didn't respond within ${ANSWER_WITHIN_MS} ms`);
       const timer = setTimeout(() => settle(late), ANSWER_WITHIN_MS);
       waiting.set(id, settle);
       port.postMessage({ id, name, args } satisfies Question);

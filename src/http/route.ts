@@ -1,31 +1,31 @@
-// What may be asked over HTTP: each thing is a route. Features bring theirs along (routes/), and http-main.ts
-// puts them together.
+// HTTP routes and path matching. Each feature defines its routes in routes/, and start/http-main.ts
+// combines them.
 
 import type { IncomingHttpHeaders } from "node:http";
 import type { AskNode } from "./node-link.ts";
 
 export type HttpRequest = {
-  /** What stands for `:name` in the route's path, decoded. */
+  /** Decoded values of the `:name` parameters in the route's path. */
   readonly parts: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
-  /** Whole; empty where the route takes none. */
+  /** The whole body. Empty if the route doesn't accept one. */
   readonly body: Uint8Array;
 };
 
 export type HttpResponse = {
   readonly status: number;
-  /** Beside those that every answer has. */
+  /** Added to the headers that every response has. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Several: one behind the other. */
+  /** An array is sent as one body, in order. */
   readonly body: string | readonly Uint8Array[];
 };
 
 export type Route = {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
-  /** `/topics/:topic`: a part with a colon stands for any text without a slash. */
+  /** For example `/topics/:topic`. A segment that starts with a colon matches any one segment. */
   readonly path: string;
-  /** Left out: it takes no body. */
+  /** If omitted, the route accepts no body. */
   readonly bodyBytesMax?: number;
   readonly answer: (request: HttpRequest, node: AskNode) => HttpResponse | Promise<HttpResponse>;
 };
@@ -35,14 +35,14 @@ export function json(status: number, value: unknown): HttpResponse {
   return { status, headers, body: `${JSON.stringify(value)}\n` };
 }
 
-/** Every refusal looks alike. */
+/** Builds an error response. All errors have this shape. */
 export function refusal(status: number, error: string): HttpResponse {
   return json(status, { error });
 }
 
 export type RouteMatch =
   | { readonly route: Route; readonly parts: Readonly<Record<string, string>> }
-  /** By which methods there is something under this path; none: there is nothing. */
+  /** No match. Lists the methods that the path supports, if any. */
   | { readonly methods: readonly string[] };
 
 type Pattern = { readonly route: Route; readonly segments: readonly string[] };
@@ -54,7 +54,7 @@ export class Routes {
     this.#patterns = routes.map((route) => ({ route, segments: route.path.split("/") }));
   }
 
-  /** HEAD is asked as GET is. */
+  /** HEAD matches GET routes. */
   find(method: string, path: string): RouteMatch {
     const segments = path.split("/");
     const methods: string[] = [];

@@ -1,4 +1,5 @@
-// Listens, and tells the main thread where, or why not.
+// The HTTP server, which runs on its own thread. It limits the number, size and duration of
+// requests, and checks the `Host` header before anything else.
 
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { createServer } from "node:http";
@@ -20,7 +21,7 @@ export type HttpThreadData = {
   readonly news: MessagePort;
 };
 
-/** What the thread tells by itself. */
+/** Status messages to the main thread. */
 export type HttpStatus =
   | { readonly news: "listening"; readonly port: number }
   | { readonly news: "cannotListen"; readonly reason: string }
@@ -34,7 +35,7 @@ export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void 
     notify({ news: "failed", error: text });
   });
   server.on("error", (error) => notify({ news: "cannotListen", reason: errorText(error) }));
-  // Without a host Node takes all addresses, those of IPv6 too where there are any.
+  // Without a host, Node listens on all addresses, including IPv6 if it's available.
   const host = settings.host === "::" ? undefined : settings.host;
   server.listen(settings.port, host, () => {
     const { port } = server.address() as AddressInfo;
@@ -42,11 +43,10 @@ export function serveHttp(data: HttpThreadData, routes: readonly Route[]): void 
   });
 }
 
-// The HTTP server: what it takes is bounded in number, size and time, and what is not meant for this node is
-// refused before anything else is looked at.
+// ------------------------------------------------------------ handling requests
 
 const CONNECTIONS_MAX = 256;
-/** Requests that are being answered at once. */
+/** Maximum concurrent requests. */
 const RUNNING_MAX = 64;
 const limits = {
   maxHeaderSize: 16_384,
@@ -56,10 +56,10 @@ const limits = {
   connectionsCheckingInterval: 5_000,
 };
 
-/** Who takes nothing of an answer for so long has gone, or stands still; it would keep the answer in memory. */
+/** Idle timeout for sockets. A client that stops reading would keep its response in memory. */
 const SILENT_MS = 60_000;
 
-/** No browser is to keep an answer, or to take it for something else than it says. */
+/** Stop browsers from caching responses, sniffing their type or framing them. */
 const common = {
   "cache-control": "no-store",
   "x-content-type-options": "nosniff",
@@ -76,7 +76,7 @@ export function httpServer(
   const table = new Routes(routes);
   let running = 0;
   const server = createServer(limits, (request, response) => {
-    // Whoever asks may leave at any time.
+    // The client may disconnect at any time.
     response.on("error", () => {});
     request.on("error", () => {});
     if (!isOwnName(request.headers.host, settings)) return send(response, misdirected(request));
@@ -85,7 +85,7 @@ export function httpServer(
     void answer(table, request, node)
       .catch((error: unknown) => {
         failed(error);
-        return refusal(500, "an error in Gofka, which its log tells more of");
+        return refusal(500, "internal error; see the node's log for details");
       })
       .then((ready) => send(response, ready))
       .finally(() => (running -= 1));
@@ -95,12 +95,15 @@ export function httpServer(
   return server;
 }
 
-const busy: HttpResponse = refusal(503, `${RUNNING_MAX} requests are being answered: try again`);
+const busy: HttpResponse = refusal(
+  503,
+  `${RUNNING_MAX} requests are already in progress; try again later`,
+);
 
 function misdirected({ headers }: IncomingMessage): HttpResponse {
   const host = JSON.stringify((headers.host ?? "").slice(0, 255));
-  const advice = "ask by address, or add the name to gofka.http.names";
-  return refusal(421, `this node does not go by the name ${host}: ${advice}`);
+  const advice = "use an IP address, or add the name to gofka.http.names";
+  return refusal(421, `unknown Host header ${host}; ${advice}`);
 }
 
 async function answer(
@@ -109,25 +112,26 @@ async function answer(
   node: AskNode,
 ): Promise<HttpResponse> {
   const url = URL.parse(request.url ?? "", "http://node");
-  if (url === null) return refusal(400, "the path cannot be read");
+  if (url === null) return refusal(400, "invalid request path");
   const found = table.find(request.method ?? "", url.pathname);
   if ("methods" in found) {
-    if (found.methods.length === 0) return refusal(404, `there is nothing at ${url.pathname}`);
+    if (found.methods.length === 0) return refusal(404, `no such endpoint: ${url.pathname}`);
     const allow = found.methods.join(", ");
-    const refused = refusal(405, `${url.pathname} is asked by ${allow}`);
+    const refused = refusal(405, `${url.pathname} only supports ${allow}`);
     return { ...refused, headers: { ...refused.headers, allow } };
   }
   const { route, parts } = found;
   const bytesMax = route.bodyBytesMax ?? 0;
   const body = await bodyOf(request, bytesMax);
-  if (body === undefined) return refusal(413, `a request may have ${bytesMax} bytes here`);
+  if (body === undefined)
+    return refusal(413, `the request body is larger than the limit of ${bytesMax} bytes`);
   return await route.answer(
     { parts, query: url.searchParams, headers: request.headers, body },
     node,
   );
 }
 
-/** undefined: it is longer than that. */
+/** Returns undefined if the body is longer than `bytesMax`. */
 async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffer | undefined> {
   if (Number(request.headers["content-length"] ?? 0) > bytesMax) return undefined;
   const chunks: Buffer[] = [];
@@ -143,23 +147,25 @@ async function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buffe
 function send(response: ServerResponse, { status, headers, body }: HttpResponse): void {
   const parts = typeof body === "string" ? [Buffer.from(body)] : body;
   const length = { "content-length": lengthOf(parts) };
-  // What is left of a request that was refused is not read.
+  // Close the connection instead of reading the rest of a rejected request.
   const isOver = response.req.complete ? {} : { connection: "close" };
   response.writeHead(status, { ...common, ...headers, ...length, ...isOver });
   for (const part of parts) response.write(part);
   response.end();
 }
 
-// Whether a request is meant for this node, by its header `Host`. A page of a foreign site may have its name
-// resolved to this machine's address, and then ask as if the answers were its own; the name gives it away.
+// ------------------------------------------------------------ the Host header
+//
+// Protects against DNS rebinding: a malicious site can point its own name at this machine's address
+// and read the responses, but its name shows up in `Host`.
 
 function isLoopback(host: string): boolean {
   return /^(localhost|127(\.\d+){3}|::1)$/i.test(host);
 }
 
 /**
- * No site has an address for its name, so those are believed wherever others may reach the node at all. Who names nobody is no
- * browser: load balancers ask so, by HTTP/1.0.
+ * IP addresses can't be rebound, so they are accepted unless the server is bound to loopback.
+ * Requests without `Host` come from HTTP/1.0 load balancers, never from browsers.
  */
 export function isOwnName(
   header: string | undefined,
@@ -173,7 +179,7 @@ export function isOwnName(
   return [hostname(), ...names].some((name) => sameName(host, name));
 }
 
-/** Without port and brackets. The port may be another one, where somebody forwards it. */
+/** Strips the port and brackets. The port isn't checked, because it may be forwarded. */
 function hostOf(header: string): string | undefined {
   const found = /^(?:\[([\da-f:.]+)\]|([^:[\]]+))(?::\d{1,5})?$/i.exec(header);
   return found?.[1] ?? found?.[2];

@@ -1,5 +1,6 @@
-// The HTTP thread as the node's main thread has it: begun before the node starts, so that health can be asked
-// for meanwhile, and begun anew when it dies. Clients are served by other threads and notice none of it.
+// Manages the HTTP thread from the main thread. It starts before the node, so health checks work
+// during startup, and it's restarted if it dies. Kafka clients run on other threads and aren't
+// affected.
 
 import type { MessagePort } from "node:worker_threads";
 import { MessageChannel, Worker } from "node:worker_threads";
@@ -10,7 +11,7 @@ import type { Logger, SocketAddress } from "../runtime/ports.ts";
 import type { NodeReply, NodeAnswers, Question, Reply } from "./node-link.ts";
 import type { HttpStatus, HttpThreadData } from "./server.ts";
 
-/** Far above what it needs. Beyond it only this thread dies, and not the process. */
+/** Heap limit, far above normal use. Exceeding it kills only this thread. */
 const MEMORY_MIB = 512;
 const RESTART_AFTER_MS = 1_000;
 
@@ -22,11 +23,11 @@ export type HttpThreadOptions = {
   readonly settings: HttpSettings;
   readonly answers: NodeAnswers;
   readonly log: Logger;
-  /** The thread doesn't keep the process alive once it listens. */
+  /** If true, the thread doesn't keep the process alive once it's listening. */
   readonly isBackground?: boolean;
 };
 
-/** Resolves when it listens; throws when it cannot. */
+/** Resolves once the server is listening. Rejects if it can't listen. */
 export async function startHttp(options: HttpThreadOptions): Promise<HttpThread> {
   const { settings, log } = options;
   let thread = await begin(options);
@@ -37,7 +38,7 @@ export async function startHttp(options: HttpThreadOptions): Promise<HttpThread>
   const watch = (): void => {
     thread.worker.once("exit", () => {
       if (hasEnded) return;
-      log.write("error", "the HTTP thread has died and is started anew", {});
+      log.write("error", "the HTTP thread died; restarting it", {});
       restartSoon();
     });
   };
@@ -50,12 +51,12 @@ export async function startHttp(options: HttpThreadOptions): Promise<HttpThread>
       if (hasEnded) return void thread.worker.terminate();
       watch();
     } catch (error) {
-      log.write("error", "the HTTP thread cannot be started anew", { error: String(error) });
+      log.write("error", "cannot restart the HTTP thread", { error: String(error) });
       if (!hasEnded) restartSoon();
     }
   };
   watch();
-  log.write("info", "answers HTTP", { host: settings.host, port });
+  log.write("info", "listening for HTTP", { host: settings.host, port });
   return {
     address: { host: settings.host, port },
     async end() {
@@ -83,18 +84,18 @@ async function begin(options: HttpThreadOptions): Promise<StartedThread> {
   const listening = new Promise<number>((resolve, reject) => {
     const refuse = (reason: string): void => {
       const where = `gofka.http.host ${settings.host}, gofka.http.port ${settings.port}`;
-      reject(new StartRefused(`cannot answer HTTP (${where}): ${reason}`));
+      reject(new StartRefused(`cannot listen for HTTP (${where}): ${reason}`));
     };
     news.port1.on("message", (message: HttpStatus) => {
       if (message.news === "listening") resolve(message.port);
       else if (message.news === "cannotListen") refuse(message.reason);
-      else log.write("error", "a request by HTTP has failed", { error: message.error });
+      else log.write("error", "an HTTP request failed", { error: message.error });
     });
     worker.on("error", (error) => {
       log.write("error", "unexpected exception in the HTTP thread", { error: error.stack });
       refuse(error.message);
     });
-    worker.once("exit", () => refuse("its thread has ended"));
+    worker.once("exit", () => refuse("the HTTP thread exited"));
   });
   try {
     const port = await listening;

@@ -1,7 +1,8 @@
-// Names that have series of their own. There is a bound: what comes when it is reached is summed under one name, until
-// one of those that have series is gone. Whoever has series keeps them, so that they do not come and go.
+// Limits the number of time series. Up to a limit, each topic, group or client gets its own series.
+// The rest are summed under `(others)` until a slot frees up. A name keeps its series for as long
+// as it exists, so series don't flap.
 
-/** No topic is called so; a client might be, and is summed with them. */
+/** Not a valid topic name. A client with this name is summed with the others. */
 export const OTHERS = "(others)";
 
 export class BoundedNames {
@@ -13,7 +14,7 @@ export class BoundedNames {
     this.#max = max;
   }
 
-  /** All that there are now. */
+  /** Updates the set of names that exist. */
   follow(names: Iterable<string>): void {
     const there = new Set(names);
     for (const name of this.#kept) if (!there.has(name)) this.#kept.delete(name);
@@ -24,12 +25,12 @@ export class BoundedNames {
     this.#there = there;
   }
 
-  /** How many are summed. */
+  /** Number of names that are summed. */
   get left(): number {
     return this.#there.size - this.#kept.size;
   }
 
-  /** Whether it is one of those; what is gone is not. */
+  /** Returns false for names that no longer exist. */
   isSummed(name: string): boolean {
     return this.#there.has(name) && !this.#kept.has(name);
   }
@@ -38,26 +39,30 @@ export class BoundedNames {
     return this.#kept.has(name);
   }
 
-  /** What its numbers are told under. */
+  /** Returns the label value to report the name under. */
   of(name: string): string {
     return this.has(name) ? name : OTHERS;
   }
 }
 
-// What was counted by names of which only some have series of their own. The others are told as one counter that only grows,
-// whoever of them gets series or is gone: one that falls would be taken for one that begins anew, and its rate be wrong.
+// ------------------------------------------------------------ counters for the summed names
+//
+// The `(others)` counter must never decrease, even when a name disappears or gets its own series.
+// Prometheus would treat a decrease as a reset and compute a wrong rate.
 
 type Row = Readonly<Record<string, number>>;
 
 export class GrowingCounts<Counts extends Row> {
   readonly #known = new Map<string, { readonly counts: Counts; readonly atMs: number }>();
-  /** Since the reading before. */
+  /** Increase since the previous reading. */
   readonly #grown = new Map<string, Counts>();
   #others: Counts | undefined;
-  /** By all together, those included that nobody counts any more. Undefined: nothing was. */
+  /**
+   * Total over all names, including those that no longer exist. Undefined if nothing was counted.
+   */
   sum: Counts | undefined;
 
-  /** A new reading. */
+  /** Adds a new reading. */
   follow(counted: ReadonlyMap<string, Counts>, nowMs: number): void {
     this.#grown.clear();
     for (const name of this.#known.keys()) if (!counted.has(name)) this.#known.delete(name);
@@ -65,19 +70,19 @@ export class GrowingCounts<Counts extends Row> {
       const before = this.#known.get(name)?.counts;
       if (before !== undefined && isSame(counts, before)) continue;
       this.#known.set(name, { counts, atMs: nowMs });
-      // There is less than before when a worker was started anew.
+      // Counts go down when a worker restarts.
       const grown = combined(counts, before, (now, then) => Math.max(0, now - then));
       this.#grown.set(name, grown);
       this.sum = combined(grown, this.sum, (one, other) => one + other);
     }
   }
 
-  /** Who has counted anything since then. */
+  /** Returns the names whose counts have changed since `ms`. */
   since(ms: number): readonly string[] {
     return [...this.#known].flatMap(([name, { atMs }]) => (atMs >= ms ? [name] : []));
   }
 
-  /** To be asked once for each reading. Undefined: they have never counted anything. */
+  /** Call once per reading. Returns undefined if the summed names have never counted anything. */
   sumOfOthers(isOther: (name: string) => boolean): Counts | undefined {
     for (const [name, grown] of this.#grown) {
       if (isOther(name)) this.#others = combined(grown, this.#others, (one, other) => one + other);

@@ -1,4 +1,4 @@
-// All that metrics are made of at one moment: what the node has told, put in the form that most of them want.
+// The input for one scrape: the node's report, preprocessed into the forms that most metrics need.
 
 import type { ApiCounts, NodeCounts, TopicCounts } from "../actors/front-door/counters/reading.ts";
 import { addUp, overListeners } from "../actors/front-door/counters/reading.ts";
@@ -14,24 +14,24 @@ import { Recent } from "./recent.ts";
 
 const GROUPS_MAX = 2_000;
 const CLIENTS_MAX = 200;
-/** Who has asked nothing for so long has left, as in Kafka. */
+/** A client that is idle for this long is dropped, as in Kafka. */
 const CLIENT_GONE_AFTER_MS = 60 * 60_000;
 
-/** What the system tells of the process. */
+/** Process statistics from the operating system. */
 export type ProcessFacts = {
   readonly cpuSeconds: number;
   readonly residentBytes: number;
   readonly startedMs: number;
-  /** Since then, whatever becomes of the system's clock. */
+  /** Monotonic, so unaffected by changes to the system clock. */
   readonly uptimeMs: number;
-  /** Null: the system does not tell. */
+  /** Null if the operating system doesn't report it. */
   readonly openFiles: number | null;
   readonly disk: { readonly readBytes: number; readonly writtenBytes: number } | null;
 };
 
 export type CertificateFacts = { readonly listener: string; readonly expiresMs: number };
 
-/** What is remembered from one reading to the next. */
+/** State that is kept between readings. */
 export class Memory {
   readonly recent = new Recent();
   readonly topics: BoundedNames;
@@ -46,7 +46,7 @@ export class Memory {
 }
 
 type ClientBytes = { readonly in: number; readonly out: number };
-/** Those without series of their own are one. */
+/** Clients without their own series are combined into one. */
 export type Client = ClientBytes & { readonly user: string; readonly clientId: string };
 
 export type Worker = { readonly index: number; readonly report: WorkerReport };
@@ -56,7 +56,7 @@ export type Surroundings = {
   readonly process: ProcessFacts;
   readonly certificates: readonly CertificateFacts[];
   readonly nowMs: number;
-  /** How long the node took to tell. */
+  /** Time that it took to collect the report. */
   readonly collectedMs: number;
 };
 
@@ -65,17 +65,19 @@ export class Facts {
   readonly around: Surroundings;
   readonly memory: Memory;
   readonly workers: readonly Worker[];
-  /** Of the metadata worker, where it is one of its own. */
+  /** Report of the metadata worker, if it's a dedicated one. */
   readonly aside: RuntimeReport | undefined;
   readonly counts: NodeCounts;
   readonly apis: readonly ApiCounts[];
-  /** By their labels, of all topics that are there, those without series of their own as one. */
+  /**
+   * Counts of all existing topics, keyed by label text. Topics without their own series are summed.
+   */
   readonly topics: ReadonlyMap<string, TopicCounts>;
   readonly clients: readonly Client[];
   readonly partitions: Partitions;
-  /** Of each group in each partition. */
+  /** One entry per group and partition. */
   readonly progress: readonly Progress[];
-  /** Groups that have series of their own, with `(others)`. */
+  /** Sums per group and topic, including `(others)`. */
   readonly progressSummed: readonly Progress[];
 
   constructor(report: NodeReport, around: Surroundings, memory: Memory) {
@@ -93,7 +95,7 @@ export class Facts {
 
     const all = report.groups.flatMap(groupRows);
     this.partitions = new Partitions(this.workers.map(({ report: { partitions } }) => partitions));
-    // Groups that are coordinated here may read what lies on other nodes alone.
+    // Groups that are coordinated here may read topics that have no replica on this node.
     memory.topics.follow([...this.partitions.topics, ...all.map(({ topic }) => topic)]);
     this.partitions.divide(memory.topics);
     this.topics = this.#topicCounts();
@@ -118,7 +120,7 @@ export class Facts {
     return this.report.metadata?.controller ?? null;
   }
 
-  /** Counters outlive their topics: of those that are gone nothing is told. */
+  /** Counters outlive their topics, so deleted topics have to be filtered out. */
   #topicCounts(): ReadonlyMap<string, TopicCounts> {
     const { topics: names, topicCounts } = this.memory;
     const exported = new Map<string, TopicCounts>();
@@ -134,7 +136,7 @@ export class Facts {
     const { clients: names, clientCounts } = this.memory;
     const counted = new Map<string, ClientBytes>();
     for (const { user, clientId, bytesIn, bytesOut } of this.counts.clients) {
-      // As labels no client id and an empty one are the same.
+      // A null and an empty client ID have the same label.
       const name = user === OTHERS ? OTHERS : JSON.stringify([user, clientId ?? ""]);
       const { in: before = 0, out = 0 } = counted.get(name) ?? {};
       counted.set(name, { in: before + bytesIn, out: out + bytesOut });
@@ -154,7 +156,7 @@ export class Facts {
       : [...exported, { user: OTHERS, clientId: OTHERS, ...others }];
   }
 
-  /** By group and topic, whichever partitions. */
+  /** Sums over partitions, by group and topic. */
   #sumsOfGroups(rows: readonly GroupRow[]): readonly Progress[] {
     const { groups, topics } = this.memory;
     const sums = new Map<string, Progress>();

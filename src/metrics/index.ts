@@ -1,4 +1,4 @@
-// All metrics, in the order in which they are told.
+// All metrics, in output order.
 
 import type { Metric } from "./metric.ts";
 import { brokerMetrics } from "./names/broker.ts";

@@ -1,23 +1,28 @@
-// How one metric is declared: name, type, what it means, and where its samples come from.
+// Helpers for declaring a metric: its name, type, help text and samples.
 
 import type { Facts } from "./facts.ts";
 import type { OfPartition } from "./partitions.ts";
 
-/** `untyped` is what Kafka's exporter rules leave so. */
+/** `untyped` is for metrics that Kafka's JMX exporter rules leave untyped. */
 export type MetricType = "counter" | "gauge" | "histogram" | "untyped";
 
-/** Labels as `labels` writes them. `suffix`: of a histogram's parts. */
+/**
+ * Writes one sample. `labels` comes from `labels()`, and `suffix` is for the parts of a histogram.
+ */
 export type Put = (labels: string, value: number, suffix?: string) => void;
 
 export type Metric = {
-  /** In full, with `_total` where it is a counter. */
+  /** The full name, including `_total` for a counter. */
   readonly name: string;
   readonly type: MetricType;
   readonly help: string;
-  /** When there are samples, if not always: a node without consumer groups has no lag. */
+  /** Condition for having samples, if there is one. For example, lag requires a consumer group. */
   readonly when?: string;
   readonly write: (facts: Facts, put: Put) => void;
-  /** Of each partition with series of its own, behind the samples of `write`; NaN: it has none. */
+  /**
+   * Value for each partition with its own series, or NaN to skip it. Written after `write`'s
+   * samples.
+   */
   readonly ofPartition?: OfPartition;
 };
 
@@ -37,7 +42,6 @@ export const gauge = declare("gauge");
 export const histogram = declare("histogram");
 export const untyped = declare("untyped");
 
-/** Most text has nothing to escape. */
 const SPECIAL = /[\\"\n]/g;
 const escapes: Readonly<Record<string, string>> = { "\\": "\\\\", '"': '\\"', "\n": "\\n" };
 
@@ -45,7 +49,7 @@ export function escapedLabel(text: string): string {
   return text.replace(SPECIAL, (found) => escapes[found]!);
 }
 
-/** `{topic="orders",partition="0"}`; nothing for none. */
+/** Formats labels as `{topic="orders",partition="0"}`, or as an empty string if there are none. */
 export function labels(values: Readonly<Record<string, string | number>>): string {
   const pairs = Object.entries(values).map(
     ([name, value]) =>

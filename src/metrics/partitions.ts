@@ -1,4 +1,5 @@
-// All replicas of a node. Those of so many topics have series of their own, the others are summed.
+// Per-partition metrics for all replicas on a node. Partitions of a limited number of topics get
+// their own series, and the rest are summed.
 
 import type { PartitionsReading } from "../actors/meter/messages.ts";
 import type { PartitionRow } from "../actors/meter/rows.ts";
@@ -9,7 +10,7 @@ export type OfPartition = (partition: PartitionRow) => number;
 
 export class Partitions {
   readonly #rows: PartitionRows;
-  /** Rows of those with series of their own, and of the others. */
+  /** Row indexes of the partitions with their own series, and of the rest. */
   #exported: Uint32Array = new Uint32Array(0);
   #others: Uint32Array = new Uint32Array(0);
 
@@ -21,7 +22,7 @@ export class Partitions {
     return this.#rows.topics;
   }
 
-  /** Which topics have series is known when all of them are. */
+  /** Splits the rows. Call it once `names` knows all topics. */
   divide(names: BoundedNames): void {
     const isExported = this.topics.map((topic) => names.of(topic) === topic);
     const rows = Uint32Array.from({ length: this.#rows.length }, (_, row) => row);
@@ -37,7 +38,7 @@ export class Partitions {
     return this.#others.reduce((sum, row) => sum + of(this.#rows.at(row)), 0);
   }
 
-  /** Of each that has series of its own. */
+  /** Returns one value for each partition that has its own series. */
   exported(of: OfPartition): Float64Array {
     const values = new Float64Array(this.#exported.length);
     for (let at = 0; at < values.length; at++) values[at] = of(this.#rows.at(this.#exported[at]!));
@@ -48,7 +49,7 @@ export class Partitions {
     for (const row of this.#exported) look(this.#rows.at(row));
   }
 
-  /** Over all replicas, as are the next two. */
+  /** `sum`, `count` and `most` cover all replicas. */
   sum(of: OfPartition): number {
     let sum = 0;
     for (let row = 0; row < this.#rows.length; row++) sum += of(this.#rows.at(row));
@@ -66,14 +67,18 @@ export class Partitions {
   }
 }
 
-// Samples of partitions as text, which is most of all text. Most numbers are what they were at the last scrape, so the text
-// of a metric is kept, and written anew only when one of its numbers has changed.
+// ------------------------------------------------------------ cached text
+//
+// Partition samples are most of a scrape, and most values don't change between scrapes. Each
+// metric's text is cached and rebuilt only when one of its values changes.
 
-/** Of each metric its text and the numbers in it, for so many bytes: some 20,000 partitions. The rest is written each time. */
+/**
+ * Cache limit, enough for about 20,000 partitions. Metrics that don't fit are rebuilt every time.
+ */
 const KEPT_BYTES_MAX = 32 * 2 ** 20;
-/** Encoded when it has grown to this: larger texts are slower to put together. */
+/** Encode the text in chunks of this size, because building longer strings is slower. */
 const CHUNK_CHARACTERS = 1 << 14;
-/** A blank, a number, the end of the line. */
+/** Room for a space, a number and a newline. */
 const VALUE_CHARACTERS_MAX = 32;
 
 type Lines = { readonly values: Float64Array; readonly text: Uint8Array };
@@ -81,18 +86,18 @@ type Lines = { readonly values: Float64Array; readonly text: Uint8Array };
 const encoder = new TextEncoder();
 
 export class PartitionLines {
-  /** Of each partition. */
+  /** Label text of each partition. */
   #labels: readonly string[] = [];
   #labelCharacters = 0;
-  /** By the metric's name. */
+  /** Keyed by metric name. */
   readonly #kept = new Map<string, Lines>();
   #keptBytes = 0;
 
-  /** Before the lines of a scrape are asked for. A partition that comes or goes changes them all. */
+  /** Call before each scrape. Adding or removing a partition clears the cache. */
   follow(partitions: Partitions): void {
     const labels: string[] = [];
     partitions.eachExported(({ partition, topic }) => {
-      // Topics have no characters that would have to be escaped.
+      // Topic names never need escaping.
       labels.push(`{partition="${partition}",topic="${topic}"}`);
     });
     const { length } = this.#labels;
@@ -108,7 +113,9 @@ export class PartitionLines {
     this.#keptBytes = 0;
   }
 
-  /** Whoever sends the text may still be at it when the next one is written, so none is changed. */
+  /**
+   * Never modifies text that it has returned, because an earlier response may still be sending it.
+   */
   of(name: string, values: Float64Array): Uint8Array {
     const last = this.#kept.get(name);
     if (last !== undefined && isSame(last.values, values)) return last.text;

@@ -1,5 +1,5 @@
-// What counters have added lately, for the rates, averages and percentiles that Kafka tells by itself. Workers count
-// from their beginning; here it is kept what they had told a minute or two ago.
+// Computes the recent rates, averages and percentiles that Kafka reports. Workers count from their
+// start, so this class keeps their values from one to two minutes ago and subtracts them.
 
 import type { Histogram } from "../base/histogram.ts";
 
@@ -13,7 +13,10 @@ export class Recent {
   readonly #histograms = new Map<string, Kept<Histogram>>();
   #nowMs = 0;
 
-  /** A new reading, so long after everything began to be counted. What was not told for a long time is forgotten. */
+  /**
+   * Starts a reading, `nowMs` after counting started. Drops keys that haven't been used for ten
+   * minutes.
+   */
   begin(nowMs: number): void {
     this.#nowMs = nowMs;
     for (const kept of [this.#numbers, this.#histograms]) {
@@ -23,14 +26,14 @@ export class Recent {
     }
   }
 
-  /** How much a counter grows in a second. */
+  /** Returns a counter's increase per second. */
   rate(key: string, value: number): number {
     const before = this.#before(this.#numbers, key, value);
     const spanMs = this.#nowMs - (before?.atMs ?? 0);
     return spanMs <= 0 ? 0 : (1000 * (value - (before?.value ?? 0))) / spanMs;
   }
 
-  /** What has become more of two things that are counted together: the first one's share. */
+  /** Returns the share of `part` in the recent increase of `part + rest`. */
   share(key: string, part: number, rest: number): number {
     const parts = this.#before(this.#numbers, `${key} part`, part)?.value ?? 0;
     const rests = this.#before(this.#numbers, `${key} rest`, rest)?.value ?? 0;
@@ -43,7 +46,7 @@ export class Recent {
     return before === undefined ? histogram : histogram.since(before.value);
   }
 
-  /** What was told a window ago, or as long ago as there is anything; undefined: from the beginning. */
+  /** Returns the sample from at least one window ago, or undefined to measure from the start. */
   #before<T extends number | Histogram>(
     all: Map<string, Kept<T>>,
     key: string,
@@ -55,7 +58,7 @@ export class Recent {
       all.set(key, { older: undefined, newer: sample });
       return undefined;
     }
-    // A worker that was started anew begins to count anew.
+    // A restarted worker counts from zero again.
     if (countOf(value) < countOf(kept.newer.value)) {
       all.set(key, { older: undefined, newer: sample });
       return undefined;

@@ -1,5 +1,5 @@
-// Metrics as text: Prometheus' own format, or OpenMetrics, whichever is asked for. They differ in how counters are
-// named in the lines above their samples, and in the last line.
+// Formats metrics as Prometheus text or OpenMetrics. The formats differ in the counter names in
+// their header lines, and in the last line.
 
 import type { Facts } from "./facts.ts";
 import type { Metric } from "./metric.ts";
@@ -12,7 +12,7 @@ export const contentTypes: Readonly<Record<Format, string>> = {
   openmetrics: "application/openmetrics-text; version=1.0.0; charset=utf-8",
 };
 
-/** By the header Accept. Nobody gets OpenMetrics who does not ask for it. */
+/** Picks the format from the Accept header. OpenMetrics is used only if the client asks for it. */
 export function formatFor(accept: string | undefined): Format {
   let best = { format: "prometheus" as Format, quality: 0 };
   for (const range of (accept ?? "").split(",")) {
@@ -20,7 +20,7 @@ export function formatFor(accept: string | undefined): Format {
     const isOpenMetrics = type === "application/openmetrics-text";
     const version = parameters.find((each) => each.startsWith("version="))?.slice(8);
     if (!isOpenMetrics && type !== "text/plain" && type !== "text/*" && type !== "*/*") continue;
-    // 0.0.1 was a draft.
+    // Version 0.0.1 was a draft.
     if (isOpenMetrics && version !== undefined && !version.startsWith("1.")) continue;
     const given = parameters.find((each) => each.startsWith("q="))?.slice(2);
     const quality = given === undefined ? 1 : Number(given) || 0;
@@ -30,7 +30,7 @@ export function formatFor(accept: string | undefined): Format {
   return best.format;
 }
 
-/** Encoded when it has grown to this: larger texts are slower to put together. */
+/** Encode the text in chunks of this size, because building longer strings is slower. */
 const CHUNK_CHARACTERS = 1 << 14;
 
 const utf8 = new TextEncoder();
@@ -47,7 +47,7 @@ export function writeMetrics(
   for (const metric of metrics) {
     const { name, write, ofPartition } = metric;
     let head = headOf(metric, format);
-    // Hot: there may be many thousands of these.
+    // Hot path: there can be many thousands of samples.
     write(facts, (labels, value, suffix) => {
       if (head !== "") text += head;
       head = "";

@@ -74,16 +74,21 @@ function* collectHealth({ nodeId, phase, all, aside }: AskWorkers): Steps<NodeHe
   };
 }
 
-/** Only this node's own state: otherwise one node's trouble would take all nodes out of service. */
+/**
+ * Looks only at this node's state. Otherwise one node's failure would take all nodes out of
+ * service.
+ */
 export function reasonsAgainst(health: NodeHealth): readonly string[] {
   const { nodeId, phase, workers, leaderId, lacksVote } = health;
   if (phase !== "running") return [`the node is ${phase}`];
   const known = workers.flatMap((each) => each ?? []);
   const reasons = workers.flatMap((each, index) =>
-    each === null ? [`worker ${index} does not answer`] : [],
+    each === null ? [`worker ${index} isn't responding`] : [],
   );
   if (leaderId < 0) {
-    reasons.push("no controller is known: too few of the nodes in controller.quorum.voters answer");
+    reasons.push(
+      "no controller is known: too few of the nodes in controller.quorum.voters are responding",
+    );
   }
   if (lacksVote) {
     reasons.push(
@@ -91,7 +96,7 @@ export function reasonsAgainst(health: NodeHealth): readonly string[] {
     );
   }
   if (known.some(({ isFenced }) => isFenced)) {
-    reasons.push("this broker is fenced: the controller does not send clients to it");
+    reasons.push("this broker is fenced: the controller isn't directing clients to it");
   }
   const failed = new Set(known.flatMap(({ failedDirectories }) => failedDirectories));
   for (const path of failed) reasons.push(`the data directory ${path} is offline`);
@@ -108,12 +113,12 @@ export function reasonsAgainst(health: NodeHealth): readonly string[] {
 }
 
 /**
- * A full disk by itself leaves a node ready. Disks of all nodes tend to fill up together, and then no node could be
- * reached to read or delete records.
+ * A full disk alone doesn't make a node unready. Disks tend to fill up on all nodes together, and
+ * then no node could be reached to read or delete records.
  */
 function warningsOf({ blockedDirectories }: NodeHealth): readonly string[] {
   return blockedDirectories.map(
-    (path) => `the data directory ${path} takes no records: its disk is full or hangs`,
+    (path) => `the data directory ${path} isn't accepting records: its disk is full or hung`,
   );
 }
 

@@ -1,5 +1,5 @@
-// What a node tells of itself: each worker of what it has, the metadata worker of the cluster besides. Metrics are
-// made of it. The workers' side answers with the help of actors, the node's puts the answers together.
+// Collects the data behind a node's metrics. Each worker reports on its own actors, the metadata
+// worker also reports on the cluster, and the main thread combines the reports.
 //
 // Runs on: main thread (readNode), worker thread (reportRequests).
 
@@ -23,15 +23,15 @@ import { healthRequests } from "./health.ts";
 export type RuntimeReport = {
   readonly stats: WorkerStats;
   readonly traffic: WorkerTraffic;
-  /** Null: it has no thread. */
+  /** Null if the worker has no thread of its own. */
   readonly vitals: ThreadVitals | null;
 };
-/** Of a worker that has partitions. */
+/** Report from a worker that hosts partitions. */
 export type WorkerReport = WorkerReading & RuntimeReport;
 export type MetadataReport = RuntimeReport & {
-  /** It is a worker that has nothing else to do. */
+  /** True if the worker is dedicated to metadata. */
   readonly isAside: boolean;
-  /** Null: the log is not open yet. */
+  /** Null until the metadata log is open. */
   readonly raft: RaftReading | null;
   readonly controller: ControllerReading;
 };
@@ -40,7 +40,7 @@ export type NodePhase = "starting" | "running" | "stopping";
 export type NodeReport = {
   readonly nodeId: number;
   readonly phase: NodePhase;
-  /** In their order; null: it has not answered. */
+  /** In worker order. Null for a worker that didn't respond. */
   readonly workers: readonly (WorkerReport | null)[];
   readonly groups: readonly GroupsReading[];
   readonly metadata: MetadataReport | null;
@@ -92,27 +92,27 @@ export function reportRequests(
 
 type AnswerStep<K extends keyof ReportRequests> = Step<Outcome<ReportRequests[K]["reply"]>>;
 
-/** How the node asks its workers. */
+/** Sends requests to the node's workers. */
 export type AskWorkers = {
   readonly nodeId: number;
   readonly phase: NodePhase;
-  /** All that serve clients. */
+  /** Asks all workers that serve clients. */
   readonly all: <K extends keyof ReportRequests>(name: K) => readonly AnswerStep<K>[];
-  /** That of the metadata. */
+  /** Asks the metadata worker. */
   readonly aside: <K extends keyof ReportRequests>(name: K) => AnswerStep<K>;
 };
 
-/** Where most of a reading is; its asker has it for himself. */
+/** Returns the reading's largest buffer. Each caller gets its own, so it can be transferred. */
 function bufferOf({ partitions }: WorkerReading): ArrayBuffer {
   return partitions.cells.buffer as ArrayBuffer;
 }
 
-/** What need not be copied when a report leaves for another thread. */
+/** Returns the buffers to transfer when the report is sent to another thread. */
 export function buffersOf({ workers }: NodeReport): readonly ArrayBuffer[] {
   return workers.flatMap((worker) => (worker === null ? [] : [bufferOf(worker)]));
 }
 
-/** Who does not answer is left out. */
+/** Workers that don't respond are left out. */
 export function* readNode({ nodeId, phase, all, aside }: AskWorkers): Steps<NodeReport> {
   const workers = yield* takeAll(all("read"));
   const groups = yield* takeAll(all("readGroups"));

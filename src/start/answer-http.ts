@@ -1,4 +1,4 @@
-// Begins the HTTP thread and answers what it asks of the node. Loaded where `gofka.http.port` is set.
+// Starts the HTTP thread and answers its queries. Loaded only if `gofka.http.port` is set.
 //
 // Runs on: main thread.
 
@@ -41,7 +41,7 @@ export async function answerHttp(
       const found = await new Promise<Outcome<HistoryFound>>((resolve) =>
         node.query("history", query, resolve),
       );
-      // Nobody logs in here, so what takes rights over Kafka's protocol is left out.
+      // HTTP has no authentication, so leave out the data that requires ACLs over Kafka's protocol.
       if (!found.ok || config.authorizer === null) return found;
       return success({ ...found.value, events: found.value.events.flatMap(withoutRestrictedData) });
     },
@@ -59,7 +59,7 @@ function withoutRestrictedData(event: HistoryEvent): readonly HistoryEvent[] {
   return [rest as HistoryEvent];
 }
 
-/** Those between nodes as well: where they have ended no node finds another. */
+/** Includes the certificate between nodes: once it expires, the nodes can't reach each other. */
 async function shownCertificates({ listeners, quorum }: BrokerSettings) {
   const all = listeners.flatMap(({ name: listener, security }) =>
     security?.tls ? [{ listener, tls: security.tls }] : [],

@@ -1,8 +1,8 @@
-// Sends spans to a collector, some at a time and one request after another. Whatever is wrong with the collector costs
-// spans and nothing else: no more than a few thousand wait, and nobody waits for them. Loaded where
+// Sends spans to an OpenTelemetry collector in batches, one request at a time. A failing collector
+// only costs spans: the queue is bounded and requests never wait for it. Loaded only if
 // `gofka.tracing.endpoint` is set.
 //
-// Runs on: every worker thread that has clients.
+// Runs on: every worker thread that serves clients.
 
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
@@ -16,7 +16,7 @@ export const exportBounds = {
   waitingMax: 2_048,
   batchMax: 256,
   everyMs: 1_000,
-  /** For the answer to one request. */
+  /** Timeout for one request. */
   withinMs: 10_000,
 };
 
@@ -30,7 +30,7 @@ export class Exporter implements Spans {
   #isSending = false;
   #isDue = false;
   #lost = 0;
-  /** It is told once, and again when it has worked in between. */
+  /** Set so that only the first of consecutive failures is logged. */
   #isFailing = false;
 
   constructor(
@@ -80,15 +80,15 @@ export class Exporter implements Spans {
     this.#isFailing = problem !== undefined;
     const endpoint = this.#url.origin;
     if (isFirstFailure) {
-      const event = "spans are lost: the collector of gofka.tracing.endpoint does not take them";
+      const event = "dropping spans: the collector at gofka.tracing.endpoint isn't accepting them";
       this.#log.write("warn", event, { endpoint, problem });
     } else if (problem === undefined && this.#lost > 0) {
-      this.#log.write("info", "spans were lost", { endpoint, spans: this.#lost });
+      this.#log.write("info", "spans were dropped", { endpoint, spans: this.#lost });
       this.#lost = 0;
     }
   }
 
-  /** `done` is called once: with nothing when all is well. */
+  /** Calls `done` exactly once, without an argument on success. */
   #post(body: string, done: (problem?: string) => void): void {
     let isOver = false;
     const end = (problem?: string): void => {
@@ -105,26 +105,24 @@ export class Exporter implements Spans {
     };
     const request = this.#url.protocol === "https:" ? httpsRequest : httpRequest;
     const sending = request(this.#url, { method: "POST", headers, agent: false });
-    const deadline = setTimeout(() => end("no answer in time"), this.#bounds.withinMs);
+    const deadline = setTimeout(() => end("request timed out"), this.#bounds.withinMs);
     deadline.unref();
     sending.on("socket", (socket) => socket.unref());
     sending.on("error", (error) => end(errorText(error)));
-    sending.on("close", () => end("the connection ended"));
+    sending.on("close", () => end("connection closed"));
     sending.on("response", ({ statusCode = 0 }) => {
-      end(statusCode >= 200 && statusCode < 300 ? undefined : `it answers ${statusCode}`);
+      end(statusCode >= 200 && statusCode < 300 ? undefined : `HTTP status ${statusCode}`);
     });
     sending.end(body);
   }
 }
 
-// Spans in the form that OpenTelemetry's collectors take over HTTP (OTLP/JSON).
-//
-// Runs on: anywhere (pure).
+// ------------------------------------------------------------ OTLP/JSON encoding
 
 const SERVER = 2;
 const FAILED = 2;
 
-/** The body of one request to `/v1/traces`. */
+/** Returns the body of a request to `/v1/traces`. */
 export function otlpOf(spans: readonly Span[], nodeId: number): string {
   const resource = {
     "service.name": "gofka",
@@ -156,7 +154,7 @@ function spanOf(span: Span) {
   };
 }
 
-/** More digits than a number has. */
+/** Returns a string, because the value is too large for a number to hold exactly. */
 function nanoseconds(ms: number): string {
   const whole = Math.floor(ms);
   return String(BigInt(whole) * 1_000_000n + BigInt(Math.round((ms - whole) * 1e6)));

@@ -1,12 +1,13 @@
-// The port for spans of a worker: there where `gofka.tracing.endpoint` is set, and loading its code then.
+// A worker's Spans port. It exists only if `gofka.tracing.endpoint` is set, and loads the exporter
+// lazily.
 //
-// Runs on: every worker thread that has clients.
+// Runs on: every worker thread that serves clients.
 
 import type { TracingSettings } from "../config/monitoring-config.ts";
 import type { Logger } from "../runtime/ports.ts";
 import type { Span, Spans } from "../runtime/spans.ts";
 
-/** Loading takes milliseconds; what comes before is not worth more room. */
+/** Spans to buffer while the exporter loads, which takes only milliseconds. */
 const EARLY_MAX = 100;
 
 export function spansPort(

@@ -1,4 +1,5 @@
-// A node is scraped: what clients did is there under Kafka's names, and what is asked too often costs it nothing.
+// Scrapes a running node. Client activity appears under Kafka's names, and frequent scrapes share a
+// reading.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -20,7 +21,7 @@ async function scrape(node: Gofka): Promise<Scraped> {
   return parseMetrics(await answer.text());
 }
 
-/** The one series with these labels, and no other. */
+/** Returns the value of the only series with exactly these labels. */
 function valueOf({ samples }: Scraped, name: string, wanted: Record<string, string> = {}): number {
   const found = (samples.get(name) ?? []).filter(
     ({ labels }) => JSON.stringify(labels) === JSON.stringify(wanted),
@@ -31,7 +32,7 @@ function valueOf({ samples }: Scraped, name: string, wanted: Record<string, stri
 
 for (const workers of [0, 2]) {
   describe(`the metrics of a node with ${workers} worker threads`, () => {
-    it("tell what clients did, by topic and in all", async () => {
+    it("report client activity by topic and in total", async () => {
       const config = { "gofka.http.port": 0, "gofka.metrics.topics.max": 2 };
       await using node = await Gofka.start({ workers, config });
       using client = new TestClient(node.bootstrapServers, { clientId: 'a "client"\n\\' });
@@ -67,7 +68,7 @@ for (const workers of [0, 2]) {
       assert.ok(clients.some(({ labels }) => labels["client_id"] === 'a "client"\n\\'));
     });
 
-    it("are one reading for all who ask within a second", async () => {
+    it("share one reading between scrapes within a second", async () => {
       await using node = await Gofka.start({ workers, config: { "gofka.http.port": 0 } });
       const readings = await Promise.all(Array.from({ length: 20 }, () => scrape(node)));
       const took = readings.map((each) => valueOf(each, "gofka_collect_duration_seconds"));
@@ -95,7 +96,7 @@ it("counts the members of a group, even before it has committed an offset", asyn
   while ((await members()) !== 0) await setTimeout(100);
 });
 
-it("certificates between nodes are told of, too", async () => {
+it("reports the expiration of certificates between nodes", async () => {
   const [port] = await freePorts(1);
   const config = {
     "gofka.http.port": 0,
@@ -111,7 +112,7 @@ it("certificates between nodes are told of, too", async () => {
   assert.deepEqual(only!.labels, { listener: "QUORUM" });
 });
 
-it("a process has begun once, however often it is asked", () => {
+it("reports the same process start time on every scrape", () => {
   const begun = new Set(Array.from({ length: 100 }, () => processFacts().startedMs));
   assert.equal(begun.size, 1);
 });

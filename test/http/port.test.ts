@@ -1,4 +1,4 @@
-// The HTTP port of a node: there only when it is asked for, for those who mean this node, within bounds.
+// A node's HTTP port: off by default, protected by a Host check, and limited in request size.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -18,7 +18,7 @@ async function startNode(config = {}) {
   return { port: node["node"].http!.port, [Symbol.asyncDispose]: () => node.stop() };
 }
 
-/** `fetch` sets the header Host by itself. */
+/** Uses `node:http`, because `fetch` doesn't allow setting the Host header. */
 async function ask(port: number, path: string, { method = "GET", headers = {}, body = "" } = {}) {
   const asked = request({ host: "127.0.0.1", port, path, method, headers });
   asked.end(body);
@@ -32,12 +32,12 @@ async function ask(port: number, path: string, { method = "GET", headers = {}, b
 }
 
 describe("the HTTP port", () => {
-  it("is closed unless it is set", async () => {
+  it("is closed by default", async () => {
     await using node = await Gofka.start();
     assert.equal(node["node"].http, null);
   });
 
-  it("answers on 127.0.0.1, for this node's names alone", async () => {
+  it("listens on 127.0.0.1 and accepts only this node's host names", async () => {
     await using running = await startNode({ "gofka.http.names": "metrics.example" });
     const { port } = running;
     const live = await ask(port, "/health/live");
@@ -53,14 +53,14 @@ describe("the HTTP port", () => {
     assert.match(foreign.text, /gofka\.http\.names/);
   });
 
-  it("answers load balancers, which name nobody", async () => {
+  it("accepts load balancer requests without a Host header", async () => {
     await using running = await startNode();
     const socket = connect(running.port, "127.0.0.1");
     socket.write("GET /health/ready HTTP/1.0\r\n\r\n");
     assert.match(Buffer.concat(await socket.toArray()).toString(), /^HTTP\/1\.1 200 OK\r\n/);
   });
 
-  it("lets go of who takes nothing of its answer", async () => {
+  it("disconnects a client that doesn't read its response", async () => {
     const answer = () => ({ status: 200, headers: {}, body: [new Uint8Array(32 * 2 ** 20)] });
     const settings = { host: "127.0.0.1", port: 0, names: [], metricsTopicsMax: 1 };
     const never = () => assert.fail();
@@ -75,7 +75,7 @@ describe("the HTTP port", () => {
     server.close();
   });
 
-  it("refuses what it does not have, and bodies that it did not ask for", async () => {
+  it("rejects unknown paths and methods, unexpected bodies and oversized headers", async () => {
     await using running = await startNode();
     const { port } = running;
     assert.equal((await ask(port, "/nothing")).status, 404);
@@ -90,13 +90,13 @@ describe("the HTTP port", () => {
       (await ask(port, "/health/live", { headers: { long: "x".repeat(20_000) } })).status,
       431,
     );
-    // Not HTTP at all; the next one is served all the same.
+    // Garbage on one connection doesn't affect the next.
     const socket = connect(port, "127.0.0.1").end("\0\x01\x02\r\n\r\n").resume();
     await once(socket, "close");
     assert.equal((await ask(port, "/health/live")).status, 200);
   });
 
-  it("tells which setting is to be changed when the port is taken", async () => {
+  it("names the setting to change when the port is in use", async () => {
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as AddressInfo;
@@ -115,7 +115,7 @@ describe("a node that is not ready", () => {
   const healthy = { ...quorum, phase: "running", workers: [worker, worker] } as const;
   const reasons: [NodeHealth, RegExp][] = [
     [{ ...healthy, phase: "starting", workers: [], leaderId: -1 }, /^the node is starting$/],
-    [{ ...healthy, workers: [worker, null] }, /^worker 1 does not answer$/],
+    [{ ...healthy, workers: [worker, null] }, /^worker 1 isn't responding$/],
     [{ ...healthy, leaderId: -1 }, /controller\.quorum\.voters/],
     [{ ...healthy, lacksVote: true }, /no vote yet.* gofka cluster quorum add 2$/],
     [{ ...healthy, workers: [{ ...worker, offline: 2 }] }, /^2 of its 7 replicas are offline/],
@@ -127,7 +127,7 @@ describe("a node that is not ready", () => {
     [{ ...healthy, workers: [{ ...worker, failedDirectories: ["/a"] }] }, /\/a is offline/],
   ];
 
-  it("says why, one reason at a time", () => {
+  it("reports one reason for each problem", () => {
     assert.deepEqual(reasonsAgainst(healthy), []);
     assert.deepEqual(reasonsAgainst({ ...healthy, blockedDirectories: ["/a"] }), []);
     for (const [health, reason] of reasons) {
@@ -138,11 +138,11 @@ describe("a node that is not ready", () => {
   });
 });
 
-describe("the header Host", () => {
+describe("the Host header", () => {
   const here = { host: "127.0.0.1", names: ["node-1.example"] };
   const everywhere = { ...here, host: "0.0.0.0" };
 
-  it("names the node when it has its name, or an address that others may use", () => {
+  it("is accepted for the node's names and for reachable addresses", () => {
     for (const host of [
       "127.0.0.1:9",
       "LocalHost",
@@ -156,7 +156,7 @@ describe("the header Host", () => {
     assert.equal(isOwnName("[fe80::1]", everywhere), true);
   });
 
-  it("names somebody else, or nobody", () => {
+  it("is rejected for foreign or malformed names", () => {
     for (const host of [
       "",
       ":80",
@@ -178,14 +178,14 @@ describe("routes", () => {
     { method: "POST", path: "/a", answer },
   ]);
 
-  it("are found by method and path, with the parts of it decoded", () => {
+  it("match by method and path, and decode path parameters", () => {
     const found = routes.find("GET", "/t/a%2Fb%20c/x");
     assert.deepEqual("parts" in found && found.parts, { topic: "a/b c" });
     const posted = routes.find("POST", "/a");
     assert.equal("route" in posted && posted.route.method, "POST");
   });
 
-  it("are not found by half a path, or one that cannot be decoded", () => {
+  it("don't match a partial or undecodable path", () => {
     for (const path of ["", "/", "/t", "/t//x", "/t/%zz/x", "/a/"])
       assert.deepEqual(routes.find("GET", path), { methods: [] }, path);
     assert.deepEqual(routes.find("PUT", "/a"), { methods: ["GET", "POST"] });

@@ -1,4 +1,4 @@
-// Partitions of several workers in metrics: told one by one or summed, and as text only where a number has changed.
+// Per-partition metrics from several workers: individual series, sums, and the text cache.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -42,8 +42,8 @@ const two = [
   ],
 ] satisfies Row[][];
 
-describe("partitions of a node", () => {
-  it("are those of all its workers", () => {
+describe("a node's partitions", () => {
+  it("include those of all workers", () => {
     const partitions = partitionsOf(two);
     assert.deepEqual(partitions.topics, ["orders", "refunds"]);
     const seen: string[] = [];
@@ -59,7 +59,7 @@ describe("partitions of a node", () => {
     );
   });
 
-  it("are summed beyond so many topics", () => {
+  it("are summed beyond the topic limit", () => {
     const partitions = partitionsOf(two, 1);
     assert.deepEqual([...sizes(partitions)], [10, 30, 20]);
     assert.equal(partitions.hasOthers, true);
@@ -70,13 +70,13 @@ describe("partitions of a node", () => {
   });
 });
 
-describe("lines of partitions", () => {
+describe("cached partition lines", () => {
   const textOf = (lines: PartitionLines, partitions: Partitions): string => {
     lines.follow(partitions);
     return new TextDecoder().decode(lines.of("size", sizes(partitions)));
   };
 
-  it("tell what is new, whatever was told before", () => {
+  it("are rebuilt only when a value changes", () => {
     const lines = new PartitionLines();
     const first = partitionsOf([[["a", 0, 1]], [["b", 0, 2 ** 53 - 1]]]);
     const told =
@@ -94,7 +94,7 @@ describe("lines of partitions", () => {
     assert.equal(textOf(lines, first), told);
   });
 
-  it("leave out what has no number", () => {
+  it("skip partitions without a value", () => {
     const lines = new PartitionLines();
     lines.follow(partitionsOf(two));
     const text = lines.of("led", Float64Array.of(NaN, 1, NaN, NaN));
@@ -102,12 +102,12 @@ describe("lines of partitions", () => {
     assert.equal(lines.of("led", Float64Array.of(NaN, 1, NaN, NaN)), text);
   });
 
-  it("are all there, however many they are", () => {
+  it("are complete even when they exceed the cache limit", () => {
     const rows = Array.from({ length: 100_000 }, (_, at): Row => ["orders", at, at]);
     const lines = new PartitionLines();
     const partitions = partitionsOf([rows]);
     lines.follow(partitions);
-    // Together they are more than is kept.
+    // Together, these are larger than the cache.
     for (let n = 0; n < 8; n++) {
       const text = new TextDecoder().decode(lines.of(`size_${n}`, sizes(partitions)));
       assert.equal(text.split("\n").length, rows.length + 1);

@@ -1,5 +1,5 @@
-// Which topics, groups and clients have series of their own: so many of those that are there now, however many there were. The
-// others are summed, and nothing that counts ever falls.
+// Series limits for topics, groups and clients. Only names that currently exist take up a slot, the
+// rest are summed, and counters never decrease.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -18,18 +18,18 @@ const CLIENT_CELLS = 3;
 const bytesOf = (numbers: readonly number[]): Uint8Array =>
   new Uint8Array(Float64Array.from(numbers).buffer);
 
-/** Each counts the same in all of its cells. */
+/** Builds a table in which all cells of a row have the same count. */
 function table(counts: ReadonlyMap<string, number>, width: number): TableReading {
   const cells = [...counts.values()].flatMap((count) => new Array<number>(width).fill(count));
   return { names: [...counts.keys()], cells: bytesOf(cells) };
 }
 
 type ReportInput = {
-  /** With a partition here. */
+  /** Topics with a partition on this node. */
   topics?: readonly string[];
   topicCounts?: Record<string, number>;
   clientCounts?: ReadonlyMap<string, number>;
-  /** A group here has read of these. */
+  /** Topics that a group on this node has offsets for. */
   groupTopics?: readonly string[];
 };
 
@@ -64,8 +64,8 @@ const recordsIn = (facts: Facts) =>
   samplesOf("kafka_server_brokertopicmetrics_messagesin_total", facts);
 const clientBytes = (facts: Facts) => samplesOf("gofka_client_bytes_total", facts);
 
-describe("series of topics", () => {
-  it("are for those that are there, whatever was counted of others before", () => {
+describe("topic series", () => {
+  it("cover the topics that exist now, regardless of earlier ones", () => {
     const memory = new Memory(2);
     const before = { topics: ["a", "b"], topicCounts: { a: 10, b: 20 } };
     assert.deepEqual(recordsIn(factsOf(before, memory)), {
@@ -81,32 +81,32 @@ describe("series of topics", () => {
     });
   });
 
-  it("sum the others in one that never falls", () => {
+  it("sum the remaining topics in a counter that never decreases", () => {
     const memory = new Memory(1);
     const topicCounts = { a: 10, b: 20, c: 30 };
     const others = (topics: readonly string[], counts: Record<string, number>) =>
       recordsIn(factsOf({ topics, topicCounts: counts }, memory))['{topic="(others)"}'];
     assert.equal(others(["a", "b", "c"], topicCounts), 50);
-    // One gets series of its own, another is gone, and then a worker begins to count anew.
+    // One topic gets its own series, another is deleted, and then a worker restarts.
     assert.equal(others(["b", "c"], topicCounts), 50);
     assert.equal(others(["b"], topicCounts), 50);
     assert.equal(others(["b", "c"], { b: 21, c: 2 }), 50);
     assert.equal(others(["b", "c"], { b: 22, c: 5 }), 53);
   });
 
-  it("have a sum that never falls, though counters are forgotten", () => {
+  it("have a total that never decreases when counters are dropped", () => {
     const memory = new Memory(9);
     const inAll = (topicCounts: Record<string, number>) =>
       recordsIn(factsOf({ topicCounts }, memory))[""];
     assert.equal(inAll({}), 0);
     assert.equal(inAll({ a: 10, b: 20 }), 30);
     assert.equal(inAll({ b: 20, c: 1 }), 31);
-    // A worker has begun anew.
+    // A worker has restarted.
     assert.equal(inAll({ b: 5, c: 1 }), 31);
     assert.equal(inAll({ b: 7, c: 1 }), 33);
   });
 
-  it("tell how far groups are in what lies on other nodes", () => {
+  it("include group lag for topics on other nodes", () => {
     const facts = factsOf({ topics: ["here"], groupTopics: ["here", "elsewhere"] }, new Memory(9));
     const lag = samplesOf("kafka_consumergroup_lag", facts);
     assert.deepEqual(Object.keys(lag), [
@@ -116,14 +116,14 @@ describe("series of topics", () => {
   });
 });
 
-describe("series of clients", () => {
+describe("client series", () => {
   const named = (prefix: string, count: number, bytes = 1) =>
     Array.from({ length: count }, (_, n): [string, number] => [
       nameOf("User:x", prefix + n),
       bytes,
     ]);
 
-  it("are so many, and no byte is lost", () => {
+  it("are limited in number without losing any bytes", () => {
     const clientCounts = new Map(named("script-", 10_000));
     const told = Object.values(clientBytes(factsOf({ clientCounts }, new Memory(1))));
     assert.equal(told.length, 2 * (200 + 1));
@@ -133,7 +133,7 @@ describe("series of clients", () => {
     );
   });
 
-  it("are free again when a client has asked nothing for an hour", () => {
+  it("are released after a client has been idle for an hour", () => {
     const memory = new Memory(1);
     const old = named("old-", 200);
     clientBytes(factsOf({ clientCounts: new Map(old) }, memory));
@@ -150,7 +150,7 @@ describe("series of clients", () => {
     });
   });
 
-  it("are one where labels are the same", () => {
+  it("are merged when their labels are equal", () => {
     const clientCounts = new Map([
       [nameOf("User:x", null), 1],
       [nameOf("User:x", ""), 2],
@@ -163,7 +163,7 @@ describe("series of clients", () => {
   });
 });
 
-it("rates go on when the system's clock is put back", () => {
+it("rates stay correct when the system clock is set back", () => {
   const memory = new Memory(1);
   const at = (uptimeMs: number, count: number): number => {
     factsOf({}, memory, uptimeMs, 10 * HOUR_MS - uptimeMs);

@@ -1,4 +1,4 @@
-// Metrics as text: names from clients cannot break out of their labels, and each reader gets its own format.
+// The text formats: label escaping, and choosing between Prometheus and OpenMetrics.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -31,7 +31,7 @@ function written(format: Format): string {
 
 describe("metrics as text", () => {
   for (const format of ["prometheus", "openmetrics"] as const) {
-    it(`have any text in labels: ${format}`, () => {
+    it(`escape any label value: ${format}`, () => {
       const { samples } = parseMetrics(written(format));
       assert.deepEqual(
         samples.get("asked_total")!.map(({ labels: { client } }) => client),
@@ -42,7 +42,7 @@ describe("metrics as text", () => {
     });
   }
 
-  it("name counters and their end as each format wants", () => {
+  it("use each format's counter names and last line", () => {
     assert.match(
       written("prometheus"),
       /^# HELP asked_total Questions.\\nMany.\n# TYPE asked_total counter\n/,
@@ -52,7 +52,7 @@ describe("metrics as text", () => {
     assert.match(written("openmetrics"), /# TYPE state unknown\n[^#]+\n# EOF\n$/);
   });
 
-  it("come as OpenMetrics to those who ask for it", () => {
+  it("use OpenMetrics only when the client asks for it", () => {
     const prometheus =
       "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8;q=0.6," +
       "application/openmetrics-text;version=0.0.1;q=0.5,text/plain;version=0.0.4;q=0.3,*/*;q=0.2";
@@ -69,8 +69,8 @@ describe("metrics as text", () => {
   });
 });
 
-describe("names with series of their own", () => {
-  it("are so many, and stay until they are gone", () => {
+describe("names with their own series", () => {
+  it("are limited in number, and keep their series while they exist", () => {
     const names = new BoundedNames(2);
     names.follow(["a", "b", "c", "d"]);
     assert.deepEqual(
@@ -86,8 +86,8 @@ describe("names with series of their own", () => {
   });
 });
 
-describe("what has come lately", () => {
-  it("is what was added since a minute or two", () => {
+describe("a recent rate", () => {
+  it("covers the last minute or two", () => {
     const recent = new Recent();
     const told: [atMs: number, count: number, rate: number][] = [
       [10_000, 100, 10],
@@ -95,7 +95,7 @@ describe("what has come lately", () => {
       [70_000, 700, 10],
       [80_000, 700, 600 / 70],
       [200_000, 700, 0],
-      // It was started anew.
+      // The worker has restarted.
       [230_000, 23, 0.1],
     ];
     for (const [atMs, count, rate] of told) {

@@ -129,7 +129,7 @@ describe("recovery", () => {
       assert.equal(health.status, 3);
       assert.match(health.stdout, /disk2\/gofka of broker 2 is full/);
       const { warnings } = await machines.readiness(2);
-      assert.match(String(warnings), /disk2\/gofka takes no records/);
+      assert.match(String(warnings), /disk2\/gofka isn't accepting records/);
       assert.deepEqual(await machines.metric(2, "gofka_disk_blocked"), [0, 1]);
       const { leader } = JSON.parse(
         machines.run(1, `gofka cluster quorum --format json ${ANY_NODE}`),

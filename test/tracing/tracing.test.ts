@@ -1,5 +1,5 @@
-// Requests as spans: what a collector gets of them, how they join the traces of producers, and that a collector that is down,
-// slow or rude costs nothing but spans.
+// Request tracing: the spans that a collector receives, how they join a producer's trace, and that
+// a failing collector only costs spans.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -46,8 +46,8 @@ async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await new Promise((resolve) => setImmediate(resolve));
 }
 
-describe("spans of requests", () => {
-  it("reach a collector with their waits, as part of the producer's trace", async () => {
+describe("request spans", () => {
+  it("reach the collector with their wait times, as part of the producer's trace", async () => {
     await using collecting = await collector((_, response) => response.end("{}"));
     const config = {
       "gofka.tracing.endpoint": collecting.endpoint,
@@ -96,7 +96,7 @@ describe("spans of requests", () => {
     assert.ok(BigInt(only.endTimeUnixNano) > BigInt(only.startTimeUnixNano));
   });
 
-  it("are not made unless that is asked for, and a bad endpoint is refused with words", async () => {
+  it("require a valid endpoint and valid headers", async () => {
     const config = { "gofka.tracing.endpoint": "collector:4318" };
     await assert.rejects(Gofka.start({ config, logLevel: "silent" }), /URL such as http/);
     const headers = { "gofka.tracing.headers": "no equals sign" };
@@ -114,7 +114,7 @@ describe("a collector", () => {
     return { exporter: new Exporter(settings, 1, { write }, bounds), logged };
   };
 
-  it("gets them in several requests, with its headers", async () => {
+  it("receives spans in batches, with the configured headers", async () => {
     const tenants: unknown[] = [];
     await using collecting = await collector(({ headers, url }, response) => {
       tenants.push([headers["x-tenant"], url]);
@@ -128,35 +128,35 @@ describe("a collector", () => {
     assert.deepEqual(tenants[0], ["7", "/v1/traces"]);
   });
 
-  it("that never answers costs spans beyond a bound, and is told of once", async () => {
+  it("that never responds causes dropped spans and a single warning", async () => {
     await using collecting = await collector(() => {});
     const { exporter, logged } = exporterTo(collecting.endpoint);
     for (let i = 0; i < 1_000; i++) exporter.take(span(`${i}`));
     await until(() => collecting.bodies.length === 3);
     assert.deepEqual(logged.slice(1), []);
-    assert.match(logged[0]!, /spans are lost.*no answer in time/);
+    assert.match(logged[0]!, /dropping spans.*request timed out/);
   });
 
-  it("that says no, or hangs up, is told of, and used again when it is back", async () => {
+  it("that fails or disconnects is logged, and is used again once it recovers", async () => {
     let status = 503;
     await using collecting = await collector((_, response) => response.writeHead(status).end());
     const { exporter, logged } = exporterTo(collecting.endpoint);
     exporter.take(span("lost"));
     await until(() => logged.length === 1);
-    assert.match(logged[0]!, /it answers 503/);
+    assert.match(logged[0]!, /HTTP status 503/);
     status = 200;
     exporter.take(span("kept"));
     await until(() => logged.length === 2);
-    assert.match(logged[1]!, /spans were lost.*"spans":1/);
+    assert.match(logged[1]!, /spans were dropped.*"spans":1/);
     await using rude = await collector(({ socket }) => socket.destroy());
     const cutOff = exporterTo(rude.endpoint);
     cutOff.exporter.take(span("lost"));
     await until(() => cutOff.logged.length === 1);
-    assert.match(cutOff.logged[0]!, /spans are lost.*(hang up|ECONNRESET)/);
+    assert.match(cutOff.logged[0]!, /dropping spans.*(hang up|ECONNRESET)/);
   });
 });
 
-it("traceparent is read by its letter, and anything else is no trace", () => {
+it("parses traceparent strictly and ignores invalid values", () => {
   const [trace, id] = ["1".repeat(32), "2".repeat(16)];
   assert.deepEqual(traceParentIn(`00-${trace}-${id}-01`), {
     traceId: trace,
@@ -176,7 +176,7 @@ it("traceparent is read by its letter, and anything else is no trace", () => {
   }
 });
 
-it("times have nanoseconds, and texts may hold anything", () => {
+it("encodes times in nanoseconds and escapes any text", () => {
   const { resourceSpans } = JSON.parse(otlpOf([span("a")], 3));
   const [made] = resourceSpans[0].scopeSpans[0].spans;
   assert.deepEqual(

@@ -1,13 +1,14 @@
-// The actors that a coordinator has for single ids, such as a group. Requests are passed on to them, and
-// they answer. One that has nothing left says so, and ends unless a request is still on its way to it.
+// Tracks a coordinator's child actors, one per group or transactional ID, and forwards requests to
+// them. An actor that reports itself idle is stopped, unless another request is already in flight
+// to it.
 
 import type { ActorRef, ArgsOf, Calls, Outbox, Protocol, ReplyOf } from "../../runtime/actor.ts";
 import type { ReplyTo } from "../../runtime/actor.ts";
 
-/** A coordinator may keep more of each beside it. */
+/** Coordinators can extend this with their own fields. */
 export type ActorOfId<P extends Protocol> = {
   readonly ref: ActorRef<P>;
-  /** Requests passed on to it. */
+  /** Number of requests forwarded to the actor. */
   passed: number;
 };
 
@@ -27,7 +28,7 @@ export class ActorsById<P extends Protocol, A extends ActorOfId<P>> {
     return this.#actors.get(id);
   }
 
-  /** It has been spawned. */
+  /** Registers an actor that the caller has spawned. */
   add(id: string, actor: A): void {
     this.#actors.set(id, actor);
   }
@@ -50,7 +51,7 @@ export class ActorsById<P extends Protocol, A extends ActorOfId<P>> {
     this.#out.pass<P, K>(actor.ref, kind, args, replyTo);
   }
 
-  /** There is nothing left of it, as of the `heard` requests that it has had. */
+  /** Stops an idle actor if it has received every request that was forwarded to it. */
   endIdle(id: string, requestCount: number): void {
     const actor = this.#actors.get(id);
     if (actor?.passed !== requestCount) return;

@@ -1,9 +1,9 @@
-// A coordinator's way into its partition. One batch is under way at a time; what comes meanwhile leaves
-// as the next. A change counts when its batch is durable, and whoever made it hears so then, in the
-// order in which the changes came; if the batch is refused they hear why and nothing has changed.
+// Writes a coordinator's records to its partition. One batch is in flight at a time, and entries
+// that arrive in the meantime form the next one. Callbacks run in order, once the batch is durable
+// or has been rejected.
 //
-// An entry may ask to be alone: it is made out when all before it are settled, so that it can look at
-// what they have left, and nothing after it is written before it is settled.
+// An `alone` entry gets its own batch. Its records are built after all earlier entries have
+// settled, so it sees their effects, and later entries wait for it.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -14,25 +14,26 @@ import type { PartitionProtocol, ProduceReply } from "../partition/messages.ts";
 import type { CoordinatorRecord } from "./records.ts";
 import { tooLargeFor } from "./records.ts";
 
-/** Below every sensible `max.message.bytes`; a single entry may be larger. */
+/** Below any reasonable `max.message.bytes`. A single entry may be larger. */
 const BATCH_BYTES_MAX = 512 * 1024;
-/** Changes that wait for a stuck disk. More are told to come again. */
+/** Limits the queue when the disk is stuck. Further entries get a retriable error. */
 const ENTRIES_MAX = 10_000;
-/** Clients send a record that is too large again and again. */
+/** Rate limit for the log line, because clients keep retrying an oversized record. */
 const LOG_TOO_LARGE_EVERY_MS = 60_000;
-/** The base offset of what was not written. */
+/** Base offset for entries that weren't written. */
 const NOWHERE = -1;
-/** The newest; the topics of coordinators allow every codec, and this batch has none. */
+/** The latest version. It doesn't matter which, since these batches are uncompressed. */
 export const PRODUCE_VERSION = 13;
 
 /**
- * Clients that have just been answered are about to come again. Where a sync takes long, a little patience
- * lets one serve all of them, and not every other one a single early comer.
+ * Clients that were just answered usually send again right away. When syncs are slow, lingering
+ * briefly lets one sync serve all of them. Otherwise every other sync would serve only the first to
+ * arrive.
  */
 const PATIENCE_SHARE = 0.25;
 const PATIENCE_MS_MAX = 2;
 
-/** Hears what came of what was to be written: durable, and in which batch, or why not. */
+/** Receives the result of a write, and the base offset of its batch. */
 export type Settle = (errorCode: ErrorCode, baseOffset: number) => void;
 
 type Entry = {
@@ -41,14 +42,14 @@ type Entry = {
   readonly settle: Settle;
 };
 
-/** What an actor with a journal hears of it, and hands on to it. Mix into its protocol. */
+/** Part of the owning actor's protocol. The actor passes these to its journal. */
 export type JournalCasts = {
   appended: Cast<{ outcome: Outcome<ProduceReply>; context: null }>;
-  /** It waits no longer for others to write with it. */
+  /** The linger time is over. */
   journalDue: Cast<Record<string, never>>;
 };
 
-/** Names the writer in the log. */
+/** Identifies the writer in log messages. */
 type Writer = { readonly topic: string; readonly groupId?: string };
 
 export type JournalOutbox = Pick<Outbox<JournalCasts>, "log"> & {
@@ -72,9 +73,9 @@ export class Journal {
   #sentAtMs = 0;
   #sentBytes = 0;
   #loggedAtMs = -Infinity;
-  /** Entries that the next batch has the patience for; 0: it leaves with the first. */
+  /** Number of entries that the next batch lingers for. If 0, it's sent with the first one. */
   #hopedFor = 0;
-  /** As many as may leave together. */
+  /** Maximum entries per batch. */
   #entriesAtOnce = Infinity;
 
   constructor(
@@ -93,17 +94,20 @@ export class Journal {
     return this.#underWay.length === 0 && this.#waiting.length === 0;
   }
 
-  /** `settle` hears what came of it, later. At least one record. */
+  /** Queues at least one record. */
   append(records: readonly CoordinatorRecord[], settle: Settle): void {
     this.#enter({ alone: false, make: () => records, settle });
   }
 
-  /** `make` is asked when the batch leaves; it may come to nothing, which rides with the batch. */
+  /**
+   * Calls `make` when the batch is built. If it returns no records, the entry still settles in
+   * order.
+   */
   appendLate(make: () => readonly CoordinatorRecord[], settle: Settle): void {
     this.#enter({ alone: false, make, settle });
   }
 
-  /** `make` may come to nothing; that is settled without an error. */
+  /** Writes a separate batch. If `make` returns no records, the entry settles without an error. */
   appendAlone(make: () => readonly CoordinatorRecord[], settle: Settle): void {
     this.#enter({ alone: true, make, settle });
   }
@@ -116,12 +120,13 @@ export class Journal {
     this.#begin();
   }
 
-  /** What the partition answered. */
+  /** Handles the partition's reply. */
   appended(outcome: Outcome<ProduceReply>): void {
     const settled = this.#underWay;
     const errorCode = errorOfAppend(outcome);
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && settled.length > 1) {
-      // One of them may be that all by itself; halving finds it, and the others are not to suffer.
+      // A single entry may be the oversized one. Halve the batch to find it, so that the others
+      // succeed.
       this.#entriesAtOnce = Math.ceil(settled.length / 2);
       this.#waiting.unshift(...settled);
       this.#underWay = [];
@@ -129,7 +134,8 @@ export class Journal {
     }
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) this.#logTooLarge();
     this.#entriesAtOnce = Infinity;
-    // Still under way while they hear of it: what they append now waits for what waits already.
+    // The batch stays in flight during the callbacks, so their appends queue behind earlier
+    // entries.
     const baseOffset = outcome.ok ? outcome.value.baseOffset : NOWHERE;
     for (const { settle } of settled) settle(errorCode, baseOffset);
     this.#underWay = [];
@@ -155,7 +161,7 @@ export class Journal {
     this.#begin();
   }
 
-  /** Who has not come by now is not waited for. */
+  /** Stops lingering. */
   due(): void {
     this.#hopedFor = 0;
     this.#begin();
@@ -188,7 +194,8 @@ export class Journal {
       for (; count < countMax && builder.sizeBytes < BATCH_BYTES_MAX; count++) {
         const next = this.#waiting[count]!;
         const records = next.alone ? undefined : made(next);
-        // What cannot be written is told so in its turn, and what rests on it must not be written before.
+        // An entry that can't be encoded fails when it reaches the front. Later ones may depend on
+        // it.
         if (records === undefined) break;
         add(records);
       }
@@ -203,12 +210,16 @@ export class Journal {
   }
 }
 
-/** Whoever asked for a change knows of no size that it may have (`CoordinatorOperationExceptionHelper`). */
+/**
+ * Maps MESSAGE_TOO_LARGE, which these clients don't expect (`CoordinatorOperationExceptionHelper`).
+ */
 export function hideSizeError(errorCode: ErrorCode): ErrorCode {
   return errorCode === ErrorCode.MESSAGE_TOO_LARGE ? ErrorCode.UNKNOWN_SERVER_ERROR : errorCode;
 }
 
-/** Undefined: there is no room in Kafka's format for what it holds, such as an id longer than any. */
+/**
+ * Returns undefined if the entry doesn't fit Kafka's format, for example because an ID is too long.
+ */
 function made({ make }: Entry): readonly CoordinatorRecord[] | undefined {
   try {
     return make();
@@ -219,8 +230,8 @@ function made({ make }: Entry): readonly CoordinatorRecord[] | undefined {
 }
 
 /**
- * What a client hears of a batch that was not stored
- * (`CoordinatorRuntime`, `appendGroupMetadataErrorToResponseError`).
+ * Maps a produce result to the error that clients get (`CoordinatorRuntime`,
+ * `appendGroupMetadataErrorToResponseError`).
  */
 export function errorOfAppend(outcome: Outcome<ProduceReply>): ErrorCode {
   if (!outcome.ok) return ErrorCode.NOT_COORDINATOR;

@@ -1,13 +1,14 @@
-// Whether a coordinator serves its partition (`CoordinatorRuntime.CoordinatorState`): first it reads it,
-// then it serves until it gives the partition up. Where the partition cannot be read, it never serves.
+// A coordinator's lifecycle (`CoordinatorRuntime.CoordinatorState`): it loads its partition, then
+// serves requests until it resigns. If loading fails, it never serves.
 //
-// Beside it a coordinator takes what it needs of
+// This folder has the building blocks that all coordinators share:
 //
-//   journal.ts          to write records, and hear when they are durable
-//   pending-changes.ts  to build on changes that are not durable yet
-//   actors-by-id.ts     to have an actor for an id
+//   replay.ts           reduces the log to the latest record per key
+//   journal.ts          writes records and reports when they are durable
+//   pending-changes.ts  lets requests build on changes that aren't durable yet
+//   actors-by-id.ts     runs one actor per ID
 //
-// What is left for it to say: its records, whose they are, and what a request does.
+// Each coordinator adds its own record formats and request handlers.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, need } from "../../../protocol/src/base/outcome.ts";
@@ -19,7 +20,7 @@ import type { PartitionProtocol } from "../partition/messages.ts";
 import type { IdOf } from "./replay.ts";
 import { Replay } from "./replay.ts";
 
-/** What a coordinator hears when its partition has been read. Mix into its protocol. */
+/** Part of the coordinator's protocol: the result of loading. */
 export type LoadingCasts = {
   loaded: Cast<{ outcome: Outcome<Replay>; context: null }>;
 };
@@ -30,7 +31,7 @@ type LoadingOutbox = {
 
 type LoadingSettings = {
   readonly partition: ActorRef<PartitionProtocol>;
-  /** How much is read at once. */
+  /** Bytes to read per fetch. */
   readonly chunkBytes: number;
   readonly idOf: IdOf;
 };
@@ -38,12 +39,12 @@ type LoadingSettings = {
 export class Serving {
   #refusal: ErrorCode | undefined = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
 
-  /** Begins to read. */
+  /** Starts loading. */
   constructor(out: LoadingOutbox, { partition, chunkBytes, idOf }: LoadingSettings) {
     out.run(load(partition, chunkBytes, idOf), { context: null, into: "loaded" });
   }
 
-  /** What a request hears that is not served; undefined: it is. */
+  /** The error for incoming requests, or undefined while the coordinator is serving. */
   get refusal(): ErrorCode | undefined {
     return this.#refusal;
   }
@@ -52,7 +53,9 @@ export class Serving {
     return this.#refusal === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
   }
 
-  /** False: the partition was given up meanwhile, and what was read is of no use. */
+  /**
+   * Returns false if the coordinator resigned during loading. The caller then ignores the result.
+   */
   loaded(outcome: Outcome<Replay>): boolean {
     if (!this.isLoading) return false;
     this.#refusal = outcome.ok ? undefined : ErrorCode.NOT_COORDINATOR;
@@ -64,14 +67,14 @@ export class Serving {
   }
 }
 
-// Reads a coordinator's partition from its start to its end, once, before any request is served.
+// ------------------------------------------------------------ reading the partition
 
 const EARLIEST = -2;
 const LIST_OFFSETS_VERSION = 9;
-/** What is in the log and not yet visible will be, as soon as it is synced. */
+/** Retry delay for records that are in the log but not readable until they are synced. */
 const NOT_YET_VISIBLE_MS = 10;
 
-/** A fault when the log cannot be read. */
+/** Reads the whole partition. Raises a fault if it can't be read. */
 export function* load(
   partition: ActorRef<PartitionProtocol>,
   chunkBytes: number,
@@ -84,7 +87,8 @@ export function* load(
     version: LIST_OFFSETS_VERSION,
   };
   const start = need(yield* ask(partition, "listOffset", question, Infinity));
-  // Only a leader has answered that. Before it led, its log may have been cut, or have grown.
+  // Get the end offset after ListOffsets confirms leadership. Until then, the log can be truncated
+  // or grow.
   const opened = need(yield* ask(partition, "opened", {}, Infinity));
   const { logEndOffset } = need(opened);
   if (start.errorCode !== ErrorCode.NONE) return raise(start.errorCode);

@@ -1,6 +1,6 @@
-// Changes of a coordinator's state on their way into the log. A change is in force at once, so that the
-// next request builds on it, and heard of when it is durable: its answer waits, and so does every answer
-// that rests on it. When it is refused, it and all that came after it are taken back, the latest first.
+// Changes to a coordinator's state that aren't durable yet. A change applies immediately, so the
+// next request can build on it, but its reply and all replies that depend on it wait until it's
+// durable. If a write fails, that change and all later ones are rolled back in reverse order.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Journal } from "./journal.ts";
@@ -9,15 +9,15 @@ import type { CoordinatorRecord } from "./records.ts";
 type Settle = (errorCode: ErrorCode) => void;
 
 export interface PendingChange {
-  /** Asked for when the batch leaves. */
+  /** Called when the batch is built. */
   toStore(): readonly CoordinatorRecord[];
   readonly onStored?: (() => void) | undefined;
-  /** Makes the state what it was before. */
+  /** Restores the previous state. */
   rollBack(errorCode: ErrorCode): void;
 }
 
 type Entry = {
-  /** Undefined: nothing was changed, yet what was seen was not durable. */
+  /** Undefined for a read that saw changes that aren't durable yet. */
   readonly change: PendingChange | undefined;
   readonly settle: Settle;
   isVoid: boolean;
@@ -26,10 +26,10 @@ type Entry = {
 export class PendingChanges {
   readonly #journal: Journal;
   readonly #onRolledBack: () => void;
-  /** In the order in which they were made. */
+  /** Oldest first. */
   readonly #entries: Entry[] = [];
 
-  /** `onTakenBack` is called when all that had to be is taken back, and before anybody hears of it. */
+  /** `onRolledBack` runs after a rollback, before any `settle` callback. */
   constructor(journal: Journal, onRolledBack: () => void = () => {}) {
     this.#journal = journal;
     this.#onRolledBack = onRolledBack;
@@ -39,12 +39,12 @@ export class PendingChanges {
     return this.#entries.length === 0;
   }
 
-  /** The change is in force. `settle` hears what came of it and of all before it. */
+  /** Stores a change that is already applied. Calls `settle` when it's durable or rolled back. */
   store(change: PendingChange, settle: Settle): void {
     this.#enter(change, settle);
   }
 
-  /** For answers that rest on what is in force: `settle` hears when that is durable, or taken back. */
+  /** Calls `settle` when all current changes are durable or rolled back. Use it for reads. */
   whenStored(settle: Settle): void {
     if (this.isEmpty) settle(ErrorCode.NONE);
     else this.#enter(undefined, settle);

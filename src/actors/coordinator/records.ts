@@ -1,20 +1,19 @@
-// What a coordinator writes into its partition and finds there. What the bytes mean is its own affair.
+// Records in a coordinator's partition. Each coordinator defines the format of its keys and values.
 
-/** To be written. A value of null is a tombstone: the key stands for nothing from then on. */
+/** A record to write. A null value is a tombstone. */
 export type CoordinatorRecord = { readonly key: Uint8Array; readonly value: Uint8Array | null };
 
-/** As it stands in the log: the newest value of its key. */
+/** The latest value of a key in the log. */
 export type StoredRecord = {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** Where in the log. */
   readonly offset: number;
-  /** It counts when the transaction of this producer commits; left out: it does already. */
+  /** Set if the record belongs to this producer's open transaction. */
   readonly producerId?: number;
 };
 
-// The words for a coordinator's record that exceeds `max.message.bytes` of its topic. Kafka answers
-// UNKNOWN_SERVER_ERROR then, so the code alone doesn't help anyone.
+// Explains that a record exceeds the topic's `max.message.bytes`. Kafka returns
+// UNKNOWN_SERVER_ERROR in this case, so the error code alone doesn't help.
 
 export function tooLargeFor(topic: string): string {
   const raise = `gofka topics alter ${topic} --set max.message.bytes=BYTES`;

@@ -1,8 +1,8 @@
-// What a coordinator's partition adds up to: the newest record of every key, by whose it is. Nobody here
-// knows what the records mean; a key only tells the id of the group, or the transaction, that it belongs to.
+// Reduces a coordinator's partition to the latest record for each key, grouped by group ID or
+// transactional ID. Values are opaque here.
 //
-// Records that are part of a transaction count from its commit marker on, and never when it aborts. Of two
-// records of a key the later one in the log is right, whenever they come to count
+// Transactional records take effect at their commit marker and are dropped on abort. The record
+// that is later in the log wins, no matter when its transaction commits
 // (`OffsetMetadataManager.replayEndTransactionMarker`).
 
 import {
@@ -16,19 +16,21 @@ import {
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import type { StoredRecord } from "./records.ts";
 
-/** One character per byte, so that a key of any bytes can be looked up. */
+/** Decodes one character per byte, so that any key can be used in a Map. */
 const bytewise = new TextDecoder("latin1");
 
 const ABORT = 0;
 const COMMIT = 1;
 
-/** Whose a record is, by its key; undefined when the key does not tell. */
+/** Extracts the owning ID from a key. Returns undefined if the key is malformed. */
 export type IdOf = (key: Uint8Array) => string | undefined;
 
 type Entry = {
   readonly id: string;
   readonly key: Uint8Array;
-  /** null: a tombstone that is later than what a transaction under way has for the key. */
+  /**
+   * Null for a tombstone, which is kept because it may override a record in an open transaction.
+   */
   value: Uint8Array | null;
   offset: number;
 };
@@ -37,17 +39,17 @@ type Entries = Map<string, Entry>;
 export class Replay {
   readonly #idOf: IdOf;
   readonly #entries: Entries = new Map();
-  /** What transactions that have not ended have written, by producer id. */
+  /** Producer ID -> records of its open transaction. */
   readonly #open = new Map<number, Entries>();
   records = 0;
-  /** Records that name nobody. */
+  /** Number of records whose key has no ID. */
   unreadable = 0;
 
   constructor(idOf: IdOf) {
     this.#idOf = idOf;
   }
 
-  /** Whole batches, in the order of the log. Where the next one begins. */
+  /** Adds whole batches, in log order. Returns the next offset to fetch. */
   add(batches: Uint8Array, fromOffset: number): number {
     let next = fromOffset;
     for (let at = 0; at < batches.byteLength;) {
@@ -82,7 +84,7 @@ export class Replay {
     return entries;
   }
 
-  /** Most records are of keys that are known already: they cost one look. */
+  /** Most records repeat a known key, and cost a single lookup. */
   #put(entries: Entries, key: Uint8Array, value: Uint8Array | null, offset: number): void {
     const name = bytewise.decode(key);
     const known = entries.get(name);
@@ -110,7 +112,7 @@ export class Replay {
     }
   }
 
-  /** Each id that has anything, with its records in the order in which they were written. */
+  /** Yields each ID with its records in log order. */
   *byId(): Generator<readonly [id: string, records: readonly StoredRecord[]]> {
     const byId = new Map<string, StoredRecord[]>();
     const add = ({ id, key, value, offset }: Entry, producerId?: number): void => {
@@ -131,14 +133,14 @@ export class Replay {
     }
   }
 
-  /** A tombstone is for all that was written before it, in transactions as well. */
+  /** A tombstone deletes all earlier records for its key, including those in open transactions. */
   #isGone(name: string, { offset }: Entry): boolean {
     const counted = this.#entries.get(name);
     return counted !== undefined && counted.value === null && counted.offset > offset;
   }
 }
 
-/** Of the control record; compaction may have left none. */
+/** Returns undefined if compaction has removed the control record. */
 function markerTypeOf(batches: Uint8Array, at: number): number | undefined {
   for (const { key } of recordsOf(batches, at)) {
     if (key !== null && key.byteLength >= 4) return new Reader(key.subarray(2)).int16();
@@ -146,7 +148,7 @@ function markerTypeOf(batches: Uint8Array, at: number): number | undefined {
   return undefined;
 }
 
-/** Most of Kafka's coordinators begin a key with its type, and go on with the id. */
+/** Reads the ID from a key that starts with a record type and a string, as most of Kafka's do. */
 export function idAfterType(key: Uint8Array): string | undefined {
   try {
     const reader = new Reader(key);

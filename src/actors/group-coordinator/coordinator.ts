@@ -1,7 +1,6 @@
-// The coordinator of one partition of the offsets topic. It reads the partition once, brings the groups
-// that it finds there to life, and from then on passes each request on to its group, which answers. A
-// group that nobody has heard of begins with the first request that names it, and ends when there is
-// nothing left of it.
+// The group coordinator for one partition of `__consumer_offsets`. It loads the partition, spawns
+// an actor for each group in it, and forwards each request to its group. A new group's actor starts
+// with the first request that names it, and stops once the group has no state.
 
 import type { GroupSettings } from "../../config/group-config.ts";
 import { withGroupOverrides } from "../../config/group-config.ts";
@@ -38,7 +37,7 @@ import { groupCoordinatorKind } from "./messages.ts";
 import type { TransactionCasts } from "./transactions.ts";
 import { GroupTransactions, noMarkerHere } from "./transactions.ts";
 
-/** What a timer can hold. */
+/** Longest delay that a timer supports. */
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 type Self = GroupCoordinatorProtocol &
@@ -48,13 +47,13 @@ type Args<K extends keyof Self> = Self[K]["args"];
 type Reply<K extends keyof Self> = ReplyTo<Self[K]["reply"]>;
 
 type LiveGroup = ActorOfId<GroupProtocol> & {
-  /** Undefined while there is nothing to it. */
+  /** Undefined while the group has no state. */
   summary: ListedGroup | undefined;
-  /** The topics that it knows of. */
+  /** The topic list that was last sent to the group. */
   topics: TopicList;
 };
 
-/** What a group answers by the topics that there are. */
+/** Requests for which the group needs a current topic list. */
 const needTopics: ReadonlySet<keyof GroupRequests> = new Set([
   "consumerHeartbeat",
   "joinGroup",
@@ -70,7 +69,7 @@ class GroupCoordinator implements Handlers<Self> {
   #config: GroupSettings;
   #topics = noTopics;
   #overrides: GroupOverrides;
-  /** While the log was read: their offsets may be in it. */
+  /** Topics that were deleted during loading. The log may still have offsets for them. */
   #deletedMeanwhile: DeletedTopic[] = [];
 
   constructor(settings: GroupCoordinatorSettings, out: Outbox<Self>, environment: Environment) {
@@ -244,13 +243,13 @@ class GroupCoordinator implements Handlers<Self> {
     this.#out.reply(replyTo, { errorCode: ErrorCode.NONE, groups });
   }
 
-  // ------------------------------------------------------------ what the groups tell
+  // ------------------------------------------------------------ messages from groups
 
   onGroupChanged(summary: Args<"groupChanged">): void {
     const group = this.#groups.get(summary.groupId);
     if (group === undefined) return;
     group.summary = summary;
-    // It needs none, and a list once given stays in memory.
+    // An empty group needs no topic list, and would keep an old one in memory.
     if (summary.state === "Empty") this.#sendTopics(group, noTopics);
   }
 
@@ -261,14 +260,15 @@ class GroupCoordinator implements Handlers<Self> {
     this.#groups.endIdle(groupId, requestCount);
   }
 
-  // ------------------------------------------------------------ what the broker tells
+  // ------------------------------------------------------------ messages from the broker
 
   onConfigure({ config }: Args<"configure">): void {
     const { offsetsRetentionCheckIntervalMs: before } = this.#config;
     this.#config = config;
     this.#configureAll();
     if (this.#serving.refusal !== undefined) return;
-    // Restarting the timer at every change of any setting would put the check off again and again.
+    // If every settings change restarted the timer, frequent changes would keep postponing the
+    // check.
     if (config.offsetsRetentionCheckIntervalMs !== before) this.#startExpiration();
   }
 
@@ -290,7 +290,7 @@ class GroupCoordinator implements Handlers<Self> {
     return overrides === undefined ? this.#config : withGroupOverrides(this.#config, overrides);
   }
 
-  /** A group hears of it with the next request that needs it. */
+  /** Each group gets the new list with the next request that needs it. */
   onTopicsChanged({ topics }: Args<"topicsChanged">): void {
     this.#topics = topics;
   }

@@ -1,5 +1,5 @@
-// What a group coordinator hears: the public face of actors/group-coordinator. There is one for each
-// partition of the offsets topic, on the worker of that partition and under its key.
+// The group coordinator's public messages. There's one coordinator per partition of
+// `__consumer_offsets`, with the same key and worker as that partition.
 
 import type { GroupSettings } from "../../config/group-config.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -19,22 +19,22 @@ export function groupCoordinatorRef(
 }
 
 export type GroupCoordinatorSettings = {
-  /** Of the offsets topic. */
+  /** Topic ID of `__consumer_offsets`. */
   readonly topicId: string;
   readonly index: number;
   readonly config: GroupSettings;
   readonly overrides: GroupOverrides;
 };
 
-/** For the broker, which creates the coordinators of its worker. */
+/** Lets the broker actor spawn the coordinators on its worker. */
 export const spawnableGroupCoordinator: Spawnable<GroupCoordinatorSettings> = {
   kind: groupCoordinatorKind,
 };
 
-/** By group id: its configs as they were set. */
+/** Group ID -> dynamic configs, unparsed. */
 export type GroupOverrides = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** Offsets of a group, to be written as part of a transaction. */
+/** Offsets to write as part of a transaction. */
 export type TransactionalAppend = {
   readonly groupId: string;
   readonly transactionalId: string;
@@ -45,26 +45,26 @@ export type TransactionalAppend = {
 };
 
 export type GroupCoordinatorProtocol = GroupRequests & {
-  /** Empty filters let everything through. */
+  /** An empty filter matches everything. */
   listGroups: Call<
     { readonly states: readonly string[]; readonly types: readonly string[] },
     { readonly errorCode: ErrorCode; readonly groups: readonly ListedGroup[] }
   >;
 
   /**
-   * Writes the marker by the coordinator's partition; the offsets of the transaction count or go. Answered
-   * as a partition answers, when that is so.
+   * Writes the marker to the coordinator's partition, and commits or drops the transaction's
+   * offsets. Returns the partition's error code.
    */
   endTransaction: Call<TransactionMarker, { readonly errorCode: ErrorCode }>;
 
   configure: Cast<{ readonly config: GroupSettings }>;
-  /** What single groups are configured to; those that are not named are as the broker is. */
+  /** Per-group configs. Groups that aren't listed use the broker's settings. */
   configureGroups: Cast<{ readonly overrides: GroupOverrides }>;
   topicsChanged: Cast<{ readonly topics: TopicList }>;
   topicsDeleted: Cast<{ readonly topics: readonly DeletedTopic[] }>;
-  /** Takes no more requests and lets nobody wait; what is being written still gets its answer. */
+  /** Rejects new requests and fails parked ones. Writes in flight are still answered. */
   drain: Cast<Record<string, never>>;
-  /** Ends the coordinator's groups; after the answer it may be stopped. */
+  /** Stops the coordinator's groups. After the reply, the coordinator can be stopped too. */
   resign: Call<Record<string, never>, Record<string, never>>;
 
   // From its groups.
@@ -75,8 +75,8 @@ export type GroupCoordinatorProtocol = GroupRequests & {
   >;
   groupChanged: Cast<ListedGroup>;
   /**
-   * There is nothing in the group, in memory or in the log. `heard` is how many messages it had got,
-   * so that one that is on its way is not lost with the group.
+   * The group has no state in memory or in the log. `requestCount` is the number of requests it has
+   * received, so that the coordinator doesn't stop it while another one is in flight.
    */
   groupIdle: Cast<{ readonly groupId: string; readonly requestCount: number }>;
 };

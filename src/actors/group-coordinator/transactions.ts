@@ -1,6 +1,6 @@
-// The offsets that transactions put into this coordinator's partition: each commit of a group is a batch
-// of its own there, and a marker ends what its producer has put there, for all groups at once. Who has a part
-// in which transaction is known here, in the order of the log, so that each group hears of its end.
+// Writes transactional offset commits and transaction markers to the coordinator's partition. Each
+// commit is its own batch, and one marker ends a producer's commits for all groups. This class
+// tracks the groups in each transaction, in log order, so that each is notified when it ends.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -16,7 +16,7 @@ type MarkerReply = ReplyTo<GroupCoordinatorProtocol["endTransaction"]["reply"]>;
 type Appending = { groupId: string; producerId: number; replyTo: AppendReply };
 type Ending = { marker: TransactionMarker; replyTo: MarkerReply };
 
-/** What the coordinator hears of it, and hands on to it. Mix into its protocol. */
+/** Part of the coordinator's protocol. The coordinator passes these to `GroupTransactions`. */
 export type TransactionCasts = {
   appendedInTransaction: Cast<{ outcome: Outcome<ProduceReply>; context: Appending }>;
   markerWritten: Cast<{ outcome: Outcome<{ errorCode: ErrorCode }>; context: Ending }>;
@@ -40,7 +40,7 @@ export type TransactionOutbox = {
   reply<R>(to: ReplyTo<R>, value: R): void;
 };
 
-/** They are the producer's to hear; of others a client hears what a coordinator says. */
+/** Errors that are returned to the producer unchanged. Others are mapped to coordinator errors. */
 const codesOfTransactions: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.INVALID_PRODUCER_ID_MAPPING,
@@ -51,14 +51,14 @@ const codesOfTransactions: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ]);
 
-/** Of a coordinator that has just given its partition up, or not read it yet; asked again by whoever it was. */
+/** Retriable reply from a coordinator that is still loading or has resigned. */
 export const noMarkerHere = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
 
 export class GroupTransactions {
   readonly #out: TransactionOutbox;
   readonly #environment: Environment;
   readonly #partition: ActorRef<PartitionProtocol>;
-  /** By producer id: the groups with offsets in its transaction. */
+  /** Producer ID -> groups with offsets in its transaction. */
   readonly #groupIds = new Map<number, Set<string>>();
 
   constructor(
@@ -71,7 +71,7 @@ export class GroupTransactions {
     this.#partition = partition;
   }
 
-  /** It has offsets that wait for the end of the producer's transaction. */
+  /** Records that the group has pending offsets in the producer's transaction. */
   note(producerId: number, groupId: string): void {
     const groupIds = this.#groupIds.get(producerId);
     if (groupIds === undefined) this.#groupIds.set(producerId, new Set([groupId]));
@@ -118,7 +118,7 @@ export class GroupTransactions {
     this.#out.ask(this.#partition, "endTransaction", marker, options);
   }
 
-  /** The groups that are to hear of it before `replyTo` does. */
+  /** Returns the groups to notify before replying. */
   ended({ outcome, context }: TransactionCasts["markerWritten"]["args"]): readonly string[] {
     if (!outcome.ok || outcome.value.errorCode !== ErrorCode.NONE) return [];
     const { producerId } = context.marker;

@@ -1,6 +1,6 @@
-// The clients' own format inside the classic protocol, of groups of the type `consumer`: what a member
-// subscribes to, and what its leader assigns to it. A broker looks into it to know the topics, and
-// writes it for members that speak the classic protocol in a consumer group.
+// The consumer protocol that clients embed in classic group requests: subscriptions and
+// assignments. The coordinator parses it to learn the subscribed topics, and writes it for classic
+// members of a consumer group. The read functions return undefined for malformed bytes.
 
 import { ConsumerProtocolAssignment } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-assignment.ts";
 import type { ConsumerProtocolSubscription } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
@@ -15,22 +15,20 @@ import type { TopicCatalog } from "./messages.ts";
 
 type NamedPartitions = { readonly topic: string; readonly partitions: readonly number[] };
 
-/** Undefined: not in that format. */
 export function readSubscription(metadata: Uint8Array): ConsumerProtocolSubscription | undefined {
   return read(decodeSubscription, metadata);
 }
 
-/** Undefined: nobody can tell. */
 export function readSubscribedTopics(metadata: Uint8Array): readonly string[] | undefined {
   return read(decodeSubscribedTopics, metadata);
 }
 
-/** An assignment of no bytes is one of nothing. */
+/** Zero bytes decode to an empty assignment. */
 export function readAssignment(bytes: Uint8Array): readonly NamedPartitions[] | undefined {
   return read(decodeAssignment, bytes);
 }
 
-/** In the version in which the member subscribes, or the first when that can't be read. */
+/** Encodes with the version of the member's subscription, or version 0 if that can't be read. */
 export function writeAssignment(
   metadata: Uint8Array,
   assignedPartitions: readonly NamedPartitions[],
@@ -52,8 +50,7 @@ function read<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | undef
   }
 }
 
-// Partitions by the names of their topics, as the classic protocol tells them. Topics that are gone are
-// left out.
+// Replaces topic IDs with names, as the classic protocol requires. Skips deleted topics.
 
 export function withTopicNames(
   assignment: Iterable<readonly [topicId: string, partitions: Iterable<number>]>,

@@ -1,13 +1,15 @@
-// A group of consumers: its members, their generation, and what they have committed. Requests come by
-// way of the coordinator and are answered from here.
+// The group actor. It receives one group's requests through the coordinator, routes them to the
+// protocol that the group uses, and replies directly to the caller.
 //
-//   classic/    the classic protocol, one file per message
-//   consumer/   the consumer protocol (KIP-848): a group speaks one of them
-//   offsets/    commits, fetches, and what makes offsets go
-//   records.ts  in which form it is in the offsets topic
+//   state.ts          the protocol in use, and state that both protocols share
+//   classic/          the classic protocol; `ClassicGroup` owns its state
+//   consumer/         the consumer protocol (KIP-848); `ConsumerGroup` owns its state
+//   offsets/          committed offsets; `OffsetStore` owns them
+//   rebalance-log.ts  causes and durations of rebalances
+//   records.ts        the format in `__consumer_offsets`
 //
-// A change counts when it is durable, and its answer waits until then; what is not durable is seen by
-// nobody. A new start finds in the log exactly what has been answered.
+// Clients don't see a change until it's durable, so everything that was acknowledged survives a
+// restart.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorKind, Environment, Handlers, Outbox } from "../../runtime/actor.ts";
@@ -55,7 +57,7 @@ import { GroupState } from "./state.ts";
 
 class Group implements Handlers<GroupSelf> {
   readonly #g: GroupState;
-  /** Messages that the coordinator has sent. */
+  /** Requests received from the coordinator. */
   #requestCount = 0;
   /** The last summary sent to the coordinator. */
   #reported: ListedGroup | undefined;
@@ -137,7 +139,7 @@ class Group implements Handlers<GroupSelf> {
     this.#serve<"deleteOffsets">(replyTo, () => deleteOffsets(this.#g, topics, replyTo));
   }
 
-  // ------------------------------------------------------------ the group as a whole
+  // ------------------------------------------------------------ administration and updates
 
   onDescribeGroup(_: Args<"describeGroup">, replyTo: Reply<"describeGroup">): void {
     this.#serve<"describeGroup">(replyTo, () => {
@@ -196,7 +198,7 @@ class Group implements Handlers<GroupSelf> {
     drainMembers(this.#g);
   }
 
-  // ------------------------------------------------------------ from itself
+  // ------------------------------------------------------------ timers and write results
 
   onAppended({ outcome }: GroupEvents["appended"]["args"]): void {
     this.#g.journal.appended(outcome);
@@ -241,7 +243,7 @@ class Group implements Handlers<GroupSelf> {
     this.#afterTurn();
   }
 
-  // ------------------------------------------------------------ around every request
+  // ------------------------------------------------------------ common request handling
 
   #serve<K extends keyof GroupRequests>(replyTo: Reply<K>, request: (g: GroupState) => void): void {
     this.#requestCount += 1;
@@ -252,7 +254,7 @@ class Group implements Handlers<GroupSelf> {
     this.#afterTurn();
   }
 
-  /** Keeps the coordinator's list right, and tells it when nothing of the group is left. */
+  /** Keeps the coordinator's group list current, and reports when the actor can be stopped. */
   #afterTurn(): void {
     this.#g.rebalanceLog.reportIfFinished();
     const { out, coordinator, groupId, journal } = this.#g;
@@ -265,7 +267,7 @@ class Group implements Handlers<GroupSelf> {
 
   #reportSummary(): void {
     const { out, coordinator, changes } = this.#g;
-    // What is not durable is told when it is.
+    // Changes that aren't durable yet are reported later, once they are.
     if (this.#g.isUnknown || !changes.isEmpty) return;
     const summary = summaryOf(this.#g);
     const { state, protocolType, groupType, memberCount } = summary;
@@ -301,7 +303,7 @@ function summaryOf({ groupId, classic, consumer }: GroupState): ListedGroup {
       };
 }
 
-// A group as its records in the offsets topic tell.
+// Loads the group from its records in `__consumer_offsets`.
 
 export function restore(g: GroupState, records: readonly StoredRecord[]): void {
   const { groupId } = g;

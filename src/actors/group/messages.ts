@@ -1,6 +1,6 @@
-// What a group hears: the public face of actors/group. A group's key is that of its coordinator, a
-// slash and the group id; it lives where its coordinator lives. Clients' requests reach it through
-// the coordinator, which passes the calls on, and are answered straight to whoever asked.
+// The group actor's public messages. A group's key is `<coordinator key>/<group ID>`, and it runs
+// on its coordinator's worker. The coordinator forwards client requests, and the group replies
+// directly to the caller.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type {
@@ -19,24 +19,26 @@ export function groupRef(coordinatorKey: string, groupId: string): ActorRef<Grou
   return refTo(groupKind, `${coordinatorKey}/${groupId}`);
 }
 
-/** With its coordinator: `<topic id>-<index>` is what stands before the first slash. */
+/**
+ * Places the group with its coordinator, whose key `<topic ID>-<index>` precedes the first slash.
+ */
 export function placeGroup(key: string, workerCount: number): number {
   return placePartition(key.slice(0, key.indexOf("/")), workerCount);
 }
 
 export type GroupActorSettings = {
   readonly groupId: string;
-  /** Of the offsets topic. */
+  /** Topic ID of `__consumer_offsets`. */
   readonly topicId: string;
   readonly index: number;
   readonly config: GroupSettings;
-  /** In the order in which the group wrote them. */
+  /** The group's records in log order. */
   readonly records: readonly StoredRecord[];
-  /** All that there were when its coordinator began: what is committed for any other is of one that is gone. */
+  /** All topics at load time. Offsets for any other topic belong to a deleted one. */
   readonly topics: TopicList;
 };
 
-/** For the coordinator, which creates the groups. */
+/** Lets the coordinator spawn groups. */
 export const spawnableGroup: Spawnable<GroupActorSettings> = { kind: groupKind };
 
 export type CatalogTopic = {
@@ -45,20 +47,20 @@ export type CatalogTopic = {
   readonly partitionCount: number;
 };
 
-/** The topics of the cluster, which members are assigned partitions of. Never changed in place. */
+/** All topics in the cluster. Immutable, and shared by the groups on a worker. */
 export type TopicList = {
-  /** Grows with every change. */
+  /** Increases with every change. */
   readonly version: number;
   readonly topics: readonly CatalogTopic[];
 };
 
 export const noTopics: TopicList = { version: -1, topics: [] };
 
-/** The request was not looked at, or came to nothing as a whole. */
+/** An error for the request as a whole. */
 export type Refused = {
   readonly refused: ErrorCode;
   readonly why?: string;
-  /** Topics that a pattern has matched: the group has to know first which of them the client may see. */
+  /** Topics that a pattern matched. The caller must authorize them and retry with `judged`. */
   readonly matched?: readonly string[];
 };
 
@@ -70,10 +72,10 @@ export function isRefused(reply: object): reply is Refused {
 
 export type JoinProtocol = { readonly name: string; readonly metadata: Uint8Array };
 
-/** Bytes are the group's from now on. */
+/** The group takes ownership of the byte arrays. */
 export type JoinArgs = {
   readonly groupId: string;
-  /** Empty: a new member. */
+  /** Empty for a new member. */
   readonly memberId: string;
   readonly groupInstanceId: string | null;
   readonly clientId: string;
@@ -82,11 +84,11 @@ export type JoinArgs = {
   readonly rebalanceTimeoutMs: number;
   readonly protocolType: string;
   readonly protocols: readonly JoinProtocol[];
-  /** KIP-394: a new member is told its id and has to come again with it. */
+  /** KIP-394: a new member receives its ID and must rejoin with it. */
   readonly requiresKnownMemberId: boolean;
-  /** KIP-814: a static leader that returns may be told to leave the assignment as it is. */
+  /** KIP-814: a returning static leader can be asked to skip the assignment. */
   readonly supportsSkippingAssignment: boolean;
-  /** KIP-800. */
+  /** The client's reason for joining (KIP-800). */
   readonly reason: string | null;
 };
 
@@ -104,11 +106,11 @@ export type JoinReply = {
   readonly leader: string;
   readonly skipAssignment: boolean;
   readonly memberId: string;
-  /** For the leader only. */
+  /** Empty unless the member is the leader. */
   readonly members: readonly JoinedMember[];
 };
 
-/** A join that came to nothing. */
+/** Builds a failed JoinGroup reply. */
 export function noJoin(errorCode: ErrorCode, memberId: string): JoinReply {
   return {
     errorCode,
@@ -132,7 +134,7 @@ type MemberOfGeneration = {
 export type SyncArgs = MemberOfGeneration & {
   readonly protocolType: string | null;
   readonly protocolName: string | null;
-  /** The leader's; bytes are the group's from now on. */
+  /** Sent by the leader. The group takes ownership of the byte arrays. */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[];
 };
 
@@ -173,12 +175,13 @@ export type DescribedGroup = {
 
 // ------------------------------------------------------------ the consumer protocol (KIP-848)
 
-/** What a member says in one ConsumerGroupHeartbeat, and who it is. */
 export type ConsumerHeartbeatArgs = ConsumerGroupHeartbeatRequest & {
   readonly apiVersion: number;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Whether the client may see the topics that a pattern has matched. Left out: it may see all there are. */
+  /**
+   * Authorization result for the topics that a pattern matched. If omitted, all topics are allowed.
+   */
   readonly judged?: { readonly names: readonly string[]; readonly hidden: readonly string[] };
 };
 
@@ -197,7 +200,7 @@ type DescribedConsumer = {
   readonly subscribedTopicRegex: string;
   readonly assigned: readonly AssignedTopic[];
   readonly target: readonly AssignedTopic[];
-  /** It speaks the classic protocol. */
+  /** True if the member uses the classic protocol. */
   readonly isClassic: boolean;
 };
 
@@ -220,11 +223,11 @@ type CommittedPartition = {
 
 export type CommitArgs = {
   readonly groupId: string;
-  /** -1: not as a member. */
+  /** -1 if the caller isn't a member. */
   readonly generationIdOrMemberEpoch: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** -1: as the broker is configured. */
+  /** -1 to use the broker's retention. */
   readonly retentionTimeMs: number;
   readonly apiVersion: number;
   readonly topics: readonly {
@@ -234,16 +237,16 @@ export type CommitArgs = {
   }[];
 };
 
-/** Offsets that count when the transaction of the producer commits. */
+/** Offsets that take effect when the producer's transaction commits. */
 export type TransactionalCommitArgs = Omit<CommitArgs, "retentionTimeMs"> & {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** The group becomes part of the transaction by this, if it is not yet (KIP-890). */
+  /** If true, this request also adds the group to the transaction (KIP-890). */
   readonly adds: boolean;
 };
 
-/** An error per partition, in the order asked. */
+/** One error code per partition, in request order. */
 export type PartitionErrors = { readonly errorCodes: readonly ErrorCode[] };
 
 export type TopicPartitions = { readonly name: string; readonly partitions: readonly number[] };
@@ -253,7 +256,7 @@ export type FetchOffsetsArgs = {
   readonly memberId: string | null;
   readonly memberEpoch: number;
   readonly requireStable: boolean;
-  /** null: all that the group has. A topic id other than the zero one must be that committed to. */
+  /** Null fetches all offsets. A nonzero topic ID must match the one that was committed. */
   readonly topics: readonly (TopicPartitions & { readonly topicId: string })[] | null;
 };
 
@@ -266,7 +269,7 @@ export type FetchOffsetsReply = {
   }[];
 };
 
-// ------------------------------------------------------------ why it rebalanced
+// ------------------------------------------------------------ rebalance causes
 
 export type RebalanceCause =
   | "member joined"
@@ -283,7 +286,7 @@ export type RebalanceCause =
   | "partitions not given up in time"
   | "topics changed";
 
-/** 0 partitions: it is not there. */
+/** A count of 0 means that the topic doesn't exist. */
 export type ChangedTopic = {
   readonly name: string;
   readonly partitionsBefore: number;
@@ -292,22 +295,22 @@ export type ChangedTopic = {
 
 export type Rebalance = {
   readonly atMs: number;
-  /** The generation, or the group's epoch, that it ended. */
+  /** The generation or group epoch that the rebalance ended. */
   readonly generationId: number;
   readonly cause: RebalanceCause;
-  /** Empty when it was no single member's doing. */
+  /** Empty if no single member caused the rebalance. */
   readonly memberId: string;
   readonly clientId: string;
   readonly groupInstanceId: string | null;
-  /** The client's own reason (KIP-800), or why the assignment was not stored. */
+  /** The client's reason (KIP-800), or why the assignment couldn't be stored. */
   readonly reason: string | null;
-  /** Of the topics that the group reads, those that have changed since it last shared. */
+  /** Subscribed topics that changed since the previous rebalance. */
   readonly changedTopics: readonly ChangedTopic[];
 };
 
 // ------------------------------------------------------------ the protocol
 
-/** What clients ask of a group, by way of its coordinator. */
+/** Client requests, which the coordinator forwards. */
 export type GroupRequests = {
   joinGroup: Call<JoinArgs, JoinReply | Refused>;
   syncGroup: Call<SyncArgs, SyncReply | Refused>;
@@ -327,29 +330,29 @@ export type GroupRequests = {
     { readonly groupId: string; readonly topics: readonly TopicPartitions[] },
     PartitionErrors | Refused
   >;
-  /** The newest first. */
+  /** Returns recent rebalances, newest first. */
   rebalances: Call<
     { readonly groupId: string },
     { readonly rebalances: readonly Rebalance[] } | Refused
   >;
 };
 
-/** Another one may have its name by now. */
+/** Includes the ID, because a new topic may already have the same name. */
 export type DeletedTopic = { readonly name: string; readonly topicId: string };
 
 export type GroupProtocol = GroupRequests & {
   configure: Cast<{ readonly config: GroupSettings }>;
   topicsChanged: Cast<{ readonly topics: TopicList }>;
-  /** Their offsets mean nothing any more. */
+  /** Removes the offsets of these topics. */
   topicsDeleted: Cast<{ readonly topics: readonly DeletedTopic[] }>;
   expireOffsets: Cast<Record<string, never>>;
-  /** Of a producer that has put offsets of this group into it. */
+  /** Sent for a transaction that includes offsets of this group. */
   transactionEnded: Cast<{ readonly producerId: number; readonly isCommit: boolean }>;
-  /** Answers all who wait for something that may take long: the node is going down. */
+  /** Fails all long-waiting requests because the node is shutting down. */
   drain: Cast<Record<string, never>>;
 };
 
-/** What a group tells of itself, for lists of groups. */
+/** A group's entry in ListGroups. */
 export type GroupSummary = {
   readonly groupId: string;
   readonly state: string;
@@ -359,12 +362,9 @@ export type GroupSummary = {
 
 export type ListedGroup = GroupSummary & { readonly memberCount: number };
 
-// The topics of the cluster as a list, and how one is found in it. The list is the same for all groups
-// of a worker and never changes: another takes its place. So is what is looked up in it, and each list is
-// indexed once.
+// A `TopicList` indexed by name and ID. Each list is indexed only once.
 
 export type TopicCatalog = {
-  /** Grows with every change. */
   readonly version: number;
   byName(name: string): CatalogTopic | undefined;
   byId(topicId: string): CatalogTopic | undefined;

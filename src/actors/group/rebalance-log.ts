@@ -1,4 +1,6 @@
-// Why a group has rebalanced: kept to be asked about, told to the history of the node, and one line of the log for each.
+// Tracks a group's rebalances: what caused each one, which members changed, and which were slowest.
+// Recent rebalances stay in memory for queries. Each is also logged and reported to the node's
+// history.
 
 import type { LateMember, MemberChange } from "../../../protocol/src/kafka/history-event.ts";
 import { historyRef } from "../history/messages.ts";
@@ -7,10 +9,9 @@ import type { ChangedTopic, Rebalance, RebalanceCause } from "./messages.ts";
 import { catalogOf } from "./messages.ts";
 import type { GroupState } from "./state.ts";
 
-/** The last ones of a group are kept. */
 const REBALANCES_KEPT = 32;
 
-/** What Kafka's clients cut it to (`JoinGroupRequest.maybeTruncateReason`). */
+/** Kafka's clients use the same limit (`JoinGroupRequest.maybeTruncateReason`). */
 const REASON_LENGTH_MAX = 255;
 
 const CHANGES_MAX = 50;

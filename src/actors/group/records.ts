@@ -1,5 +1,5 @@
-// Between a group's state and its records in the offsets topic, in Kafka's own formats
-// (`GroupCoordinatorRecordHelpers`): the type of a record is the version of its key.
+// Encodes and decodes a group's records in `__consumer_offsets`, in Kafka's formats
+// (`GroupCoordinatorRecordHelpers`). The key's version field holds the record type.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../../protocol/src/base/outcome.ts";
@@ -27,7 +27,7 @@ const LEGACY_OFFSET = 0;
 const OFFSET = 1;
 const GROUP_METADATA = 2;
 
-/** Offsets that expire at a time of their own need the one form that has it. */
+/** Only version 1 has an expiration timestamp, so offsets with their own retention use that. */
 const OFFSET_VALUE_VERSION = 4;
 const EXPIRING_OFFSET_VALUE_VERSION = 1;
 const GROUP_METADATA_VALUE_VERSION = 3;
@@ -105,7 +105,7 @@ export type ReadRecord =
     }
   | { readonly kind: "groupMetadata"; readonly value: GroupMetadataValue }
   | { readonly kind: "consumerGroup"; readonly record: ConsumerGroupRecord }
-  /** Of a kind that this group knows nothing of. */
+  /** A record type that Gofka doesn't support. */
   | { readonly kind: "unknown"; readonly type: number };
 
 export function readRecord(record: StoredRecord): Outcome<ReadRecord> {

@@ -1,4 +1,5 @@
-// What the rooms of a group actor share.
+// The state that all request handlers of a group share: which protocol is in use, the settings, the
+// journal and the session timer.
 
 import { randomUuid } from "../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -20,18 +21,20 @@ import type { TransactionalCommitCasts } from "./offsets/commit-and-fetch.ts";
 import { OffsetStore } from "./offsets/offset-store.ts";
 import { RebalanceLog } from "./rebalance-log.ts";
 
-/** What a group tells itself. */
+/** Timers and write results that the group sends to itself. */
 export type GroupEvents = JournalCasts &
   TransactionalCommitCasts & {
-    /** A member's time may be up. */
+    /** A member's deadline may have passed. */
     sessionsDue: Cast<Record<string, never>>;
-    /** The first rebalance has waited for more members; `patienceMs` is for those who have an id. */
+    /**
+     * The initial rebalance delay is over. `graceMs` is extra time for members with a pending ID.
+     */
     initialJoinDue: Cast<{ delayMs: number; remainingMs: number; graceMs: number }>;
-    /** Those who have not joined again by now are left behind. */
+    /** The deadline for rejoining has passed. */
     joinDue: Cast<Record<string, never>>;
-    /** Those who have not asked for their assignment by now are out. */
+    /** The deadline for sending SyncGroup has passed. */
     syncDue: Cast<{ generationId: number }>;
-    /** The assignments, or who has joined, are on disk by now, or count as not stored. */
+    /** The deadline for storing an assignment or a join has passed. */
     storeDue: Cast<{ generationId: number }>;
   };
 export type GroupSelf = GroupProtocol & GroupEvents;
@@ -220,5 +223,3 @@ export class GroupState {
     this.out.reply(replyTo as ReplyTo<typeof refusal>, refusal);
   }
 }
-
-// What the machine of a consumer group sees of the world when it handles something.

@@ -1,5 +1,6 @@
-// The files of the history: record batches as in any log, compressed, in segments of at most 1 MiB. The oldest segment
-// goes when all together would be too large. Nothing is synced: after a power cut the end may be missing.
+// The history's files: compressed record batches, in segments of about 1 MiB. The oldest segment is
+// deleted when the total gets too large. Files aren't synced, so a power failure can lose the
+// newest events.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { success } from "../../../protocol/src/base/outcome.ts";
@@ -21,11 +22,11 @@ export const historyBounds: HistoryBounds = {
   bytesMax: 64 * 1024 * 1024,
   segmentBytesMax: 1024 * 1024,
 };
-/** What a batch may hold: it is written in far smaller ones. */
+/** Limit on a batch's decompressed size. Real batches are far smaller. */
 export const INFLATED_MAX = 16 * 1024 * 1024;
 
 export type Segment = { readonly path: string; bytes: number };
-/** The first record of a segment: how far those before it have followed the metadata log. */
+/** First record of each segment: the last metadata log offset that earlier segments cover. */
 type Mark = { readonly what: "segment"; readonly offset: number };
 
 const utf8 = new TextDecoder();
@@ -33,10 +34,10 @@ const utf8 = new TextDecoder();
 export class HistoryFile {
   readonly #directory: string;
   readonly #bounds: HistoryBounds;
-  /** The oldest first; undefined: it has to be looked up. */
+  /** Oldest first. Undefined until the directory has been read. */
   #segments: Segment[] | undefined;
   #nextOffset = 0;
-  /** Of the metadata log: what is in the files, or was; and how far that went at the start. */
+  /** The highest metadata log offset ever written, now and at startup. */
   #followed = -1;
   #followedBefore = -1;
 
@@ -53,12 +54,12 @@ export class HistoryFile {
     return this.#segments ?? [];
   }
 
-  /** Whether an event is in it already: at its start a node goes through its metadata log again. */
+  /** Returns true if the event is already stored. A node replays its metadata log at startup. */
   has({ offset = Infinity }: HistoryEvent): boolean {
     return offset <= this.#followedBefore;
   }
 
-  /** Finds what there is. A fault is raised where the directory cannot be used. */
+  /** Finds the existing segments. Raises a fault if the directory is unusable. */
   *open(): Routine<void> {
     if (this.#segments !== undefined) return;
     const directory = this.#directory;
@@ -69,7 +70,7 @@ export class HistoryFile {
       .map(({ name, sizeBytes: bytes }) => ({ path: `${directory}/${name}`, bytes }));
     const last = segments.at(-1)?.path.slice(directory.length + 1) ?? "";
     this.#nextOffset = offsetOfFileName(last, LOG_SUFFIX) ?? 0;
-    // The last one may have been begun, and no more.
+    // The last segment may be empty.
     for (const segment of segments.toReversed()) {
       yield* this.#recover(segment);
       if (this.#followed >= 0) break;
@@ -78,7 +79,7 @@ export class HistoryFile {
     this.#segments = segments;
   }
 
-  /** Cuts off what a crash has torn, and looks how far it has got. */
+  /** Truncates a torn write, and finds the segment's last metadata log offset. */
   *#recover(segment: Segment): Routine<void> {
     const { path } = segment;
     const length = Math.min(segment.bytes, 2 * this.#bounds.segmentBytesMax);
@@ -105,7 +106,7 @@ export class HistoryFile {
     yield* recycle(bytes);
   }
 
-  /** `texts`: the events as JSON. In the order of their times, or nearly so. */
+  /** `texts` holds the events as JSON. Events should be roughly in time order. */
   *append(events: readonly HistoryEvent[], texts: readonly string[]): Routine<Outcome<null>> {
     const segment = yield* this.#segmentFor();
     if (!segment.ok) return segment;
@@ -128,14 +129,14 @@ export class HistoryFile {
     return success(null);
   }
 
-  /** The last one, or a new one when that is full; the oldest make room for it. */
+  /** Returns the last segment, or creates one if that is full, deleting old ones to make room. */
   *#segmentFor(): Routine<Outcome<Segment>> {
     const segments = this.#segments!;
     const { bytesMax, segmentBytesMax } = this.#bounds;
     const last = segments.at(-1);
     if (last !== undefined && last.bytes < segmentBytesMax) return success(last);
     let total = segments.reduce((sum, { bytes }) => sum + bytes, 0);
-    // A batch may go beyond the end of its segment.
+    // The last batch can overshoot the segment size.
     while (segments.length > 0 && total + 2 * segmentBytesMax > bytesMax) {
       const gone = yield* tryDisk("unlink", { path: segments[0]!.path });
       if (!gone.ok && gone.fault !== "ENOENT") return gone;
@@ -150,7 +151,7 @@ export class HistoryFile {
   }
 }
 
-/** Undefined: no event, but the mark of a segment, or nothing that can be read. */
+/** Returns undefined if the record isn't valid JSON. */
 export function eventIn(value: Uint8Array | null): HistoryEvent | undefined {
   if (value === null) return undefined;
   try {

@@ -1,6 +1,6 @@
-// The history of a node: what has changed and why, for whoever asks later. What is noted is written a few events at a
-// time. A disk that is full, or fails, costs older history and never the node: the newest events stay in memory until
-// they can be written.
+// A node's history: a record of what changed and why. Events are written in small batches. A full
+// or failing disk never stops the node: the newest events stay in memory until they can be written,
+// and older ones are dropped.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
@@ -25,17 +25,17 @@ import type { HistoryProtocol, HistorySettings } from "./messages.ts";
 import { historyKind } from "./messages.ts";
 import { findEvents } from "./search.ts";
 
-/** So that what happens together shrinks together. */
+/** Events that are written together compress better. */
 const WRITE_AFTER_MS = 200;
 const AGAIN_AFTER_MS = 10_000;
 const BATCH_CHARACTERS = 256 * 1024;
-/** What waits to be written; of more the oldest is lost. */
+/** Limit on unwritten events. Beyond it, the oldest are dropped. */
 const WAITING_CHARACTERS_MAX = 4 * 1024 * 1024;
 const SEARCHES_WAITING_MAX = 16;
 const CURVES_WITHIN_MS = 5_000;
 
 type Self = HistoryProtocol & { writeDue: Cast<Record<string, never>> };
-/** An event, and the same as JSON. */
+/** An event and its JSON text. */
 export type PendingEvent = { readonly event: HistoryEvent; readonly text: string };
 
 export class History implements Handlers<Self> {
@@ -48,7 +48,7 @@ export class History implements Handlers<Self> {
   #characters = 0;
   #isDue = false;
   #lost = 0;
-  /** A disk that is full is told of once. */
+  /** Set so that only the first of consecutive failures is logged. */
   #isFailing = false;
 
   constructor(
@@ -128,14 +128,16 @@ export class History implements Handlers<Self> {
       const written = yield* attempt(this.#file.append(events, texts));
       const outcome = written.ok ? written.value : written;
       if (!outcome.ok) return this.#failed(outcome);
-      // More may have come meanwhile, and the oldest of all may have been given up.
+      // During the write, new events may have been added and the oldest dropped.
       const done = new Set(batch);
       this.#waiting = this.#waiting.filter((each) => !done.has(each));
       this.#characters = this.#waiting.reduce((sum, { text }) => sum + text.length, 0);
       this.#isFailing = false;
     }
     if (this.#lost === 0) return;
-    this.#out.log("warn", "events of the history are lost", { events: this.#lost });
+    this.#out.log("warn", "dropped history events that couldn't be written", {
+      events: this.#lost,
+    });
     this.#lost = 0;
   }
 
@@ -159,11 +161,11 @@ export class History implements Handlers<Self> {
     this.#writeIn(AGAIN_AFTER_MS);
   }
 
-  // ------------------------------------------------------------ finding
+  // ------------------------------------------------------------ searching
 
   onFind(query: HistoryQuery, replyTo: ReplyTo<HistoryFound>): void {
     const out = this.#out;
-    // One at a time, since each may go through all there is.
+    // Searches run one at a time, since each may scan the whole history.
     if (this.#searches.waiting >= SEARCHES_WAITING_MAX) {
       return out.reply(replyTo, { events: [], isCut: true, sinceMs: null });
     }
@@ -180,7 +182,7 @@ export class History implements Handlers<Self> {
     return curves === undefined ? found : { ...found, curves };
   }
 
-  /** Of all workers that have partitions. */
+  /** Sums the curves from all workers that have partitions. */
   *#curves({ topic, group, curves: span }: HistoryQuery): Routine<Curves | undefined> {
     if (span === undefined || (topic === undefined && group === undefined)) return undefined;
     const about = group === undefined ? { topic: topic ?? "" } : { group };
@@ -199,6 +201,6 @@ export const historyActor: ActorKind<Self, HistorySettings> = {
   kind: historyKind,
   create: (settings, out, environment) => new History(settings, out, environment),
   placeOn: (_key, _workerCount, asideIndex) => asideIndex,
-  // Casts are never refused: what is noted is bounded by the actor itself.
+  // Casts are never rejected. The actor limits its own queue of events.
   mailbox: { messagesMax: 10_000_000, bytesMax: 1024 * 1024 * 1024 },
 };

@@ -1,5 +1,5 @@
-// What the history of a node hears: the public face of actors/history. One per node, on the metadata worker: it keeps
-// what has changed and why in files of at most 64 MiB, and finds it again.
+// The history actor's public messages. Each node has one, on the metadata worker. It stores up to
+// 64 MiB of events and searches them.
 
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import type { HistoryFound, HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
@@ -15,9 +15,12 @@ export function historyRef(): ActorRef<HistoryProtocol> {
 export type HistorySettings = { readonly directory: string };
 
 export type HistoryProtocol = {
-  /** `atMs` 0: now. Never refused; what there is no room for is lost, and counted in the log. */
+  /**
+   * An `atMs` of 0 means now. Never rejected; events that don't fit are dropped and counted in the
+   * log.
+   */
   noted: Cast<{ readonly events: readonly HistoryEvent[] }>;
   find: Call<HistoryQuery, HistoryFound>;
-  /** Answered when all that was noted is in the file, or cannot be written. */
+  /** Replies once all events are written, or writing has failed. */
   flush: Call<Record<string, never>, null>;
 };

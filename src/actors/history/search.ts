@@ -1,5 +1,6 @@
-// Finds events in the files of the history, from the newest segment back until there are enough. Batches outside the
-// time asked for are passed over by their headers; a record is parsed when it has the names asked for in it.
+// Searches the history's files from the newest segment back, until it has enough events. Batches
+// that are too old are skipped by their header. A record is parsed only if its bytes contain a
+// requested name.
 
 import type { HistoryEvent } from "../../../protocol/src/kafka/history-event.ts";
 import { happenings } from "../../../protocol/src/kafka/history-event.ts";
@@ -16,7 +17,7 @@ import type { Segment } from "./history-file.ts";
 import { eventIn, INFLATED_MAX } from "./history-file.ts";
 
 export const EVENTS_MAX = 10_000;
-/** Less than a millisecond's work. */
+/** Records to scan before yielding. Takes less than a millisecond. */
 const RECORDS_AT_ONCE = 500;
 
 export function* findEvents(
@@ -24,7 +25,7 @@ export function* findEvents(
   growing: readonly Segment[],
   waiting: readonly HistoryEvent[],
 ): Routine<HistoryFound> {
-  // What waits now may be written while this goes on.
+  // Copy the sizes, or pending events that are written during the search would appear twice.
   const segments = growing.map((segment) => ({ ...segment }));
   const limit = Math.min(query.limit ?? EVENTS_MAX, EVENTS_MAX);
   const found = waiting.filter((event) => matches(query, event));
@@ -32,7 +33,7 @@ export function* findEvents(
   for (const { path, bytes: length } of segments.toReversed()) {
     if (found.length > limit) break;
     const read = yield* tryDisk("read", { path, position: 0, length });
-    // The oldest may have been removed meanwhile.
+    // The oldest segment may have been deleted in the meantime.
     if (!read.ok) continue;
     yield* eventsIn(read.value, query, found);
     yield* recycle(read.value);
@@ -41,7 +42,7 @@ export function* findEvents(
   return { events: found.slice(-limit), isCut: found.length > limit, sinceMs };
 }
 
-/** The time of the first event that is kept. */
+/** Returns the time of the oldest stored event. */
 function* firstEventMs(
   segments: readonly Segment[],
   waiting: readonly HistoryEvent[],
@@ -94,7 +95,7 @@ function matches(query: HistoryQuery, event: HistoryEvent): boolean {
   return isAll ? isKnown(event) : concerns(event, query);
 }
 
-/** Also not the mark that a segment begins with. */
+/** Returns false for unknown kinds, and for the mark at the start of each segment. */
 function isKnown({ what }: HistoryEvent): boolean {
   return Object.hasOwn(happenings, what);
 }

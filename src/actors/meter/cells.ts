@@ -1,26 +1,27 @@
-// The numbers that are read of a partition, and of a group's progress in one: each has a place in a row.
+// Row layouts of the meter's readings: the column of each number for a partition, and for a group's
+// progress in a partition.
 
 export const partitionCell = {
-  /** Its place in `topics`. */
+  /** Index into `topics`. */
   topic: 0,
   partition: 1,
-  /** Of its topic there are so many. */
+  /** The topic's partition count. */
   partitionsOfTopic: 2,
-  /** Its place among the data directories; -1: it lies in none that can be read. */
+  /** Index of the data directory, or -1 if the partition isn't in a readable one. */
   directory: 3,
-  /** Node id; -1: nobody. */
+  /** Node ID, or -1 if there's no leader. */
   leader: 4,
-  /** Yes is 1, here and below. */
+  /** Flags are 1 for true and 0 for false. */
   isLeader: 5,
   isPreferredLeader: 6,
   replicas: 7,
   inSync: 8,
-  /** How many have to be in sync before anything is written with acks=all. */
+  /** In-sync replicas that acks=all requires. */
   minInSync: 9,
   isReassigned: 10,
-  /** -1: no bound. */
+  /** -1 if unlimited. */
   retentionBytes: 11,
-  /** Its log is open. Otherwise all that follows is 0. */
+  /** If the log isn't open, all following cells are 0. */
   isOpen: 12,
   logStartOffset: 13,
   logEndOffset: 14,
@@ -29,31 +30,31 @@ export const partitionCell = {
   sizeBytes: 17,
   segments: 18,
   producerIds: 19,
-  /** A transaction is open for longer than any should be. */
+  /** A transaction has been open for longer than the maximum timeout. */
   hasLateTransaction: 20,
-  /** Its log is damaged, so that it is not compacted. */
+  /** The log is corrupt and can't be compacted. */
   isUncleanable: 21,
-  /** Records that the follower lacks which is furthest behind; told by the leader. */
+  /** Lag of the slowest follower, in records. Only the leader reports it. */
   followerLag: 22,
-  /** Of the replicas: those that it is getting, and that nobody misses yet. */
+  /** Replicas that a reassignment is adding. They don't make the partition under-replicated. */
   addingReplicas: 23,
 } as const;
 export const PARTITION_CELLS = Object.keys(partitionCell).length;
 
 export const groupCell = {
-  /** Its place in `groups`. */
+  /** Index into `groups`. */
   group: 0,
-  /** Its place in `topics`. */
+  /** Index into `topics`. */
   topic: 1,
   partition: 2,
   committedOffset: 3,
-  /** What consumers can read ends before it; -1: not known, and so is the lag. */
+  /** The high watermark. If it's unknown, both this and `lag` are -1. */
   endOffset: 4,
   lag: 5,
 } as const;
 export const GROUP_CELLS = Object.keys(groupCell).length;
 
-/** They may begin anywhere in their buffer when they come from another thread. */
+/** Views the bytes as numbers. Bytes from another thread may be unaligned, and are then copied. */
 export function numbersOf(bytes: Uint8Array): Float64Array {
   const { buffer, byteOffset, byteLength } = bytes;
   if (byteOffset % 8 === 0) return new Float64Array(buffer, byteOffset, byteLength / 8);

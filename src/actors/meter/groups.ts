@@ -1,5 +1,5 @@
-// Reads how far the groups of this worker's coordinators are: what they have committed, and where the partitions
-// start and end, whichever node leads them.
+// Reads the progress of the groups that this worker coordinates: their committed offsets, and the
+// start and end offsets of those partitions on any node.
 
 import { lagOf } from "../../../protocol/src/base/lag.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -28,7 +28,7 @@ type Committed = {
   readonly offset: number;
 };
 
-/** By `<topic>-<index>`, where it is known. */
+/** Keyed by `<topic>-<index>`. Unknown extents are left out. */
 type Extents = Map<string, Extent>;
 
 export class GroupReader {
@@ -78,7 +78,7 @@ export class GroupReader {
   }
 }
 
-/** Of partitions that this node leads, on any of its workers. */
+/** Reads the extents of partitions that this node leads, on any worker. */
 export function* extentsHere(places: readonly Place[]): Routine<readonly Extent[]> {
   const extents: Extent[] = [];
   for (let from = 0; from < places.length; from += AT_ONCE) {

@@ -1,7 +1,7 @@
-// What a meter hears: the public face of actors/meter. One on each worker that has partitions: it reads off what
-// the others on its worker know, for metrics and histories. Nobody pays for it but while somebody asks.
+// The meter's public messages. Each worker with partitions has one meter, which collects statistics
+// from the other actors for metrics and history. It only does work on request.
 //
-// Numbers of many things come as bytes of a Float64Array, row by row; rows.ts gives them names.
+// Tables are sent row by row as the bytes of a Float64Array. rows.ts provides named access.
 
 import type { ActorRef, Call } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
@@ -18,60 +18,60 @@ export function meterRef(workerIndex: number): ActorRef<MeterProtocol> {
 }
 
 export type PartitionsReading = {
-  /** Each once. */
+  /** Distinct topic names. */
   readonly topics: readonly string[];
-  /** `partitionCell`: a row for each replica that lives on the worker. */
+  /** One row per replica on the worker. See `partitionCell`. */
   readonly cells: Uint8Array;
 };
 
 export type GroupsReading = {
   readonly groups: readonly ListedGroup[];
   readonly topics: readonly string[];
-  /** `groupCell`: a row for each partition that a group has committed. */
+  /** One row per committed offset. See `groupCell`. */
   readonly cells: Uint8Array;
 };
 
-/** How a worker cleans its logs; all 0 before the first time. */
+/** Log cleaner statistics. All are 0 before the first run. */
 export type CleanerReading = {
-  /** Since it was last looked for dirty logs. */
+  /** Time since the last scan for dirty logs. */
   readonly idleMs: number;
-  /** Of the dirtiest log that was found then, 0 to 1. */
+  /** Ratio of the dirtiest log in that scan, from 0 to 1. */
   readonly dirtyRatioMax: number;
-  /** The longest pass of that time. */
+  /** Duration of the longest pass in that run. */
   readonly passMsMax: number;
-  /** How much the latest pass has left of what it read. */
+  /** Fraction of its input that the latest pass kept. */
   readonly keptRatio: number;
 };
 
 export type WorkerReading = {
   readonly partitions: PartitionsReading;
-  /** What clients have asked; null: nobody answers, as while the node stops. */
+  /** Request counters. Null if the front door doesn't answer, such as during shutdown. */
   readonly counters: FrontDoorProtocol["readCounters"]["reply"] | null;
   readonly door: FrontDoorCounters | null;
-  /** Microseconds that syncs took: a histogram (base/histogram.ts). */
+  /** Histogram of sync times in microseconds (base/histogram.ts). */
   readonly syncs: Uint8Array;
-  /** Files that wait for a sync. */
+  /** Number of files waiting for a sync. */
   readonly syncsWaiting: number;
-  /** Changes of in-sync sets of partitions that are led here. */
+  /** In-sync set changes for partitions that are led here. */
   readonly isrShrinks: number;
   readonly isrExpands: number;
-  /** Proposals of leaders that have not come into force. */
+  /** Proposed in-sync set changes that were rejected. */
   readonly isrRefusals: number;
-  /** Microseconds until coordinators had said whether partitions are part of a transaction: a histogram. */
+  /** Histogram of transaction verification times in microseconds. */
   readonly joinTimes: Uint8Array;
-  /** How often they said no, or nothing. */
+  /** Number of verifications that were rejected or got no answer. */
   readonly joinsFailed: number;
   readonly cleaner: CleanerReading;
-  /** Microseconds that changes of the metadata took here, and how many records they had: histograms. */
+  /** Histograms of metadata updates on this worker: duration in microseconds, and record count. */
   readonly metadataTimes: Uint8Array;
   readonly metadataSizes: Uint8Array;
-  /** Told by worker 0 for all. */
+  /** Only worker 0 reports these. */
   readonly directories: readonly LogDirectoryDescription[];
 };
 
 export type MeterProtocol = {
   read: Call<Record<string, never>, WorkerReading>;
   readPartitions: Call<Record<string, never>, PartitionsReading>;
-  /** Of the groups that are coordinated on this worker. */
+  /** Reads the groups that are coordinated on this worker. */
   readGroups: Call<Record<string, never>, GroupsReading>;
 };

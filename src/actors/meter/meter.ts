@@ -1,7 +1,8 @@
-// The meter of a worker: asks the actors there what they know, in steps between which clients have their turn, and
-// answers with all of it. Who asks while a reading is under way is answered by that one.
+// A worker's meter. It queries the actors on its worker, yielding between steps so that clients
+// aren't delayed. Concurrent requests for partitions or groups share one reading.
 //
-//   groups.ts    offsets and lag     far-ends.ts  where partitions of other nodes end
+//   groups.ts          committed offsets and lag
+//   remote-offsets.ts  offsets of partitions on other nodes
 
 import type {
   ActorKind,
@@ -29,7 +30,7 @@ type Kind = keyof MeterProtocol;
 type Self = MeterProtocol & BulkCasts;
 type Reply<K extends Kind> = ReplyTo<MeterProtocol[K]["reply"]>;
 
-/** A disk may be slow to tell how much room it has. */
+/** Querying a disk's free space can be slow. */
 const WITHIN_MS = 5_000;
 
 const nothingHere: Inventory = {
@@ -47,7 +48,7 @@ class Meter implements Handlers<Self> {
   readonly #out: Outbox<Self>;
   readonly #remoteOffsets: RemoteOffsets;
   readonly #groups: GroupReader;
-  /** Who waits for a reading that is under way. */
+  /** Callers waiting for a reading in progress. */
   readonly #waiting = new Map<Kind, ReplyTo<unknown>[]>();
 
   constructor({ nodeId }: MeterSettings, out: Outbox<Self>, environment: Environment) {
@@ -56,7 +57,10 @@ class Meter implements Handlers<Self> {
     this.#groups = new GroupReader(nodeId, out.workerIndex, this.#remoteOffsets);
   }
 
-  /** Each asker gets a reading of his own: it may leave for another thread without being copied. */
+  /**
+   * Each caller gets its own reading, so that it can be transferred to another thread without a
+   * copy.
+   */
   onRead(_: unknown, replyTo: Reply<"read">): void {
     this.#out.run(this.#answerWorker(replyTo));
   }
@@ -87,7 +91,7 @@ class Meter implements Handlers<Self> {
     for (const replyTo of waiting) this.#out.reply(replyTo, value);
   }
 
-  /** Nothing, as long as there is no broker actor. */
+  /** Returns an empty reading until the broker actor exists. */
   *#readPartitions(): Routine<PartitionsReading> {
     const asked = yield* ask(brokerRef(this.#out.workerIndex), "readPartitions", {}, Infinity);
     return asked.ok ? asked.value : { topics: [], cells: new Uint8Array(0) };
@@ -102,7 +106,7 @@ class Meter implements Handlers<Self> {
     return yield* this.#groups.read(yield* this.#readInventory());
   }
 
-  /** Clients have their turn between what may take long. */
+  /** Yields between the slow steps. */
   *#readWorker(): Routine<WorkerReading> {
     const { workerIndex } = this.#out;
     const inventory = yield* this.#readInventory();

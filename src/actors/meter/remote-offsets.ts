@@ -1,5 +1,5 @@
-// Where partitions start and end that other nodes lead: asked of the meters there, on the bulk lane. If a node
-// doesn't answer in time, its partitions' ends stay unknown.
+// Fetches the start and end offsets of partitions that other nodes lead, from their meters over the
+// bulk lane. If a node doesn't answer in time, the offsets of its partitions stay unknown.
 
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isInt32, listOf, tuple } from "../../base/message-checks.ts";
@@ -10,21 +10,21 @@ import type { KnownBroker } from "../replication/messages.ts";
 
 export const CHANNEL = "ends";
 const WITHIN_MS = 1_000;
-/** Of one message; more go in the next. */
+/** Maximum partitions per message. */
 const PLACES_MAX = 2_000;
 
 export type Place = readonly [topicId: string, index: number];
 type Message =
   | readonly ["ask", id: number, places: readonly Place[]]
-  /** Sent before `ends`. Releases that don't know it ignore it, and don't send it. */
+  /** Sent before `ends`. Older releases ignore it and don't send it. */
   | readonly ["starts", id: number, starts: readonly number[]]
-  /** -1: not known. */
+  /** -1 if unknown. */
   | readonly ["ends", id: number, ends: readonly number[]];
 
-/** Where consumers can read. */
+/** The offset range that consumers can read. */
 export type Extent = {
   readonly start: number;
-  /** -1: not known. */
+  /** -1 if unknown. */
   readonly end: number;
 };
 
@@ -41,9 +41,9 @@ type Peer = Pick<ArgsOf<BulkCasts, "bulkOpened">, "nodeId" | "workerIndex">;
 export class RemoteOffsets {
   readonly #out: Pick<Outbox<Protocol>, "peer">;
   readonly #environment: Pick<Environment, "monotonicMs">;
-  /** How many streams there are to each node. */
+  /** Node ID -> workers that we have a stream to. */
   readonly #streams = new Map<number, Set<number>>();
-  /** Where those are that were dialled. */
+  /** Node ID -> the address that was dialed. */
   readonly #dialled = new Map<number, string>();
   readonly #asked = new Map<number, PendingQuestion>();
   #lastId = 0;
@@ -54,7 +54,7 @@ export class RemoteOffsets {
     out.peer({ do: "hear", lane: "bulk", channel: CHANNEL });
   }
 
-  /** By node; in the order of the places. All are asked at once. */
+  /** Queries all nodes in parallel. Returns each node's extents in the order of its places. */
   *of(
     placesOf: ReadonlyMap<number, readonly Place[]>,
     brokers: readonly KnownBroker[],
@@ -116,7 +116,7 @@ export class RemoteOffsets {
     this.#out.peer({ do: "send", lane: "bulk", channel: CHANNEL, ...to, message });
   }
 
-  // ------------------------------------------------------------ the other nodes
+  // ------------------------------------------------------------ messages from other nodes
 
   opened({ nodeId, workerIndex }: Peer): void {
     const streams = this.#streams.get(nodeId) ?? new Set();
@@ -130,7 +130,7 @@ export class RemoteOffsets {
     if (streams?.size === 0) this.#streams.delete(nodeId);
   }
 
-  /** What is to be answered, if it is a question. */
+  /** Handles an answer, or returns a question for the caller to answer. */
   receive(
     message: unknown,
   ): { readonly id: number; readonly places: readonly Place[] } | undefined {

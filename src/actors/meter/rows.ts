@@ -1,4 +1,4 @@
-// Names for what a meter has read.
+// Named access to the rows of a meter's readings.
 
 import { GROUP_CELLS, groupCell, numbersOf, PARTITION_CELLS, partitionCell } from "./cells.ts";
 import type { GroupsReading, PartitionsReading } from "./messages.ts";
@@ -36,13 +36,15 @@ for (const [name, cell] of Object.entries(partitionCell)) {
   });
 }
 
-/** There may be ten thousand, and each is looked at for many metrics: no object is made for any of them. */
+/**
+ * Doesn't allocate an object per row. There can be ten thousand rows, each read by many metrics.
+ */
 export class PartitionRows {
   readonly topics: readonly string[];
   readonly length: number;
   readonly #view: RowView;
 
-  /** Of one or more workers. */
+  /** Takes one reading per worker. */
   constructor(readings: readonly PartitionsReading[]) {
     const { topics, numbers } = readings.length === 1 ? single(readings[0]!) : joined(readings);
     this.topics = topics;
@@ -50,13 +52,13 @@ export class PartitionRows {
     this.#view = new RowView(topics, numbers);
   }
 
-  /** Always the same object, which shows one row after another. */
+  /** Always returns the same object, repositioned on the row. Don't keep it. */
   at(index: number): PartitionRow {
     this.#view.at = index * PARTITION_CELLS;
     return this.#view as RowView & PartitionRow;
   }
 
-  /** The place of its topic in `topics`. */
+  /** Returns the index of the row's topic in `topics`. */
   topicAt(index: number): number {
     return this.#view.numbers[index * PARTITION_CELLS + partitionCell.topic]!;
   }
@@ -68,7 +70,7 @@ function single({ topics, cells }: PartitionsReading): Table {
   return { topics, numbers: numbersOf(cells) };
 }
 
-/** Workers have partitions of the same topics. */
+/** Merges the topic lists, since several workers can have partitions of the same topic. */
 function joined(readings: readonly PartitionsReading[]): Table {
   const places = new Map<string, number>();
   const bytes = readings.reduce((sum, { cells }) => sum + cells.length, 0);

@@ -1,5 +1,5 @@
-// What the series of a worker hear: the public face of actors/series. One on each worker that has partitions: it
-// keeps sizes, rates and lag of an hour and of a day in memory.
+// The series actor's public messages. Each worker with partitions has one. It keeps sizes, rates
+// and lag for the last hour and the last day in memory.
 
 import type { Curves, Span } from "../../../protocol/src/kafka/curves.ts";
 import type { ActorRef, Call } from "../../runtime/actor.ts";
@@ -11,7 +11,7 @@ export function seriesRef(workerIndex: number): ActorRef<SeriesProtocol> {
   return refTo(seriesKind, String(workerIndex));
 }
 
-/** One of both. */
+/** Set either `topic` or `group`. */
 export type SeriesQuestion = {
   readonly topic?: string;
   readonly group?: string;
@@ -19,6 +19,6 @@ export type SeriesQuestion = {
 };
 
 export type SeriesProtocol = {
-  /** Null: this worker has nothing of it. */
+  /** Returns null if this worker has no data for it. */
   read: Call<SeriesQuestion, Curves | null>;
 };

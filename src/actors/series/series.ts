@@ -1,4 +1,4 @@
-// Sizes, rates and lag over time: every ten seconds it has the meter of its worker read off what there is, and notes it.
+// Records sizes, rates and lag over time, by sampling the worker's meter every ten seconds.
 
 import { spans, STEP_MS, sumOfCurves } from "../../../protocol/src/kafka/curves.ts";
 import type { CurveName, Curves } from "../../../protocol/src/kafka/curves.ts";
@@ -26,11 +26,11 @@ import type { SeriesProtocol, SeriesQuestion } from "./messages.ts";
 import { seriesKind } from "./messages.ts";
 import { SeriesTable } from "./table.ts";
 
-/** Of a node, shared by its workers: what these take is 31 MB. */
+/** Row limits per node, split across its workers. At the limits, the tables take 31 MB. */
 const PARTITIONS_MAX = 10_800;
 const GROUPS_MAX = 1_200;
 const READ_WITHIN_MS = 8_000;
-/** A row is noted within a few microseconds. */
+/** Rows between clock checks. A row takes only a few microseconds. */
 const STEPS_UNSEEN = 64;
 
 type Self = SeriesProtocol & { readDue: Cast<Record<string, never>> };
@@ -38,11 +38,11 @@ type Self = SeriesProtocol & { readDue: Cast<Record<string, never>> };
 class Series implements Handlers<Self> {
   readonly #out: Outbox<Self>;
   readonly #environment: Environment;
-  /** By `<partition>/<topic>`: bytes, and records in. */
+  /** Log size and records written, keyed by `<partition>/<topic>`. */
   readonly #partitions: SeriesTable;
-  /** Lag, and records read. */
+  /** Lag and records read, keyed by group ID. */
   readonly #groups: SeriesTable;
-  /** Where each was at the step before. */
+  /** Offsets at the previous step. */
   #ends = new Map<string, number>();
   #committed = new Map<string, number>();
   #isReading = false;
@@ -56,7 +56,7 @@ class Series implements Handlers<Self> {
     this.#readLater();
   }
 
-  /** With the beginning of the next step. */
+  /** Schedules a reading for the start of the next step. */
   #readLater(): void {
     const leftMs = STEP_MS - (this.#environment.wallMs() % STEP_MS);
     this.#out.startTimer("read", leftMs, "readDue", {});
@@ -88,7 +88,9 @@ class Series implements Handlers<Self> {
     this.#isReading = false;
   }
 
-  /** Clients have theirs between them. The clock is asked once for so many steps of the work. */
+  /**
+   * Runs `work`, yielding to other actors regularly. Checks the clock every `stepsUnseen` steps.
+   */
   *#inTurns<T>(work: Generator<undefined, T>, stepsUnseen = 1): Routine<T> {
     const pace = new Pace(this.#environment, stepsUnseen);
     for (;;) {
@@ -98,7 +100,7 @@ class Series implements Handlers<Self> {
     }
   }
 
-  /** Of those that are led here. */
+  /** Records the partitions that are led here. */
   *#notePartitions({ topics, cells }: PartitionsReading): Generator<undefined, void> {
     const numbers = numbersOf(cells);
     const ends = new Map<string, number>();

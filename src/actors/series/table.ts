@@ -1,5 +1,6 @@
-// Two numbers of each of many things, over an hour and over a day, in 2.6 KB for each thing. A number takes 16 bits: 11 of
-// them for its digits, 5 for how often they are doubled. So it is exact below 2048, and right to a thousandth up to 4 TB.
+// A compact time series table: two values per row, for an hour and for a day, in 2.6 KB per row.
+// Each value is a 16-bit float with an 11-bit mantissa and a 5-bit exponent. It's exact below 2048,
+// and accurate to 0.1% up to 4 TB.
 
 import type { Span } from "../../../protocol/src/kafka/curves.ts";
 import { spans } from "../../../protocol/src/kafka/curves.ts";
@@ -10,7 +11,7 @@ const DOUBLINGS_MAX = 31;
 
 const { hour, day } = spans;
 const STEPS_PER_DAY_STEP = day.stepMs / hour.stepMs;
-/** One more than can be read: while a step is being worked out, those before it are all there. */
+/** One spare cell, so that all readable steps stay intact while the next is computed. */
 const DAY_CELLS = day.steps + 1;
 const CELLS = hour.steps + DAY_CELLS;
 const ROWS_PER_PAGE = 256;
@@ -25,7 +26,7 @@ export function packed(value: number): number {
     doublings += 1;
   }
   const rounded = Math.min(Math.round(digits), DIGITS_MAX);
-  // The very largest one says that there is none.
+  // The largest bit pattern is reserved for "no value".
   return Math.min(doublings * 2048 + rounded, NOTHING - 1);
 }
 
@@ -39,10 +40,10 @@ function cellOfDay(step: number): number {
   return hour.steps + (step % DAY_CELLS);
 }
 
-/** How the steps of an hour become one of a day. */
+/** How hour steps are combined into a day step. */
 export type Summary = "sum" | "last";
 
-/** Work that may be interrupted at each `yield`; what can be read is in order all the time. */
+/** Work that can pause at each `yield`. The table stays readable in between. */
 type Interruptible<T> = Generator<undefined, T>;
 
 export class SeriesTable {
@@ -51,10 +52,10 @@ export class SeriesTable {
   readonly #rows = new Map<string, number>();
   readonly #pages: Uint16Array[] = [];
   #free: number[] = [];
-  /** The last step of an hour that has been noted. */
+  /** The latest hour step. */
   #step = -1;
 
-  /** Beyond `rowsMax` nothing new is taken. */
+  /** Once there are `rowsMax` rows, new keys are ignored. */
   constructor(rowsMax: number, summaries: readonly [Summary, Summary]) {
     this.#rowsMax = rowsMax;
     this.#summaries = summaries;
@@ -64,19 +65,20 @@ export class SeriesTable {
     return this.#rows.size;
   }
 
-  /** When the last step that can be read ends. */
+  /** Returns the end time of the last readable step. */
   untilMs(span: Span): number {
     return (this.#lastOf(span) + 1) * spans[span].stepMs;
   }
 
-  /** That of a day is worked out when the next one begins. */
+  /** A day step is only computed when the next one starts. */
   #lastOf(span: Span): number {
     return span === "hour" ? this.#step : Math.floor(this.#step / STEPS_PER_DAY_STEP) - 1;
   }
 
   /**
-   * Goes on to a later step; what nobody notes in it stays empty. False: the clock has been put back, and is waited for. By
-   * more than an hour it is not: what was noted had wrong times.
+   * Advances to a later step, whose cells start out empty. Returns false if the clock was set back
+   * and hasn't caught up. If it was set back by an hour or more, the old data has wrong times and
+   * is cleared.
    */
   *begin(step: number): Interruptible<boolean> {
     if (step <= this.#step - hour.steps) {
@@ -97,7 +99,7 @@ export class SeriesTable {
     return true;
   }
 
-  /** Of the step that has begun. False: there is no room. */
+  /** Sets the key's values for the current step. Returns false if the table is full. */
   note(key: string, first: number, second: number): boolean {
     const row = this.#rows.get(key) ?? this.#add(key);
     if (row === undefined) return false;
@@ -106,7 +108,7 @@ export class SeriesTable {
     return true;
   }
 
-  /** Takes out what has had no numbers for a day. */
+  /** Removes the rows that have had no values for a day. */
   *forgetSilent(): Interruptible<void> {
     for (const [key, row] of this.#rows) {
       yield;
@@ -117,7 +119,7 @@ export class SeriesTable {
     }
   }
 
-  /** The oldest first. */
+  /** Returns the values oldest first. */
   read(key: string, column: 0 | 1, span: Span): (number | null)[] | undefined {
     const row = this.#rows.get(key);
     if (row === undefined) return undefined;
@@ -148,7 +150,7 @@ export class SeriesTable {
     return row;
   }
 
-  /** In a page all rows of one step lie together, since they are written together. */
+  /** Within a page, all rows of one step are adjacent, because they are written together. */
   #get(row: number, column: number, cell: number): number {
     const at = (column * CELLS + cell) * ROWS_PER_PAGE + (row % ROWS_PER_PAGE);
     return this.#pages[Math.floor(row / ROWS_PER_PAGE)]![at]!;
@@ -168,7 +170,7 @@ export class SeriesTable {
     }
   }
 
-  /** Nobody has noted anything for more than an hour, until `first`. */
+  /** Clears the cells for a gap of more than an hour that ends at `first`. */
   *#skip(first: number): Interruptible<void> {
     for (let cell = 0; cell < hour.steps; cell++) {
       this.#clear(cell);
@@ -182,7 +184,7 @@ export class SeriesTable {
     }
   }
 
-  /** The steps of the hour that make up one of the day. */
+  /** Computes one day step from its hour steps. */
   *#summarize(dayStep: number): Interruptible<void> {
     for (const page of this.#pages) {
       yield;

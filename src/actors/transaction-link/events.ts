@@ -1,4 +1,4 @@
-// What the transaction link hears beside its public messages: of the lane, and from itself.
+// The transaction link's internal messages: bulk lane events, timers and routine results.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -12,7 +12,9 @@ type Codes = readonly ErrorCode[];
 type Answered<Context> = Cast<{ readonly outcome: Outcome<Codes>; readonly context: Context }>;
 
 export type TransactionLinkEvents = BulkCasts & {
-  /** Of whichever node, this one among them; it asks itself, so that several can be asked at once. */
+  /**
+   * Sends a question to any node, including this one. Being a call lets several run in parallel.
+   */
   askNode: Call<{ readonly nodeId: number; readonly question: Question }, Codes>;
   answered: Answered<{ readonly replyTo: ReplyTo<Codes>; readonly question: Question }>;
   answeredOther: Answered<{
@@ -27,9 +29,9 @@ export type TransactionLinkEvents = BulkCasts & {
     readonly outcome: Outcome<boolean | null>;
     readonly context: ReplyTo<{ readonly isUnderWay: boolean | null }>;
   }>;
-  /** Whatever else this run of turns brings goes out in the same messages. */
+  /** Sends everything that this run of turns has queued. */
   flushDue: Cast<Nothing>;
-  /** What waits for a node that there is no way to has waited for long. */
+  /** Time to check for questions that have timed out. */
   overdue: Cast<Nothing>;
 };
 

@@ -1,4 +1,4 @@
-// Questions for coordinators and partitions of this node, whoever asks them.
+// Answers questions for this node's coordinators and partitions, from a local or a remote link.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -11,14 +11,14 @@ import type { AddQuestion, KnowsQuestion, MarkQuestion, Question } from "./wire.
 import { codeCount } from "./wire.ts";
 import type { TransactionMarker } from "./messages.ts";
 
-/** Whoever is asked may wait for a disk, or for a replica that is about to leave the in-sync set. */
+/** The actor may have to wait for a disk, or for a replica to drop out of the in-sync set. */
 export const ANSWER_WITHIN_MS = 10_000;
-/** What adds partitions on behalf of a producer is the second protocol (KIP-890). */
+/** Adding partitions on behalf of a producer is part of transaction version 2 (KIP-890). */
 const ADDING_VERSION = 2;
 
 type Codes = readonly ErrorCode[];
 
-/** One code for each thing that was asked about. */
+/** Returns one error code per item in the question. */
 export function* answerHere(question: Question, addPatienceMs: number): Routine<Codes> {
   switch (question[0]) {
     case "add":
@@ -74,7 +74,7 @@ function toPartition(topicId: string, index: number, marker: TransactionMarker):
   return askEffect(partitionRef(topicId, index), "endTransaction", marker, ANSWER_WITHIN_MS);
 }
 
-/** They write it in order with what they have written themselves. */
+/** The group coordinator writes the marker, to keep it in order with its own writes. */
 function toGroups(topicId: string, index: number, marker: TransactionMarker): Effect {
   return askEffect(groupCoordinatorRef(topicId, index), "endTransaction", marker, ANSWER_WITHIN_MS);
 }

@@ -1,6 +1,5 @@
-// What the transaction link hears: the public face of actors/transaction-link. One on each worker that has
-// partitions. Partitions ask transaction coordinators through it, and those write markers into partitions, on
-// whichever node they are.
+// The transaction link's public messages. Each worker with partitions has one link. Partitions use
+// it to reach transaction coordinators, and coordinators use it to write markers, on any node.
 
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ActorRef, Call, Cast } from "../../runtime/actor.ts";
@@ -20,33 +19,36 @@ export function transactionLinkRef(workerIndex: number): ActorRef<TransactionLin
 
 export type TransactionLinkSettings = {
   readonly nodeId: number;
-  /** How long a partition may wait to become part of a transaction while the one before ends. */
+  /** How long a partition may wait to join a transaction while the previous one ends. */
   readonly addPatienceMs: number;
 };
 
-/** How a transaction has ended, for a partition that it has written to. */
+/** A transaction's outcome, to be written to one of its partitions. */
 export type TransactionMarker = ProducerIdentity & {
   /** The leader epoch of the coordinator's partition of `__transaction_state`. */
   readonly coordinatorEpoch: number;
   readonly isCommit: boolean;
-  /** 2: the producer's epoch is bumped at the end of each transaction, and the marker has the new one. */
+  /**
+   * In version 2, the epoch is bumped at the end of each transaction, and the marker has the new
+   * one.
+   */
   readonly transactionVersion: number;
 };
 
-/** What came of partitions' questions whether they are part of a transaction. */
+/** Statistics on partitions that join or verify a transaction. */
 export type JoinsReading = {
-  /** Microseconds until a coordinator had answered: a histogram (base/histogram.ts). */
+  /** Histogram of coordinator response times in microseconds (base/histogram.ts). */
   readonly times: Uint8Array;
-  /** Partitions that are not, or for which nobody has answered. */
+  /** Number of partitions that were rejected or got no answer. */
   readonly failed: number;
 };
 
 export type TransactionLinkProtocol = {
-  /** For the meter of this worker. */
+  /** Used by this worker's meter. */
   read: Call<Record<string, never>, JoinsReading>;
   /**
-   * From a partition, before the first batch of a transaction: is it part of one? `adds`: it becomes so by this
-   * (Produce 12+, TxnOffsetCommit 5+).
+   * Verifies that a partition is in the transaction, before it appends the first batch. With
+   * `adds`, also adds it (Produce 12+, TxnOffsetCommit 5+).
    */
   joinTransaction: Call<
     ProducerIdentity &
@@ -54,8 +56,8 @@ export type TransactionLinkProtocol = {
     { readonly errorCode: ErrorCode }
   >;
   /**
-   * From a coordinator, and for WriteTxnMarkers. Answers in the order given, one code a partition. A partition
-   * of `__consumer_offsets` gets its marker by way of its group coordinator.
+   * Used by coordinators and by WriteTxnMarkers. Returns one error code per partition, in request
+   * order. Markers for `__consumer_offsets` go through the group coordinator.
    */
   writeMarkers: Call<
     {
@@ -65,20 +67,20 @@ export type TransactionLinkProtocol = {
     PartitionsReply
   >;
   /**
-   * From a partition with a transaction that has been open for longer than any may be: does any coordinator know
-   * of it? null: not all could be asked.
+   * Checks whether any coordinator knows a transaction that has been open past the maximum timeout.
+   * Returns null if some coordinators couldn't be reached.
    */
   isUnderWay: Call<
     ProducerIdentity & PartitionOfTransaction,
     { readonly isUnderWay: boolean | null }
   >;
 
-  // From the broker actor of its worker.
+  // From this worker's broker actor.
 
-  /** All brokers there are, this one among them; said on every change. */
+  /** All brokers, including this one. Sent on every change. */
   brokersKnown: Cast<{ readonly brokers: readonly KnownBroker[] }>;
   /** Brokers that have just been fenced. */
   brokersFenced: Cast<{ readonly nodeIds: readonly number[] }>;
-  /** Who leads the partitions of `__transaction_state`; -1: nobody. */
+  /** Leaders of the partitions of `__transaction_state`, or -1 where there's none. */
   coordinatorsMoved: Cast<{ readonly topicId: string; readonly leaders: readonly number[] }>;
 };

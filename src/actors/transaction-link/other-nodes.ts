@@ -1,5 +1,5 @@
-// The links of other nodes: what is to be said to each, and what they have still to answer. A node that cannot be
-// reached keeps nobody waiting who has business with another.
+// Queues and pending questions for the transaction links of other nodes. Each node has its own, so
+// an unreachable node doesn't delay requests to the rest.
 
 import { firstQuestion } from "../../base/question-numbers.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -10,15 +10,15 @@ import type { Item, Question } from "./wire.ts";
 import { CHANNEL, codeCount, ITEMS_MAX } from "./wire.ts";
 import type { TransactionLinkOutbox } from "./events.ts";
 
-/** Of one node; who asks more is told to come again. */
+/** Maximum pending questions per node. Further ones get a retriable error. */
 const WAITING_MAX = 10_000;
-/** Of one message, so that a few large questions do not exceed what a message may have. */
+/** Maximum error codes per message, so that a few large questions don't exceed the size limit. */
 const CODES_MAX = 20_000;
-/** A stream that nobody uses. */
+/** How long an unused stream stays open. */
 const KEPT_MS = 60_000;
-/** Until there is a stream. Whoever leads the partition may be another node by then. */
+/** Timeout for opening a stream. After that, the partition may have a new leader. */
 const REACHED_WITHIN_MS = 2_000;
-/** Once it is said: the other side waits for its own actors. */
+/** Timeout after sending. The other node has to wait for its own actors. */
 const ANSWERED_WITHIN_MS = 2 * ANSWER_WITHIN_MS;
 const WATCH_MS = 500;
 
@@ -30,12 +30,12 @@ type PendingQuestion = {
 };
 
 type Node = {
-  /** Workers of it that there is a stream to, and what they are to be answered: each has a link of its own. */
+  /** Worker index -> queued answers, for each open stream. Each worker has its own link. */
   readonly streams: Map<number, Item[]>;
   isFull: boolean;
   isDialled: boolean;
   usedMs: number;
-  /** To whichever of them. */
+  /** Queued questions, which any of the node's workers can answer. */
   toAsk: Item[];
   readonly asked: Map<number, PendingQuestion>;
 };
@@ -58,7 +58,7 @@ export class OtherNodes {
     this.#environment = environment;
   }
 
-  // ------------------------------------------------------------ who there is
+  // ------------------------------------------------------------ known brokers
 
   brokersKnown(brokers: ReadonlyMap<number, KnownBroker>): void {
     const before = this.#brokers;
@@ -72,7 +72,9 @@ export class OtherNodes {
     }
   }
 
-  /** Its stream may stay open while it is frozen or cut off. Callers ask the new leaders instead. */
+  /**
+   * A frozen or partitioned node's stream may stay open. Fail its questions so that callers retry.
+   */
   fenced(nodeId: number): void {
     const node = this.#nodes.get(nodeId);
     if (node !== undefined) this.#giveUp(node, () => true);
@@ -121,7 +123,7 @@ export class OtherNodes {
   }
 
   answer(nodeId: number, workerIndex: number, id: number, codes: Codes): void {
-    // Who has lost its stream has been told that there is no answer.
+    // If the stream has closed, the other side has already failed its question.
     const answers = this.#nodes.get(nodeId)?.streams.get(workerIndex);
     if (answers === undefined) return;
     answers.push(["answer", id, codes]);
@@ -137,7 +139,7 @@ export class OtherNodes {
     this.#out.reply(call.replyTo, isWhole ? codes : unreachable(call.question));
   }
 
-  // ------------------------------------------------------------ saying
+  // ------------------------------------------------------------ sending
 
   #scheduleFlush(): void {
     if (this.#isFlushScheduled) return;
@@ -171,7 +173,7 @@ export class OtherNodes {
 
   opened(nodeId: number, workerIndex: number): void {
     const node = this.#of(nodeId);
-    // It takes the place of one that there was, with unknown loss.
+    // The new stream replaces an old one, which may have lost messages.
     if (node.streams.has(workerIndex)) this.#lost(node);
     node.streams.set(workerIndex, []);
     node.isFull = false;
@@ -191,7 +193,7 @@ export class OtherNodes {
     if (!isFull) this.flushDue();
   }
 
-  /** What was asked may not have arrived, and nobody says which of it. */
+  /** Fails all questions that were sent, since we can't know which ones arrived. */
   #lost(node: Node): void {
     const unsent = new Set(node.toAsk.map(([, id]) => id));
     this.#giveUp(node, (id) => !unsent.has(id));
@@ -208,7 +210,7 @@ export class OtherNodes {
     if (gone.size > 0) node.toAsk = node.toAsk.filter(([, id]) => !gone.has(id));
   }
 
-  // ------------------------------------------------------------ time
+  // ------------------------------------------------------------ timeouts
 
   #watch(): void {
     if (this.#isWatching) return;
@@ -238,7 +240,7 @@ function unreachable(question: Question): Codes {
   );
 }
 
-/** How many of them one message has: one at least. */
+/** Returns how many items fit in one message, at least one. */
 function fitting(items: readonly Item[]): number {
   let codes = 0;
   let count = 0;

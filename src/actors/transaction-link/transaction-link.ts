@@ -1,9 +1,9 @@
-// The transaction link of a worker: partitions and transaction coordinators speak to each other through it,
-// whichever node they are on.
+// A worker's transaction link. It carries requests between partitions and transaction coordinators,
+// on this node or another.
 //
-//   joins.ts         partitions that become part of a transaction
-//   answering.ts     what is asked of actors of this node
-//   other-nodes.ts   what is asked of others
+//   local-node.ts   answers questions for this node's actors
+//   other-nodes.ts  sends questions to other nodes
+//   wire.ts         the messages between nodes
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { HISTOGRAM_CELLS, observe } from "../../base/histogram.ts";
@@ -25,7 +25,7 @@ type Codes = readonly ErrorCode[];
 type Coordinators = Args<"coordinatorsMoved">;
 
 const noCoordinators: Coordinators = { topicId: "", leaders: [] };
-/** Both sides wait for their actors. */
+/** Allows for both nodes to wait for their actors. */
 const NODE_ANSWERS_WITHIN_MS = 3 * ANSWER_WITHIN_MS;
 
 class TransactionLink implements Handlers<Self> {
@@ -120,7 +120,7 @@ class TransactionLink implements Handlers<Self> {
     const located = yield* ask(broker, "locate", { partitions }, ANSWER_WITHIN_MS);
     const places = located.ok ? located.value.places : [];
     const codes = partitions.map(() => ErrorCode.NOT_LEADER_OR_FOLLOWER as ErrorCode);
-    /** By the node that leads them: where they stand in the request. */
+    /** Leader ID -> indexes into `partitions`. */
     const led = new Map<number, number[]>();
     places.forEach((place, at) => {
       if (place === null) codes[at] = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -217,7 +217,7 @@ class TransactionLink implements Handlers<Self> {
     this.#others.answer(nodeId, workerIndex, id, codesOfOutcome(outcome, question));
   }
 
-  // ------------------------------------------------------------ what the broker and the lane tell
+  // ------------------------------------------------------------ messages from the broker and the bulk lane
 
   onCoordinatorsMoved(coordinators: Coordinators): void {
     this.#coordinators = coordinators;
@@ -260,8 +260,10 @@ function codesOfOutcome(outcome: Args<"answered">["outcome"], question: Question
   return outcome.ok ? outcome.value : repeatError(question, ErrorCode.UNKNOWN_SERVER_ERROR);
 }
 
-// Partitions that become part of a transaction within one run of turns are asked about together: its coordinator
-// writes them in one record.
+// ------------------------------------------------------------ batching joins
+//
+// Partitions that join a transaction in the same run of turns share one request, so the coordinator
+// writes a single record.
 
 type Join = TransactionLinkProtocol["joinTransaction"]["args"];
 type JoinReplyTo = ReplyTo<{ readonly errorCode: ErrorCode }>;
@@ -278,7 +280,7 @@ type JoinBatch = Pick<Join, "transactionalId" | "producerId" | "producerEpoch" |
 class Joins {
   #groups = new Map<string, JoinBatch>();
 
-  /** True for the first since they were taken. */
+  /** Returns true for the first join since `take()`. */
   add(join: Join, replyTo: JoinReplyTo): boolean {
     const { transactionalId, producerId, producerEpoch, adds, topicName, index } = join;
     const isFirst = this.#groups.size === 0;
@@ -305,7 +307,7 @@ class Joins {
   }
 }
 
-/** With the order in which answers come: each topic's partitions together. */
+/** Groups the partitions by topic. `replies` has the same order as the response's error codes. */
 function groupByTopic(waiting: readonly PendingJoin[]): {
   readonly named: readonly (readonly [topicName: string, indexes: readonly number[]])[];
   readonly replies: readonly JoinReplyTo[];
@@ -326,6 +328,6 @@ export const transactionLinkActor: ActorKind<Self, TransactionLinkSettings> = {
   kind: transactionLinkKind,
   create: (settings, out, environment) => new TransactionLink(settings, out, environment),
   placeOn: (key) => Number(key),
-  // What partitions and coordinators ask is bounded where they wait for it.
+  // The callers limit how many requests they have in flight.
   mailbox: { messagesMax: 1_000_000, bytesMax: 256 * 1024 * 1024 },
 };

@@ -1,6 +1,6 @@
-// What transaction links of two nodes say to each other on the bulk lane: questions, and the codes that answer them.
-// One message has all that a run of turns has brought for that node. What comes from another node is checked field by
-// field.
+// Messages between the transaction links of two nodes, on the bulk lane: questions, and the error
+// codes that answer them. One message carries all items for a node from one run of turns. Incoming
+// messages are validated field by field.
 
 import type { Check } from "../../base/message-checks.ts";
 import { isCount, isErrorCode, isInt32, listOf, tuple } from "../../base/message-checks.ts";
@@ -8,10 +8,10 @@ import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 
 export const CHANNEL = "transactions";
 
-/** By name, as transactions know them. */
+/** Transactions identify topics by name. */
 type Named = readonly [topicName: string, indexes: readonly number[]];
 
-/** To the coordinator on the other node. */
+/** Asks a coordinator to add partitions to a transaction, or to verify them. */
 export type AddQuestion = readonly [
   "add",
   coordinator: readonly [topicId: string, index: number],
@@ -21,7 +21,7 @@ export type AddQuestion = readonly [
   adds: boolean,
   partitions: readonly Named[],
 ];
-/** To partitions that are led there. */
+/** Asks partition leaders to write a marker. */
 export type MarkQuestion = readonly [
   "mark",
   producerId: number,
@@ -29,10 +29,10 @@ export type MarkQuestion = readonly [
   coordinatorEpoch: number,
   isCommit: boolean,
   transactionVersion: number,
-  /** `isOfGroups`: of `__consumer_offsets`. */
+  /** `isOfGroups` is true for partitions of `__consumer_offsets`. */
   partitions: readonly (readonly [topicId: string, index: number, isOfGroups: boolean])[],
 ];
-/** To the coordinator there. Answered by NONE when it knows of the transaction, by INVALID_TXN_STATE when not. */
+/** Asks a coordinator whether it knows a transaction. Returns NONE if so, or INVALID_TXN_STATE. */
 export type KnowsQuestion = readonly [
   "knows",
   coordinator: readonly [topicId: string, index: number],
@@ -49,11 +49,11 @@ export type Item =
 
 // ---------------------------------------------------------------- reading
 
-/** Of one message; more go in the next. */
+/** Maximum items per message. */
 export const ITEMS_MAX = 2000;
 const LIST_MAX = 1_000_000;
 
-/** Undefined when it makes no sense. */
+/** Returns undefined if the message is malformed. */
 export function readItems(value: unknown): readonly Item[] | undefined {
   const isMessage = Array.isArray(value) && value.length <= ITEMS_MAX && value.every(isItem);
   return isMessage ? (value as unknown as readonly Item[]) : undefined;
@@ -95,7 +95,7 @@ const isItem: Check = (value) => isAsk(value) || isAnswer(value);
 
 // ---------------------------------------------------------------- sizes
 
-/** How many codes answer it. */
+/** Returns the number of error codes in the answer. */
 export function codeCount(question: Question): number {
   switch (question[0]) {
     case "add":

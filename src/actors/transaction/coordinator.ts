@@ -1,6 +1,7 @@
-// The coordinator of one partition of `__transaction_state`. It reads the partition once, and from then on knows the
-// durable state of every transactional id in it. Those with a transaction under way have an actor (actors/transaction),
-// to which it passes requests on, and whose changes it writes, those of many in one batch. The others are but entries.
+// The transaction coordinator for one partition of `__transaction_state`. It loads the partition
+// and keeps the durable state of every transactional ID in it. IDs with an active transaction also
+// have an actor (transaction.ts). The coordinator forwards requests to those actors and batches
+// their writes.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -38,11 +39,11 @@ import type {
 import { spawnableTransaction, transactionCoordinatorKind, transactionRef } from "./messages.ts";
 import { hasPartition, isInProgress } from "./state.ts";
 
-/** What a timer can hold. */
+/** Longest delay that a timer supports. */
 const TIMER_MS_MAX = 0x7fff_ffff;
-/** Producers usually begin their next transaction within this time. */
+/** Producers usually start their next transaction within this time. */
 const IDLE_MS_MAX = 10_000;
-/** The broker actor only looks something up. */
+/** Timeout for the broker actor's partition lookup. */
 const LOCATED_WITHIN_MS = 10_000;
 
 type Adding = {
@@ -65,7 +66,7 @@ class TransactionCoordinator implements Handlers<Self> {
   readonly #serving: Serving;
   readonly #journal: Journal;
   readonly #actors: ActorsById<TransactionProtocol, ActorOfId<TransactionProtocol>>;
-  /** Of all ids, as it is durable. */
+  /** The durable state of every transactional ID. */
   readonly #states = new Map<string, TransactionState>();
   readonly #expiration: Expiration;
   #current: CoordinatorConfig;
@@ -112,7 +113,7 @@ class TransactionCoordinator implements Handlers<Self> {
     this.#startExpiration();
   }
 
-  /** How many cannot be read. Transactions that are under way go on from where they were. */
+  /** Resumes the transactions in progress. Returns the number of unreadable records. */
   #loadStates(replay: Replay): number {
     let unreadable = 0;
     for (const [transactionalId, [record]] of replay.byId()) {
@@ -150,8 +151,9 @@ class TransactionCoordinator implements Handlers<Self> {
   }
 
   /**
-   * A partition may be so new that this node has not heard of it. At the end of the transaction it would be taken
-   * for a deleted one, and not be told of that. The next coordinator knows all that this one does.
+   * Rejects partitions that this node doesn't know yet. When the transaction ends, they would look
+   * deleted and never get a marker. A later coordinator's metadata is at least as new as this
+   * one's.
    */
   onLocated({ outcome, context }: Args<"located">): void {
     const isKnown = outcome.ok && !outcome.value.places.includes(null);
@@ -209,7 +211,7 @@ class TransactionCoordinator implements Handlers<Self> {
     return actor;
   }
 
-  // ------------------------------------------------------------ questions
+  // ------------------------------------------------------------ queries
 
   onDescribeTransaction(
     { transactionalId }: Args<"describeTransaction">,
@@ -242,7 +244,7 @@ class TransactionCoordinator implements Handlers<Self> {
     this.#out.reply(replyTo, { errorCode, isKnown: isKnown(this.#states, args) });
   }
 
-  // ------------------------------------------------------------ what the transactions tell
+  // ------------------------------------------------------------ messages from transactions
 
   onStore({ transactionalId, state }: Args<"store">, replyTo: Reply<"store">): void {
     const make = () => [stateRecord(transactionalId, state, this.#current.clusterVersion)];
@@ -264,7 +266,7 @@ class TransactionCoordinator implements Handlers<Self> {
     this.#journal.due();
   }
 
-  // ------------------------------------------------------------ what the broker tells
+  // ------------------------------------------------------------ messages from the broker
 
   onConfigure(config: Args<"configure">): void {
     const { clusterVersion } = config;
@@ -272,7 +274,8 @@ class TransactionCoordinator implements Handlers<Self> {
     const isVersionNew = clusterVersion !== versionBefore;
     this.#current = config;
     const { idExpirationCheckIntervalMs } = config.config;
-    // Restarting the timer at every change of any setting would put the check off again and again.
+    // If every settings change restarted the timer, frequent changes would keep postponing the
+    // check.
     const isRescheduled = idExpirationCheckIntervalMs !== before.idExpirationCheckIntervalMs;
     if (isRescheduled && this.#serving.refusal === undefined) this.#startExpiration();
     if (!isVersionNew) return;
@@ -305,7 +308,7 @@ class TransactionCoordinator implements Handlers<Self> {
   }
 }
 
-// Which transactional ids ListTransactions shows, and whose transaction a partition has.
+// ------------------------------------------------------------ searching the states
 
 type States = ReadonlyMap<string, TransactionState>;
 type Filters = TransactionCoordinatorProtocol["listTransactions"]["args"];
@@ -335,11 +338,12 @@ export function isKnown(
   return false;
 }
 
-// Transactional ids that nobody has used for long are forgotten, as many at a time as fit into a batch. While one is
-// being removed it counts as dead.
+// ------------------------------------------------------------ expiring unused IDs
+//
+// Tombstones are written in batches. An ID is dead while its tombstone is in flight.
 
 const BATCH_CHARACTERS_MAX = 128 * 1024;
-/** What a record has beside its id. */
+/** Record size without the ID. */
 const RECORD_BYTES = 16;
 
 export class Expiration {
@@ -362,7 +366,9 @@ export class Expiration {
     return this.#dead.size > 0 && this.#dead.has(transactionalId);
   }
 
-  /** Of those that were last used at `untilMs` or before. `isLive`: there is an actor for it. */
+  /**
+   * Expires the IDs last used at or before `untilMs`, except those that have an actor (`isLive`).
+   */
   begin(untilMs: number, isLive: (transactionalId: string) => boolean): void {
     let ids: string[] = [];
     let characters = 0;

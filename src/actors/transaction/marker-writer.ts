@@ -1,5 +1,5 @@
-// Tells the partitions of a transaction how it has ended, until all of them know. The decision is durable: what
-// fails is tried again, here or by the next coordinator.
+// Writes a transaction's commit or abort marker to all of its partitions. The decision is already
+// durable, so failures are retried, here or by the next coordinator.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -10,10 +10,10 @@ import { partitionsOf } from "./state.ts";
 
 const FIRST_PAUSE_MS = 10;
 const LONGEST_PAUSE_MS = 1_000;
-/** A topic that is not known may be so new that this node has not heard of it, or deleted. */
+/** An unknown topic is either deleted or too new for this node's metadata, so retry a few times. */
 const UNKNOWN_TRIES_MAX = 10;
 
-/** Nothing is to be told there any more: the partition has heard of a later epoch of this producer. */
+/** Final results. With INVALID_PRODUCER_EPOCH, the partition has already seen a later epoch. */
 const settled: ReadonlySet<ErrorCode> = new Set([ErrorCode.NONE, ErrorCode.INVALID_PRODUCER_EPOCH]);
 
 /** Messages that the owning actor receives and passes on to its `MarkerWriter`. */
@@ -47,7 +47,7 @@ export class MarkerWriter {
     this.#pauseMs = FIRST_PAUSE_MS;
     this.#tries = 0;
     if (this.#left.length > 0) this.#write();
-    // In a turn of its own, as if there had been an answer.
+    // No markers are needed. Complete in a separate turn, as if a reply had arrived.
     else this.#out.startTimer("end", 0, "endAgain", {});
   }
 
@@ -66,7 +66,7 @@ export class MarkerWriter {
     this.#out.ask(link, "writeMarkers", { marker, partitions }, options);
   }
 
-  /** True when all have been told. */
+  /** Returns true once all partitions have their marker. */
   marked({ outcome, context }: MarkerCasts["marked"]["args"]): boolean {
     const { partitions } = context;
     this.#tries += 1;
@@ -88,7 +88,9 @@ export class MarkerWriter {
     this.#pauseMs = Math.min(this.#pauseMs * 2, LONGEST_PAUSE_MS);
   }
 
-  /** True when all have been told, and only that is still to be written. */
+  /**
+   * Resends the missing markers. Returns true if there are none, and only the final record is left.
+   */
   retry(): boolean {
     if (this.#left.length === 0) return true;
     this.#write();

@@ -1,8 +1,8 @@
-// What transaction coordinators and their transactions hear: the public face of actors/transaction.
+// Public messages of transaction coordinators and their transaction actors.
 //
-// A coordinator has a partition of `__transaction_state`, and its key and worker. It has a transaction for each
-// transactional id with something under way; whose key is that of the coordinator, a slash and the id. Requests are
-// sent to the coordinator, which passes them on.
+// A coordinator has the same key and worker as its partition of `__transaction_state`. It runs one
+// actor per active transactional ID, with the key `<coordinator key>/<transactional ID>`. Send
+// requests to the coordinator, which forwards them.
 
 import type { TransactionSettings as Config } from "../../config/broker-config.ts";
 import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -10,12 +10,12 @@ import type { ActorRef, Call, Cast, Spawnable } from "../../runtime/actor.ts";
 import { refTo } from "../../runtime/actor.ts";
 import { placePartition } from "../partition/messages.ts";
 
-/** As the records of `__transaction_state` name it. */
+/** A partition, identified by topic name as in `__transaction_state`. */
 export type PartitionOfTransaction = { readonly topicName: string; readonly index: number };
 
 export type ProducerIdentity = { readonly producerId: number; readonly producerEpoch: number };
 
-/** Kafka's names (`TransactionState`), and its numbers: their places here. */
+/** Kafka's `TransactionState` names. The index is the number stored in records. */
 export const statuses = [
   "Empty",
   "Ongoing",
@@ -34,23 +34,26 @@ export type TopicOfTransaction = {
 };
 
 /**
- * What is known of a transactional id. Never changed in place. It is what a record of `__transaction_state` has, and
- * the last epoch, which only its coordinator remembers.
+ * The immutable state of a transactional ID: the fields of its `__transaction_state` record, plus
+ * `lastProducerEpoch`, which is kept only in memory.
  */
 export type TransactionState = ProducerIdentity & {
   readonly status: Status;
-  /** Before this one; -1: none, as of the next two. */
+  /** -1 if there's none. The same goes for the next two fields. */
   readonly previousProducerId: number;
-  /** The producer goes on by it when its transaction has ended: the epochs of this one are used up. */
+  /** The producer's ID after this transaction, if the current ID has run out of epochs. */
   readonly nextProducerId: number;
-  /** With which the producer may come again that has not heard of its new one. */
+  /** The previous epoch, which a producer may retry with if it missed the response. */
   readonly lastProducerEpoch: number;
   readonly timeoutMs: number;
   readonly topics: readonly TopicOfTransaction[];
-  /** -1: no transaction. */
+  /** -1 if there's no transaction. */
   readonly startedMs: number;
   readonly updatedMs: number;
-  /** KIP-890: what the producer goes by. 2: every end of a transaction has an epoch of its own. */
+  /**
+   * The producer's transaction version (KIP-890). Version 2 bumps the epoch after every
+   * transaction.
+   */
   readonly transactionVersion: number;
 };
 
@@ -58,19 +61,19 @@ export type TransactionState = ProducerIdentity & {
 
 export type ProducerIdReply =
   | (ProducerIdentity & { readonly errorCode: ErrorCode })
-  /** Asked without a `freshProducerId` where one is needed: to be asked again with one. */
+  /** The request needs a `freshProducerId`. Allocate one and retry. */
   | { readonly needsProducerId: true };
 
-/** One for each partition that was asked about, in the same order. */
+/** One error code per partition, in request order. */
 export type PartitionsReply = { readonly errorCodes: readonly ErrorCode[] };
 
 export type TransactionRequests = {
-  /** `producerId` and `producerEpoch` are what the producer has (KIP-360); -1: nothing. */
+  /** `producerId` and `producerEpoch` are the producer's current ones (KIP-360), or -1. */
   initProducerId: Call<
     ProducerIdentity & {
       readonly transactionalId: string;
       readonly timeoutMs: number;
-      /** That nobody has; -1: none was taken. */
+      /** An unused producer ID, or -1 if none was allocated. */
       readonly freshProducerId: number;
     },
     ProducerIdReply
@@ -79,25 +82,25 @@ export type TransactionRequests = {
     ProducerIdentity & {
       readonly transactionalId: string;
       readonly partitions: readonly PartitionOfTransaction[];
-      /** Nothing is added, and partitions that are not part of the transaction are told so. */
+      /** Adds nothing, and returns an error for partitions that aren't in the transaction. */
       readonly verifyOnly: boolean;
-      /** KIP-890: what the producer goes by. */
+      /** The producer's transaction version (KIP-890). */
       readonly transactionVersion: number;
       /**
-       * For how long the answer may wait for the end of the transaction before, instead of being
+       * How long to wait for the previous transaction to end before returning
        * CONCURRENT_TRANSACTIONS.
        */
       readonly waitMs: number;
     },
     PartitionsReply
   >;
-  /** Answered when the decision is durable, with whom the producer is from now on. */
+  /** Replies once the decision is durable, with the producer's next ID and epoch. */
   endTransaction: Call<
     ProducerIdentity & {
       readonly transactionalId: string;
       readonly isCommit: boolean;
       readonly transactionVersion: number;
-      /** As for `initProducerId`: for a producer whose epochs are used up. */
+      /** Used if the producer has run out of epochs. See `initProducerId`. */
       readonly freshProducerId: number;
     },
     ProducerIdReply
@@ -115,26 +118,28 @@ export function transactionRef(
   return refTo(transactionKind, `${coordinatorKey}/${transactionalId}`);
 }
 
-/** With its coordinator: `<topic id>-<index>` is what stands before the first slash. */
+/**
+ * Places the actor with its coordinator, whose key `<topic ID>-<index>` precedes the first slash.
+ */
 export function placeTransaction(key: string, workerCount: number): number {
   return placePartition(key.slice(0, key.indexOf("/")), workerCount);
 }
 
 export type TransactionSettings = {
   readonly transactionalId: string;
-  /** Of its partition of `__transaction_state`. */
+  /** Topic ID of `__transaction_state`. */
   readonly topicId: string;
   readonly index: number;
   readonly coordinatorEpoch: number;
-  /** Null: nobody has heard of the id. */
+  /** Null for a new transactional ID. */
   readonly state: TransactionState | null;
   /** The cluster's `transaction.version`. */
   readonly clusterVersion: number;
-  /** The actor ends once it has been idle for this long. */
+  /** The actor stops after being idle for this long. */
   readonly idleMs: number;
 };
 
-/** For the coordinator, which creates them. */
+/** Lets the coordinator spawn transaction actors. */
 export const spawnableTransaction: Spawnable<TransactionSettings> = { kind: transactionKind };
 
 export type TransactionProtocol = TransactionRequests & {
@@ -152,7 +157,7 @@ export function transactionCoordinatorRef(
   return refTo(transactionCoordinatorKind, `${topicId}-${index}`);
 }
 
-/** What may change while it serves. */
+/** Settings that can change at runtime. */
 export type CoordinatorConfig = {
   readonly config: Config;
   /** The cluster's `transaction.version`. */
@@ -160,14 +165,14 @@ export type CoordinatorConfig = {
 };
 
 export type TransactionCoordinatorSettings = CoordinatorConfig & {
-  /** Of `__transaction_state`. */
+  /** Topic ID of `__transaction_state`. */
   readonly topicId: string;
   readonly index: number;
-  /** Of its partition: later coordinators of it have a higher one. */
+  /** Leader epoch of the partition, used as the coordinator epoch. */
   readonly leaderEpoch: number;
 };
 
-/** For the broker, which creates the coordinators of its worker. */
+/** Lets the broker actor spawn the coordinators on its worker. */
 export const spawnableTransactionCoordinator: Spawnable<TransactionCoordinatorSettings> = {
   kind: transactionCoordinatorKind,
 };
@@ -185,7 +190,7 @@ export type ListedTransaction = {
 
 export type TransactionCoordinatorProtocol = TransactionRequests & {
   describeTransaction: Call<{ readonly transactionalId: string }, TransactionDescription>;
-  /** Empty filters let everything through; so does a negative duration. */
+  /** An empty filter or a negative duration matches everything. */
   listTransactions: Call<
     {
       readonly statuses: readonly string[];
@@ -194,25 +199,31 @@ export type TransactionCoordinatorProtocol = TransactionRequests & {
     },
     { readonly errorCode: ErrorCode; readonly transactions: readonly ListedTransaction[] }
   >;
-  /** Whether one of its transactions has that partition, or is still to end in it. */
+  /** Checks whether one of the producer's unfinished transactions includes the partition. */
   knowsTransaction: Call<
     ProducerIdentity & PartitionOfTransaction,
     { readonly errorCode: ErrorCode; readonly isKnown: boolean }
   >;
 
   configure: Cast<CoordinatorConfig>;
-  /** Takes no more requests; what is being written still gets its answer. */
+  /** Rejects new requests. Writes in flight are still answered. */
   drain: Cast<Record<string, never>>;
-  /** Ends the coordinator's transactions here; after the answer it may be stopped. */
+  /**
+   * Stops the coordinator's transaction actors. After the reply, the coordinator can be stopped
+   * too.
+   */
   resign: Call<Record<string, never>, Record<string, never>>;
 
   // From its transactions.
 
-  /** The next state of an id: answered when it is durable, or not to be had. */
+  /** Writes an ID's next state. Replies once it's durable or the write has failed. */
   store: Call<
     { readonly transactionalId: string; readonly state: TransactionState },
     { readonly errorCode: ErrorCode }
   >;
-  /** Nothing is under way. `heard` is how many messages it had got, so that none is lost with it. */
+  /**
+   * The actor is idle. `requestCount` lets the coordinator detect a request that is still in
+   * flight.
+   */
   transactionIdle: Cast<{ readonly transactionalId: string; readonly requestCount: number }>;
 };

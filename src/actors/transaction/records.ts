@@ -1,5 +1,4 @@
-// Between the state of a transactional id and its record in `__transaction_state`, in Kafka's format
-// (`TransactionLog`).
+// Encodes and decodes the records of `__transaction_state`, in Kafka's format (`TransactionLog`).
 
 import {
   TransactionLogKey,
@@ -10,13 +9,13 @@ import type { CoordinatorRecord, StoredRecord } from "../coordinator/records.ts"
 import type { TransactionState } from "./messages.ts";
 import { statuses } from "./messages.ts";
 
-/** The type of the record, which is the version of its key. */
+/** Record type, stored in the key's version field. */
 const TRANSACTION_LOG = 0;
 const KEY_VERSION = 0;
 const KEY_BYTES = 64;
 const VALUE_BYTES = 128;
 
-/** Undefined: it is no transactional id's. */
+/** Returns undefined for a malformed key or another record type. */
 export function transactionalIdOf(key: Uint8Array): string | undefined {
   try {
     const reader = new Reader(key);
@@ -35,7 +34,7 @@ function keyOf(transactionalId: string): Uint8Array {
   return writer.finish();
 }
 
-/** Only clusters at `transaction.version` 1 have the version with tagged fields. */
+/** The format with tagged fields requires `transaction.version` 1 or later. */
 export function stateRecord(
   transactionalId: string,
   state: TransactionState,
@@ -66,7 +65,7 @@ export function tombstone(transactionalId: string): CoordinatorRecord {
   return { key: keyOf(transactionalId), value: null };
 }
 
-/** Undefined: it is not to be read, or stands for nothing. */
+/** Returns undefined if the record is unreadable or has a status that is never stored. */
 export function stateOf({ value }: Pick<StoredRecord, "value">): TransactionState | undefined {
   try {
     const reader = new Reader(value);

@@ -1,4 +1,4 @@
-// What waits to be decided by a transaction: what it would do, and who hears of it.
+// Requests in a transaction's queue. Each knows which rule decides it and how to send its reply.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ArgsOf, ReplyOf } from "../../runtime/actor.ts";
@@ -9,17 +9,16 @@ import { decideAdd, decideEnd, decideInit } from "./rules/index.ts";
 import type { Decision } from "./rules/rule.ts";
 import { isPrepared } from "./state.ts";
 
-/** What came of a request. */
 export type RequestResult = {
   readonly errorCode: ErrorCode;
-  /** By which the producer goes on. */
+  /** The state that determines the producer's next ID and epoch. */
   readonly state?: MaybeState;
   readonly needsProducerId?: true;
 };
 
 export type Request = {
   readonly isAdd: boolean;
-  /** It may wait for the end of the transaction before. */
+  /** Deadline for waiting on the previous transaction. */
   readonly untilMs: number;
   readonly decide: (state: MaybeState) => Decision;
   readonly answer: (result: RequestResult) => void;
@@ -74,7 +73,7 @@ export function endRequest(
   };
 }
 
-/** Nobody waits for it; `told` hears whether there is no such transaction any more. */
+/** An internal request that aborts the transaction if it's still running. */
 export function timeOutRequest(
   startedMs: number,
   { wallMs: nowMs, clusterVersion }: Now,
@@ -100,7 +99,7 @@ function identityReply({ errorCode, state, needsProducerId }: RequestResult): Pr
   return { errorCode, producerId, producerEpoch };
 }
 
-/** With the end of a transaction the producer may get another id. */
+/** Completing a transaction may give the producer a new ID. */
 function afterCompletion(state: TransactionState): TransactionState {
   return isPrepared(state) ? completed(state, 0) : state;
 }

@@ -1,15 +1,15 @@
-// What the state of a transactional id tells, and how its partitions are counted.
+// Helpers for reading a `TransactionState` and its partition list.
 
 import type { PartitionOfTransaction, TopicOfTransaction, TransactionState } from "./messages.ts";
 
 export const EPOCH_MAX = 32_767;
 
-/** The last epoch is kept for fencing the producer. */
+/** The last epoch is reserved for fencing the producer. */
 export function isExhausted(epoch: number): boolean {
   return epoch >= EPOCH_MAX - 1;
 }
 
-/** From this version on. */
+/** Since version 2, the epoch is bumped at the end of every transaction (KIP-890). */
 export function bumpsEpoch(transactionVersion: number): boolean {
   return transactionVersion >= 2;
 }
@@ -31,7 +31,7 @@ export function hasPartition(
   );
 }
 
-/** `topics` itself where nothing is new. */
+/** Returns `topics` itself if it already has all the partitions. */
 export function withPartitions(
   topics: readonly TopicOfTransaction[],
   partitions: readonly PartitionOfTransaction[],

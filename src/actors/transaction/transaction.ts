@@ -1,12 +1,13 @@
-// A transactional id whose transaction is under way, or has just been. Requests come by way of the coordinator and
-// are answered from here.
+// The actor for a transactional ID with a current or recent transaction. It receives requests
+// through the coordinator and replies directly to the caller.
 //
-//   state.ts   what is known of the id
-//   rules/     what a request does, one file for each state
+//   rules/            decides what a request does, one file per state
+//   requests.ts       queued requests and their replies
+//   marker-writer.ts  writes the commit or abort markers
 //
-// One change is being written at a time, and holds when it is durable; requests that come meanwhile wait for it.
-// Partitions that are added together are written together. When all partitions of an ended transaction have their
-// markers, the producer's next one may have begun to wait already: then that is all that is written.
+// One state change is written at a time and takes effect once it's durable. Other requests wait in
+// a queue, and consecutive AddPartitions requests share a write. If the producer's next transaction
+// is already waiting when the markers are done, only that new state is written.
 
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -35,14 +36,16 @@ import { verify } from "./rules/index.ts";
 import { isInProgress, isPrepared } from "./state.ts";
 
 const TIME_OUT_AGAIN_MS = 10_000;
-/** A producer has few requests under way; whoever has more is told to come again. */
+/**
+ * A producer has only a few requests in flight. Beyond this limit, requests get a retriable error.
+ */
 const WAITING_MAX = 1_000;
 
 type TransactionEvents = MarkerCasts & {
   stored: Cast<{ outcome: Outcome<{ readonly errorCode: ErrorCode }>; context: null }>;
-  /** The producer has had its time for the transaction that began then. */
+  /** The transaction that started at `startedMs` has timed out. */
   timeOut: Cast<{ readonly startedMs: number }>;
-  /** Who waits for the end of the transaction before has waited for long. */
+  /** A request that is waiting for the previous transaction to end may have timed out. */
   waitDue: Cast<Record<string, never>>;
   idleDue: Cast<{ readonly requestCount: number }>;
 };
@@ -61,16 +64,16 @@ class Transaction implements Handlers<TransactionSelf> {
   readonly #environment: Environment;
   readonly #markers: MarkerWriter;
   #clusterVersion: number;
-  /** As it is durable. */
+  /** The durable state. */
   #state: MaybeState;
-  /** Who hears of the change that is being written, and how. */
+  /** The write in flight, and the requests to answer when it finishes. */
   #storing:
     | { readonly to: TransactionState; readonly decided: readonly DecidedRequest[] }
     | undefined;
   #waiting: Request[] = [];
-  /** Until the transaction before has ended. */
+  /** Requests that are waiting for the previous transaction to end. */
   #parked: Request[] = [];
-  /** Messages that the coordinator has sent. */
+  /** Requests received from the coordinator. */
   #requestCount = 0;
 
   constructor(
@@ -127,15 +130,15 @@ class Transaction implements Handlers<TransactionSelf> {
     this.#processQueue();
   }
 
-  // ------------------------------------------------------------ one change after another
+  // ------------------------------------------------------------ state changes
 
-  /** `from`: where it stands, if that is still to be written. */
+  /** `from` is a newer state that hasn't been written yet, if there is one. */
   #processQueue(from = this.#state): void {
     let state = from;
     const decided: DecidedRequest[] = [];
     while (this.#storing === undefined && this.#waiting.length > 0) {
       const [request] = this.#waiting;
-      // Partitions are added together; anything else is for the next time.
+      // Only AddPartitions requests can join a pending change. Others wait for the next write.
       if (state !== this.#state && !request!.isAdd) break;
       this.#waiting.shift();
       const decision = request!.decide(state);
@@ -170,13 +173,13 @@ class Transaction implements Handlers<TransactionSelf> {
       this.#entered(before);
     } else {
       for (const { request } of decided) request.answer({ errorCode });
-      // Its end is still to be written.
+      // The transaction still has to be completed.
       if (this.#state !== undefined && isPrepared(this.#state)) this.#markers.scheduleRetry();
     }
     this.#processQueue();
   }
 
-  /** The state has changed, or has been found by a new coordinator. */
+  /** Starts markers and timers after a state change, or after a new coordinator loads the state. */
   #entered(before: MaybeState): void {
     const state = this.#state;
     if (state === undefined) return;
@@ -199,17 +202,17 @@ class Transaction implements Handlers<TransactionSelf> {
   #timedOut({ errorCode }: RequestResult): void {
     const { transactionalId } = this.#settings;
     if (errorCode === ErrorCode.NONE) {
-      return this.#out.log("info", "aborted a transaction that ran out of time", {
+      return this.#out.log("info", "aborted a transaction that timed out", {
         transactionalId,
       });
     }
     const state = this.#state;
     if (state?.status !== "Ongoing") return;
-    // What could not be written is tried again.
+    // The abort couldn't be written, so retry later.
     this.#out.startTimer("timeOut", TIME_OUT_AGAIN_MS, "timeOut", { startedMs: state.startedMs });
   }
 
-  // ------------------------------------------------------------ the end of a transaction
+  // ------------------------------------------------------------ ending a transaction
 
   onMarked(args: Args<"marked">): void {
     if (this.#markers.marked(args)) this.#complete();
@@ -239,7 +242,7 @@ class Transaction implements Handlers<TransactionSelf> {
     for (const request of waiting) this.#park(request);
   }
 
-  // ------------------------------------------------------------ nothing to do
+  // ------------------------------------------------------------ idling
 
   #scheduleIdleCheck(): void {
     if (this.#isBusy) return;

@@ -1,5 +1,6 @@
-// Whether a node is alive, so that it need not be started anew, and whether it is ready: clients can come, and another
-// node may be restarted. Each answer says why not.
+// `/health/live` and `/health/ready`. A live node doesn't need a restart. A ready node accepts
+// clients, and it's safe to restart another one. The checks and the response fields are in
+// node/health.ts.
 
 import type { Readiness } from "../../node/health.ts";
 import type { Route } from "../route.ts";

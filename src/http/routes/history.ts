@@ -1,5 +1,5 @@
-// What this node remembers: changes with their causes, and numbers over time. For consoles; `gofka history` asks over
-// Kafka's protocol and puts the answers of all nodes together.
+// `/api/history`: this node's events and time series, for web consoles. `gofka history` uses
+// Kafka's protocol instead, and merges the results from all nodes.
 
 import type { HistoryQuery } from "../../../protocol/src/kafka/history-query.ts";
 import { historyQueryIn } from "../../../protocol/src/kafka/history-query.ts";
@@ -9,9 +9,9 @@ import { json, refusal } from "../route.ts";
 const numbers: ReadonlySet<string> = new Set(["fromMs", "toMs", "node", "limit"]);
 
 const usage =
-  "takes topic=NAME, group=NAME or node=ID, fromMs and toMs in milliseconds since 1970, limit=N, and curves=hour or day";
+  "accepts topic=NAME, group=NAME or node=ID, fromMs and toMs in milliseconds since 1970, limit=N, and curves=hour or day";
 
-/** `?topic=orders&curves=hour`; undefined: not understood. */
+/** Parses a query such as `?topic=orders&curves=hour`. Returns undefined if it's invalid. */
 export function queryOf(given: URLSearchParams): HistoryQuery | undefined {
   const fields = [...given].map(([name, text]) => {
     const isNumber = numbers.has(name);

@@ -1,5 +1,6 @@
-// `/metrics`: the node is asked, and what it tells is written out on this thread. Whoever asks while that is under way,
-// or a moment after, gets the same reading, so that no number of scrapes costs clients more than one a second does.
+// `/metrics`: collects a reading from the node and formats it on this thread. Scrapes during a
+// collection, or up to a second after it, share that reading. However often clients scrape, the
+// workers do at most one reading per second.
 
 import { readdirSync, readFileSync } from "node:fs";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
@@ -22,7 +23,7 @@ import type { Route } from "../route.ts";
 import { refusal } from "../route.ts";
 
 const FRESH_MS = 1_000;
-/** When nobody has asked for so long, the memory for it is given back. */
+/** After this long without a scrape, the cached reading and text are released. */
 const FORGOTTEN_AFTER_MS = 5 * 60_000;
 
 class Readings {
@@ -70,7 +71,7 @@ class Readings {
   }
 }
 
-/** `giveMemoryBack`: called when what was kept for the next scrape has been let go of. */
+/** Calls `giveMemoryBack` after releasing the caches. */
 export function routesOfMetrics(
   { metricsTopicsMax }: HttpSettings,
   giveMemoryBack: () => void,
@@ -94,9 +95,9 @@ export function routesOfMetrics(
   return [route];
 }
 
-// What the system tells of this process.
+// ------------------------------------------------------------ process statistics
 
-/** Looked up once: whoever counts restarts takes every other time for one. */
+/** Computed once, because monitoring systems treat any change in this value as a restart. */
 const startedMs = Math.round(wallMs() - 1000 * process.uptime());
 
 export function processFacts(): ProcessFacts {
@@ -118,7 +119,7 @@ function diskBytes(): ProcessFacts["disk"] {
   return Number.isNaN(readBytes + writtenBytes) ? null : { readBytes, writtenBytes };
 }
 
-/** There is no such file on other systems, or it may not be read. */
+/** `/proc` doesn't exist on other systems, and may be unreadable. */
 function orNull<T>(read: () => T): T | null {
   try {
     return read();

@@ -1,4 +1,5 @@
-// Of a broker as a whole: Kafka's `ReplicaManager`, `LogManager`, `LogCleaner`, `FetchSessionCache`, `KafkaServer`.
+// Broker-wide metrics: Kafka's `ReplicaManager`, `LogManager`, `LogCleaner`, `FetchSessionCache`
+// and `KafkaServer`.
 
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { Histogram } from "../../base/histogram.ts";
@@ -32,11 +33,11 @@ const gaugeOfWorkers = summed(gauge);
 const counterOfWorkers = summed(counter);
 
 const replicaManager: readonly Metric[] = [
-  replicas("partitioncount", "Replicas that this node has.", () => true),
+  replicas("partitioncount", "Replicas on this node.", () => true),
   led("leadercount", "Partitions that this node leads.", () => true),
   led(
     "underreplicatedpartitions",
-    "Partitions led here that have a replica out of sync.",
+    "Partitions led here that have an out-of-sync replica.",
     isUnderReplicated,
   ),
   led(
@@ -51,7 +52,7 @@ const replicaManager: readonly Metric[] = [
   ),
   led(
     "reassigningpartitions",
-    "Partitions led here that get other replicas.",
+    "Partitions led here that are being reassigned.",
     ({ isReassigned }) => isReassigned === 1,
   ),
   replicas("offlinereplicacount", "Replicas whose log is not open.", ({ isOpen }) => isOpen === 0),
@@ -62,7 +63,7 @@ const replicaManager: readonly Metric[] = [
   ),
   gauge(
     "kafka_server_replicamanager_produceridcount",
-    "Producers that partitions remember.",
+    "Producer IDs tracked by all partitions.",
     ({ partitions }, put) =>
       put(
         "",
@@ -71,24 +72,24 @@ const replicaManager: readonly Metric[] = [
   ),
   counterOfWorkers(
     "kafka_server_replicamanager_isrexpands_total",
-    "Replicas that came into sync again.",
+    "Replicas that rejoined an in-sync set.",
     ({ isrExpands }) => isrExpands,
   ),
   counterOfWorkers(
     "kafka_server_replicamanager_isrshrinks_total",
-    "Replicas that fell out of sync.",
+    "Replicas that dropped out of an in-sync set.",
     ({ isrShrinks }) => isrShrinks,
   ),
   counterOfWorkers(
     "kafka_server_replicamanager_failedisrupdates_total",
-    "Other in-sync sets that leaders here have proposed in vain.",
+    "In-sync set changes proposed by this node that failed.",
     ({ isrRefusals }) => isrRefusals,
   ),
 ];
 
 type Measured = "syncs" | "metadataTimes" | "metadataSizes" | "joinTimes";
 
-/** Over all workers. */
+/** Merges the histogram across all workers. */
 function measured({ workers }: Facts, what: Measured): Histogram {
   const none = new Histogram(numbersOf(new Uint8Array(0)));
   return workers.reduce(
@@ -101,7 +102,7 @@ const distribution = (name: string, help: string, what: Measured, scale = 1): re
   gauge(name, help, (facts, put) =>
     putQuantiles(facts, put, what, measured(facts, what), { scale }),
   ),
-  counter(`${name}_count_total`, `How often that was measured: ${help}`, (facts, put) =>
+  counter(`${name}_count_total`, `Number of samples for: ${help}`, (facts, put) =>
     put("", measured(facts, what).count),
   ),
 ];
@@ -119,15 +120,17 @@ const ofDirectory = (name: string, help: string, of: (at: number, facts: Facts) 
     ),
   );
 
-/** Over the logs in one directory that are not compacted. */
+/** Sums over the uncleanable logs in one directory. */
 const sumOfUncleanable = ({ partitions }: Facts, at: number, of: OfPartition): number =>
   partitions.sum((partition) =>
     partition.directory === at && partition.isUncleanable === 1 ? of(partition) : 0,
   );
 
 const logManager: readonly Metric[] = [
-  ofDirectory("kafka_log_logmanager_logdirectoryoffline", "Whether it has failed.", (at, facts) =>
-    Number(directoriesOf(facts)[at]!.failed),
+  ofDirectory(
+    "kafka_log_logmanager_logdirectoryoffline",
+    "Whether the data directory has failed.",
+    (at, facts) => Number(directoriesOf(facts)[at]!.failed),
   ),
   gauge(
     "kafka_log_logmanager_offlinelogdirectorycount",
@@ -139,7 +142,7 @@ const logManager: readonly Metric[] = [
   ),
   ...distribution(
     "kafka_log_logflushstats_logflushrateandtimems",
-    "Milliseconds that a sync of a file took.",
+    "File sync time in milliseconds.",
     "syncs",
     1 / 1000,
   ),
@@ -153,31 +156,33 @@ const largest = (name: string, help: string, of: (worker: Worker["report"]) => n
 const cleaner: readonly Metric[] = [
   largest(
     "kafka_log_logcleanermanager_max_dirty_percent",
-    "How much of the dirtiest log was to be compacted when that was last looked for.",
+    "Uncompacted percentage of the dirtiest log at the last scan.",
     (report) => 100 * report.cleaner.dirtyRatioMax,
   ),
   largest(
     "kafka_log_logcleanermanager_time_since_last_run_ms",
-    "Milliseconds since logs to compact were last looked for.",
+    "Milliseconds since the last scan for logs to compact.",
     (report) => report.cleaner.idleMs,
   ),
   largest(
     "kafka_log_logcleaner_max_clean_time_secs",
-    "Seconds that compacting a log took at most then.",
+    "Longest compaction of the last run, in seconds.",
     (report) => report.cleaner.passMsMax / 1000,
   ),
   largest(
     "kafka_log_logcleaner_cleaner_recopy_percent",
-    "How much the latest compaction of a log has left of it.",
+    "Percentage of the log that the latest compaction kept.",
     (report) => 100 * report.cleaner.keptRatio,
   ),
   ofDirectory(
     "kafka_log_logcleanermanager_uncleanable_partitions_count",
-    "Partitions that are not compacted because their log is damaged.",
+    "Partitions that can't be compacted because their log is corrupt.",
     (at, facts) => sumOfUncleanable(facts, at, () => 1),
   ),
-  ofDirectory("kafka_log_logcleanermanager_uncleanable_bytes", "Bytes of such logs.", (at, facts) =>
-    sumOfUncleanable(facts, at, ({ sizeBytes }) => sizeBytes),
+  ofDirectory(
+    "kafka_log_logcleanermanager_uncleanable_bytes",
+    "Size of the logs that can't be compacted, in bytes.",
+    (at, facts) => sumOfUncleanable(facts, at, ({ sizeBytes }) => sizeBytes),
   ),
 ];
 
@@ -186,18 +191,18 @@ const TRANSACTIONS = "kafka_server_addpartitionstotxnmanager";
 const writes: readonly Metric[] = [
   counter(
     "kafka_server_delayedproducemetrics_expires_total",
-    "Batches that were not replicated within the time that their producer had given.",
+    "Batches that were not replicated within the produce request's timeout.",
     ({ apis }, put) => put("", errorsOfProduce(apis, ErrorCode.REQUEST_TIMED_OUT)),
   ),
   ...distribution(
     `${TRANSACTIONS}_verificationtimems`,
-    "Milliseconds until a coordinator had said whether partitions are part of a transaction.",
+    "Time to verify that a partition is in a transaction, in milliseconds.",
     "joinTimes",
     1 / 1000,
   ),
   counterOfWorkers(
     `${TRANSACTIONS}_verificationfailurerate_count_total`,
-    "Partitions that are not part of the transaction that was to be written to them.",
+    "Partitions that failed transaction verification.",
     ({ joinsFailed }) => joinsFailed,
   ),
 ];
@@ -205,7 +210,7 @@ const writes: readonly Metric[] = [
 const ofParked = (name: string): Metric =>
   gauge(
     `kafka_server_delayedoperationpurgatory_${name}`,
-    "Fetches that wait for records.",
+    "Fetches waiting for records.",
     (facts, put) =>
       put(
         labels({ delayedOperation: "Fetch" }),
@@ -221,17 +226,17 @@ const fetches: readonly Metric[] = [
   ),
   gaugeOfWorkers(
     "kafka_server_fetchsessioncache_numincrementalfetchpartitionscached",
-    "Partitions in all of them.",
+    "Partitions in all fetch sessions.",
     ({ door }) => door?.fetchSessionPartitions ?? 0,
   ),
   counterOfWorkers(
     "kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total",
-    "Fetch sessions that ended to make room for others.",
+    "Fetch sessions evicted to make room for new ones.",
     ({ door }) => door?.fetchSessionEvictions ?? 0,
   ),
   counter(
     "kafka_server_delayedfetchmetrics_expires_total",
-    "Fetches that were answered because there was not enough to read in time.",
+    "Fetches that reached their maximum wait time before enough data arrived.",
     (facts, put) =>
       put(
         labels({ fetcherType: "consumer" }),
@@ -242,7 +247,7 @@ const fetches: readonly Metric[] = [
   ofParked("purgatorysize"),
 ];
 
-/** `BrokerState` of Kafka. */
+/** Kafka's `BrokerState` values. */
 const states = { starting: 1, running: 3, stopping: 7 } as const;
 
 const diskBytes = (role: string, what: "read" | "write", isThere: (facts: Facts) => boolean) =>
@@ -263,17 +268,17 @@ const LISTENER = "kafka_server_brokermetadatalistener";
 const server: readonly Metric[] = [
   ...distribution(
     `${LISTENER}_metadatabatchprocessingtimeus`,
-    "Microseconds until a worker had followed a change of the metadata.",
+    "Time for a worker to apply a metadata update, in microseconds.",
     "metadataTimes",
   ),
   ...distribution(
     `${LISTENER}_metadatabatchsizes`,
-    "Records of a change of the metadata.",
+    "Records per metadata update.",
     "metadataSizes",
   ),
   gauge(
     "kafka_server_kafkaserver_brokerstate",
-    "1: it starts, 3: it runs, 7: it stops.",
+    "Broker state: 1 starting, 3 running, 7 stopping.",
     ({ report }, put) => put("", states[report.phase]),
   ),
   diskBytes("kafkaserver", "read", () => true),

@@ -1,5 +1,5 @@
-// Of the cluster, as the controllers have it: Kafka's `KafkaController`, `ControllerStats`, `MetadataLoader`; and what
-// kafka-exporter tells of brokers, which here the active controller does.
+// Cluster metrics from the controllers: Kafka's `KafkaController`, `ControllerStats` and
+// `MetadataLoader`. The active controller also reports kafka-exporter's broker metrics.
 
 import type { ControllerReading } from "../../actors/controller/messages.ts";
 import { bootstrapAddress } from "../../../protocol/src/base/bootstrap-address.ts";
@@ -21,7 +21,7 @@ const statistic = declared(counter, "kafka_controller_controllerstats");
 const isActive = ({ isFenced, isLeaving }: ControllerReading["brokers"][number]): boolean =>
   !isFenced && !isLeaving;
 
-/** `BrokerRegistrationState` of Kafka. */
+/** Kafka's `BrokerRegistrationState` values. */
 const registrationStates = { fenced: 10, leaving: 20, active: 30 };
 
 const kafkaController: readonly Metric[] = [
@@ -32,22 +32,22 @@ const kafkaController: readonly Metric[] = [
   ),
   controllerGauge(
     "activebrokercount",
-    "Brokers that clients are sent to.",
+    "Active brokers: not fenced and not shutting down.",
     ({ brokers }) => brokers.filter(isActive).length,
   ),
   controllerGauge(
     "fencedbrokercount",
-    "Brokers that clients are not sent to, because nothing is heard of them.",
+    "Fenced brokers. Clients aren't directed to them.",
     ({ brokers }) => brokers.filter(({ isFenced }) => isFenced).length,
   ),
   controllerGauge(
     "controlledshutdownbrokercount",
-    "Brokers that are about to stop.",
+    "Brokers in controlled shutdown.",
     ({ brokers }) => brokers.filter(({ isLeaving }) => isLeaving).length,
   ),
   gauge(
     "kafka_controller_kafkacontroller_brokerregistrationstate",
-    "10: fenced, 20: about to stop, 30: active.",
+    "Registration state: 10 fenced, 20 shutting down, 30 active.",
     ({ controller }, put) => {
       for (const { brokerId, isFenced, isLeaving } of controller?.brokers ?? []) {
         const state = isFenced ? "fenced" : isLeaving ? "leaving" : "active";
@@ -57,7 +57,7 @@ const kafkaController: readonly Metric[] = [
   ),
   gauge(
     "kafka_controller_kafkacontroller_timesincelastheartbeatreceivedms",
-    "Milliseconds since the broker was last heard of.",
+    "Milliseconds since the broker's last heartbeat.",
     ({ controller }, put) => {
       for (const { brokerId, silentMs } of controller?.brokers ?? []) {
         if (silentMs !== null) put(labels({ broker: brokerId }), silentMs);
@@ -67,13 +67,13 @@ const kafkaController: readonly Metric[] = [
   ),
   controllerGauge(
     "eventqueueoperationsstartedcount",
-    "What the controller was asked to do.",
+    "Operations that the controller has started.",
     ({ operations }) => operations,
   ),
-  controllerGauge("globaltopiccount", "Topics of the cluster.", ({ topics }) => topics),
+  controllerGauge("globaltopiccount", "Topics in the cluster.", ({ topics }) => topics),
   controllerGauge(
     "globalpartitioncount",
-    "Partitions of the cluster.",
+    "Partitions in the cluster.",
     (reading) => reading.partitions,
   ),
   controllerGauge(
@@ -83,17 +83,17 @@ const kafkaController: readonly Metric[] = [
   ),
   controllerGauge(
     "preferredreplicaimbalancecount",
-    "Partitions that are led by another than the first of their replicas.",
+    "Partitions whose leader isn't the preferred replica.",
     (reading) => reading.notPreferredPartitions,
   ),
   controllerGauge(
     "lastappliedrecordoffset",
-    "Of the metadata log: the last record that this node has applied.",
+    "Offset of the last metadata record that this node has applied.",
     (reading) => reading.lastAppliedOffset,
   ),
   gauge(
     "kafka_controller_kafkacontroller_lastcommittedrecordoffset",
-    "Of the metadata log: the last record that a majority has.",
+    "Offset of the last committed metadata record.",
     ({ raft }, put) => {
       if (raft !== null) put("", raft.highWatermark - 1);
     },
@@ -107,13 +107,13 @@ const kafkaController: readonly Metric[] = [
   ),
   controllerGauge(
     "timedoutbrokerheartbeatcount",
-    "Brokers that this controller has fenced because they were silent.",
+    "Brokers that this controller has fenced for missing heartbeats.",
     ({ heartbeatsMissed }) => heartbeatsMissed,
   ),
   ...["kafka_controller_controllereventmanager", "kafka_server_metadataloader"].map((prefix) =>
     gauge(
       `${prefix}_avgidleratio`,
-      "The share of time, 0 to 1, in which the metadata worker had nothing to do.",
+      "Fraction of time that the metadata worker was idle, from 0 to 1.",
       (facts, put) => {
         const { metadata } = facts.report;
         if (metadata !== null) put("", idleShare(facts, prefix, metadata));
@@ -125,17 +125,17 @@ const kafkaController: readonly Metric[] = [
 const statistics: readonly Metric[] = [
   statistic(
     "uncleanleaderelections_total",
-    "Leaders from outside the in-sync set, which may lack records that were acknowledged.",
+    "Unclean elections: the new leader wasn't in sync and may lack acknowledged records.",
     ({ uncleanElections }) => uncleanElections,
   ),
   statistic(
     "electionfromeligibleleaderreplicas_total",
-    "Leaders from outside the in-sync set that lack none of those (KIP-966).",
+    "Elections of an eligible leader replica, which has all acknowledged records (KIP-966).",
     ({ electionsFromEligible }) => electionsFromEligible,
   ),
 ];
 
-/** `metadata.version` as Kafka's exporter rules have it. */
+/** Converts `metadata.version` to `metadataVersion`, like Kafka's exporter rules. */
 function camelCase(feature: string): string {
   return feature.replace(/[._](\w)/g, (_, letter: string) => letter.toUpperCase());
 }
@@ -143,14 +143,14 @@ function camelCase(feature: string): string {
 const loader: readonly Metric[] = [
   gauge(
     "kafka_server_metadataloader_handleloadsnapshotcount",
-    "Snapshots of the metadata that this node has begun anew from.",
+    "Metadata snapshots that this node has loaded.",
     ({ controller }, put) => {
       if (controller !== null) put("", controller.snapshots);
     },
   ),
   gauge(
     "kafka_server_metadataloader_currentcontrollerid",
-    "The active controller; -1: none is known.",
+    "ID of the active controller, or -1 if unknown.",
     ({ raft }, put) => {
       if (raft !== null) put("", raft.leaderId);
     },
@@ -174,7 +174,7 @@ const loader: readonly Metric[] = [
   ),
   gauge(
     "kafka_server_brokermetadatametrics_last_applied_record_offset",
-    "Of the metadata log: the last record that this node has applied.",
+    "Offset of the last metadata record that this node has applied.",
     ({ controller }, put) => {
       if (controller !== null) put("", controller.lastAppliedOffset);
     },
@@ -182,9 +182,13 @@ const loader: readonly Metric[] = [
 ];
 
 const exporter: readonly Metric[] = [
-  gauge("kafka_brokers", "Brokers that clients are sent to.", ({ controller }, put) => {
-    if (controller?.isActive === true) put("", controller.brokers.filter(isActive).length);
-  }),
+  gauge(
+    "kafka_brokers",
+    "Active brokers: not fenced and not shutting down.",
+    ({ controller }, put) => {
+      if (controller?.isActive === true) put("", controller.brokers.filter(isActive).length);
+    },
+  ),
   gauge("kafka_broker_info", "1 for each broker.", ({ controller }, put) => {
     if (controller?.isActive !== true) return;
     for (const { brokerId, host, port } of controller.brokers) {

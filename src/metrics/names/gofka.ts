@@ -1,4 +1,5 @@
-// What no Kafka tells: threads, mailboxes and what workers send to one another, syncs, disks, certificates.
+// Metrics that Kafka doesn't have: threads, mailboxes, traffic between workers, syncs, disks and
+// certificates.
 
 import { numbersOf } from "../../actors/meter/rows.ts";
 import { Histogram } from "../../base/histogram.ts";
@@ -11,7 +12,7 @@ import { counter, gauge, histogram, labels } from "../metric.ts";
 import { directoriesOf, sumOfWorkers } from "./broker.ts";
 import { namesOf } from "./requests.ts";
 
-/** Every worker, that of the metadata too. */
+/** Yields every worker, including the metadata worker. */
 function* threadsOf({ workers, aside }: Facts): Generator<[labels: string, RuntimeReport]> {
   for (const { index, report } of workers) yield [labels({ worker: index }), report];
   if (aside !== undefined) yield [labels({ worker: "metadata" }), aside];
@@ -32,7 +33,7 @@ const vital = (of: (vitals: ThreadVitals) => number) => (report: RuntimeReport) 
 const threads: readonly Metric[] = [
   gauge(
     "gofka_event_loop_delay_seconds",
-    "By how much a worker's event loop was late in the last minute or two: in the median, for one turn in a hundred, at most.",
+    "Event loop delay of a worker over the last minute or two: median, 99th percentile and maximum.",
     (facts, put) => {
       const { workers, aside } = facts;
       const all = workers.map(({ index, report }) => [String(index), report] as const);
@@ -50,56 +51,60 @@ const threads: readonly Metric[] = [
   ),
   threadCounter(
     "gofka_worker_active_seconds_total",
-    "Time in which a worker had something to do.",
+    "Time that a worker was busy.",
     vital(({ activeMs }) => activeMs / 1000),
   ),
   threadCounter(
     "gofka_worker_idle_seconds_total",
-    "Time in which it had not.",
+    "Time that a worker was idle.",
     vital(({ idleMs }) => idleMs / 1000),
   ),
   threadGauge(
     "gofka_worker_heap_bytes",
-    "Memory of a worker's objects.",
+    "Heap memory that a worker uses.",
     vital(({ heapBytes }) => heapBytes),
   ),
   threadGauge(
     "gofka_worker_buffer_bytes",
-    "Memory of a worker's buffers.",
+    "Buffer memory that a worker uses.",
     vital(({ externalBytes }) => externalBytes),
   ),
   threadGauge("gofka_actors", "Actors on a worker.", ({ stats }) => stats.actors),
   threadGauge(
     "gofka_mailbox_messages",
-    "Messages that wait for their actor.",
+    "Messages waiting in actor mailboxes.",
     ({ stats }) => stats.mailboxMessages,
   ),
-  threadGauge("gofka_mailbox_bytes", "What they weigh.", ({ stats }) => stats.mailboxBytes),
+  threadGauge(
+    "gofka_mailbox_bytes",
+    "Size of the messages waiting in actor mailboxes.",
+    ({ stats }) => stats.mailboxBytes,
+  ),
   threadGauge(
     "gofka_calls_pending",
-    "Questions between actors that are not answered yet.",
+    "Calls between actors that are waiting for a reply.",
     ({ stats }) => stats.pendingCalls,
   ),
   threadCounter(
     "gofka_turns_total",
-    "Messages and steps that actors have dealt with.",
+    "Messages and routine steps that actors have processed.",
     ({ stats }) => stats.messagesHandled,
   ),
   threadCounter(
     "gofka_hops_total",
-    "Envelopes that a worker has sent to others of its node.",
+    "Envelopes sent to other workers on this node.",
     ({ traffic }) => traffic.envelopesSent,
   ),
   threadCounter(
     "gofka_hop_bytes_total",
-    "Bytes in them.",
+    "Bytes sent to other workers on this node.",
     ({ traffic }) => traffic.envelopeBytesSent,
   ),
 ];
 
 const followers = gauge(
   "gofka_follower_lag_records",
-  "Records that the follower lacks which is furthest behind, over all partitions that this node leads.",
+  "Largest follower lag in records, across all partitions that this node leads.",
   ({ partitions }, put) => {
     put(
       "",
@@ -110,7 +115,7 @@ const followers = gauge(
 
 const unsent = gauge(
   "gofka_response_unsent_bytes",
-  "Bytes of responses that clients have not taken yet.",
+  "Response bytes that clients haven't read yet.",
   (facts, put) =>
     put(
       "",
@@ -122,7 +127,7 @@ const directions = { in: "bytesIn", out: "bytesOut" } as const;
 
 const peers = counter(
   "gofka_peer_bytes_total",
-  "Bytes between nodes: `control` is the quorum's, `snapshot` the metadata's, `bulk` has records.",
+  "Bytes between nodes: `control` for the quorum, `snapshot` for metadata snapshots, `bulk` for records.",
   (facts, put) => {
     for (const lane of ["control", "snapshot", "bulk"] as const) {
       for (const [direction, of] of Object.entries(directions)) {
@@ -136,7 +141,7 @@ const peers = counter(
   },
 );
 
-/** Powers of two of microseconds: from a quarter of a millisecond to a minute. */
+/** Bucket bounds as powers of two of microseconds, from about 0.25 ms to a minute. */
 const POWERS = [8, 10, 12, 14, 16, 18, 20, 22, 24, 26];
 
 function putHistogram(
@@ -155,17 +160,17 @@ function putHistogram(
 const times: readonly Metric[] = [
   histogram(
     "gofka_request_duration_seconds",
-    "From a request to its response, less the time for which it waited for records or for other members of a group.",
+    "Request duration, excluding time spent waiting for records or for other group members.",
     ({ apis }, put) => {
       for (const api of apis) putHistogram(put, { request: namesOf(api)[0]! }, api.time("localUs"));
     },
   ),
-  histogram("gofka_sync_duration_seconds", "Syncs of files.", ({ workers }, put) => {
+  histogram("gofka_sync_duration_seconds", "File sync duration.", ({ workers }, put) => {
     for (const { index, report } of workers) {
       putHistogram(put, { worker: index }, new Histogram(numbersOf(report.syncs)));
     }
   }),
-  gauge("gofka_syncs_waiting", "Files that wait for a sync.", ({ workers }, put) => {
+  gauge("gofka_syncs_waiting", "Files waiting for a sync.", ({ workers }, put) => {
     for (const { index, report } of workers) put(labels({ worker: index }), report.syncsWaiting);
   }),
 ];
@@ -180,14 +185,14 @@ const ofDisk = (name: string, help: string, of: "freeBytes" | "totalBytes"): Met
 const redundancy: readonly Metric[] = [
   gauge(
     "gofka_quorum_vote_missing",
-    "Whether this node is to vote and has no vote yet: its disk was replaced, or it joins.",
+    "Whether this node should be a voter but isn't yet, because it's joining or its disk was replaced.",
     ({ raft }, put) => {
       if (raft !== null) put("", Number(raft.lacksVote));
     },
   ),
   gauge(
     "gofka_quorum_voter_caught_up",
-    "Whether a voter answers, has its vote and has all metadata.",
+    "Whether a voter is responding, has its vote and is caught up on metadata.",
     ({ raft }, put) => {
       for (const { nodeId, state } of raft?.voterStates ?? []) {
         put(labels({ voter: nodeId }), Number(state === "caughtUp"));
@@ -197,7 +202,7 @@ const redundancy: readonly Metric[] = [
   ),
   gauge(
     "gofka_topics_short_of_replicas",
-    "Topics with fewer replicas than default.replication.factor or min.insync.replicas, although there are brokers for more.",
+    "Topics with fewer replicas than default.replication.factor or min.insync.replicas, even though there are enough brokers.",
     ({ controller }, put) => {
       if (controller !== null) put("", controller.topicsShortOfReplicas);
     },
@@ -207,7 +212,7 @@ const redundancy: readonly Metric[] = [
 const disks: readonly Metric[] = [
   gauge(
     "gofka_broker_blocked_directories",
-    "Data directories of a broker whose disks are full or hang. A node that waits for a disk may not answer scrapes itself.",
+    "Data directories of a broker whose disks are full or hung. A node with a hung disk may not answer scrapes itself.",
     ({ controller }, put) => {
       if (controller?.isActive !== true) return;
       for (const { brokerId, isFenced, blockedDirectories } of controller.brokers) {
@@ -218,7 +223,7 @@ const disks: readonly Metric[] = [
   ),
   gauge(
     "gofka_disk_blocked",
-    "Whether a data directory takes no records because its disk is full or hangs. Always 0 on a node without others.",
+    "Whether a data directory rejects records because its disk is full or hung. Always 0 on a single node.",
     (facts, put) => {
       const blocked = facts.controller?.blockedDirectories ?? [];
       for (const { path } of directoriesOf(facts)) {
@@ -226,11 +231,11 @@ const disks: readonly Metric[] = [
       }
     },
   ),
-  ofDisk("gofka_disk_free_bytes", "Room left where a data directory lies.", "freeBytes"),
-  ofDisk("gofka_disk_size_bytes", "All room there.", "totalBytes"),
+  ofDisk("gofka_disk_free_bytes", "Free space on a data directory's disk.", "freeBytes"),
+  ofDisk("gofka_disk_size_bytes", "Total size of a data directory's disk.", "totalBytes"),
   gauge(
     "gofka_certificate_expires_timestamp_seconds",
-    "Until when the certificate of a listener holds, as a Unix time.",
+    "Expiration time of a listener's certificate, in Unix time.",
     ({ around }, put) => {
       for (const { listener, expiresMs } of around.certificates) {
         put(labels({ listener }), expiresMs / 1000);
@@ -242,7 +247,7 @@ const disks: readonly Metric[] = [
 
 const clientBytes = counter(
   "gofka_client_bytes_total",
-  "Bytes of requests (`in`) and responses (`out`) by user and client id. Those beyond a bound are summed.",
+  "Bytes of requests (`in`) and responses (`out`) by user and client id. Clients beyond the series limit are summed.",
   ({ clients }, put) => {
     for (const { user, clientId, ...bytes } of clients) {
       for (const direction of ["in", "out"] as const) {
@@ -250,16 +255,16 @@ const clientBytes = counter(
       }
     }
   },
-  { when: "once a client has come" },
+  { when: "once a client has connected" },
 );
 
 const itself: readonly Metric[] = [
-  gauge("gofka_info", "1, with the release.", ({ report }, put) =>
+  gauge("gofka_info", "Always 1. The labels have the node ID and the version.", ({ report }, put) =>
     put(labels({ node: report.nodeId, version: gofkaVersion }), 1),
   ),
   gauge(
     "gofka_names_summed",
-    "Topics, groups and clients without series of their own.",
+    "Topics, groups and clients that are summed instead of having their own series.",
     ({ memory }, put) => {
       put(labels({ kind: "topics" }), memory.topics.left);
       put(labels({ kind: "groups" }), memory.groups.left);
@@ -268,26 +273,26 @@ const itself: readonly Metric[] = [
   ),
   gauge(
     "gofka_collect_duration_seconds",
-    "How long the node took to tell all this.",
+    "Time that it took to collect these metrics.",
     ({ around }, put) => put("", around.collectedMs / 1000),
   ),
 ];
 
 const process: readonly Metric[] = [
-  counter("process_cpu_seconds_total", "Processor time of the process.", ({ around }, put) =>
+  counter("process_cpu_seconds_total", "CPU time of the process.", ({ around }, put) =>
     put("", around.process.cpuSeconds),
   ),
-  gauge("process_resident_memory_bytes", "Memory of the process.", ({ around }, put) =>
+  gauge("process_resident_memory_bytes", "Resident memory of the process.", ({ around }, put) =>
     put("", around.process.residentBytes),
   ),
   gauge(
     "process_start_time_seconds",
-    "When the process began, as a Unix time.",
+    "Start time of the process, in Unix time.",
     ({ around }, put) => put("", around.process.startedMs / 1000),
   ),
   gauge(
     "process_open_fds",
-    "Files and sockets that are open.",
+    "Open files and sockets.",
     ({ around }, put) => {
       if (around.process.openFiles !== null) put("", around.process.openFiles);
     },

@@ -1,4 +1,5 @@
-// How far consumer groups are, under kafka-exporter's names. The node tells of a group that coordinates it.
+// Consumer group progress, under kafka-exporter's names. Each group is reported by its
+// coordinator's node.
 
 import { gofkaVersion } from "../../../protocol/src/base/version.ts";
 import type { Metric } from "../metric.ts";
@@ -9,7 +10,7 @@ const when = { when: "for groups that have committed offsets" };
 export const groupMetrics: readonly Metric[] = [
   gauge(
     "kafka_exporter_build_info",
-    "1. Dashboards look for the clusters that they can show by it.",
+    "Always 1. Dashboards use it to discover clusters.",
     (_, put) => put(labels({ version: gofkaVersion }), 1),
   ),
   gauge(
@@ -35,7 +36,7 @@ export const groupMetrics: readonly Metric[] = [
   ),
   gauge(
     "kafka_consumergroup_lag",
-    "Records that the group has not read yet. Left out while the partition's leader does not answer.",
+    "Records that the group has not read yet. Omitted while the partition's leader isn't responding.",
     ({ progress }, put) => {
       for (const { labels: of, lag } of progress) if (lag >= 0) put(of, lag);
     },
@@ -43,7 +44,7 @@ export const groupMetrics: readonly Metric[] = [
   ),
   gauge(
     "kafka_consumergroup_current_offset_sum",
-    "The same over all partitions of a topic.",
+    "Sum of the group's committed offsets for a topic.",
     ({ progressSummed }, put) => {
       for (const { labels: of, committedOffset } of progressSummed) put(of, committedOffset);
     },
@@ -51,7 +52,7 @@ export const groupMetrics: readonly Metric[] = [
   ),
   gauge(
     "kafka_consumergroup_lag_sum",
-    "The lag over all partitions of a topic.",
+    "Sum of the group's lag for a topic.",
     ({ progressSummed }, put) => {
       for (const { labels: of, lag } of progressSummed) put(of, lag);
     },

@@ -1,5 +1,5 @@
-// Of the replicas that a node has, one by one: names of Kafka's `kafka.cluster` and `kafka.log`, and of kafka-exporter,
-// which tells of each partition once. Here the node does that leads it.
+// Per-replica metrics, under the names of Kafka's `kafka.cluster` and `kafka.log`, and of
+// kafka-exporter. The kafka-exporter metrics appear once per partition, on its leader.
 
 import type { PartitionRow } from "../../actors/meter/rows.ts";
 import { OTHERS } from "../cardinality.ts";
@@ -10,7 +10,7 @@ import type { OfPartition } from "../partitions.ts";
 
 const ofOthers = labels({ partition: OTHERS, topic: OTHERS });
 
-/** A number that makes sense as a sum too, for topics without series of their own. */
+/** A metric that is also summed for the topics without their own series. */
 const ofEach = (name: string, help: string, ofPartition: OfPartition): Metric =>
   gauge(
     name,
@@ -21,18 +21,18 @@ const ofEach = (name: string, help: string, ofPartition: OfPartition): Metric =>
     { ofPartition },
   );
 
-/** Nothing of topics without series of their own. */
+/** A metric that is omitted for the topics without their own series. */
 const ofSingle = (name: string, help: string, ofPartition: OfPartition): Metric =>
   gauge(name, help, () => {}, { ofPartition });
 
 const ofLed = (name: string, help: string, of: OfPartition): Metric =>
   ofSingle(name, help, (partition) => (partition.isLeader === 1 ? of(partition) : NaN));
 
-/** 1 or 0, by a leader. */
+/** A flag that only the leader sets to 1. */
 const whetherLed = (name: string, help: string, holds: (row: PartitionRow) => boolean): Metric =>
   ofSingle(name, help, (row) => Number(row.isLeader === 1 && holds(row)));
 
-/** As long as a partition is moved, Kafka does not count what it is getting (`OngoingReassignmentState`). */
+/** Like Kafka, excludes the replicas that a reassignment is adding (`OngoingReassignmentState`). */
 const factorOf = ({ replicas, addingReplicas }: PartitionRow): number => replicas - addingReplicas;
 
 export const isUnderReplicated = (row: PartitionRow): boolean => row.inSync < factorOf(row);
@@ -42,12 +42,12 @@ export const isAtMinIsr = ({ inSync, minInSync }: PartitionRow): boolean => inSy
 const cluster: readonly Metric[] = [
   whetherLed(
     "kafka_cluster_partition_atminisr",
-    "Whether just as many replicas are in sync as min.insync.replicas wants; 0 where another node leads.",
+    "Whether exactly min.insync.replicas replicas are in sync. 0 on followers.",
     isAtMinIsr,
   ),
   ofSingle(
     "kafka_cluster_partition_insyncreplicascount",
-    "Replicas in sync; 0 where another node leads.",
+    "In-sync replicas. 0 on followers.",
     ({ isLeader, inSync }) => isLeader * inSync,
   ),
   ofSingle(
@@ -57,22 +57,22 @@ const cluster: readonly Metric[] = [
   ),
   ofSingle(
     "kafka_cluster_partition_replicascount",
-    "Replicas; 0 where another node leads.",
+    "Replica count. 0 on followers.",
     (row) => row.isLeader * factorOf(row),
   ),
   whetherLed(
     "kafka_cluster_partition_underminisr",
-    "Whether fewer replicas are in sync than min.insync.replicas wants, so that acks=all is refused.",
+    "Whether fewer than min.insync.replicas replicas are in sync, so acks=all is rejected.",
     isUnderMinIsr,
   ),
   whetherLed(
     "kafka_cluster_partition_underreplicated",
-    "Whether a replica is not in sync.",
+    "Whether any replica is out of sync.",
     isUnderReplicated,
   ),
 ];
 
-/** The metadata log counts as a partition, as in Kafka. */
+/** The metadata log is reported as a partition, as in Kafka. */
 const METADATA = labels({ partition: 0, topic: "__cluster_metadata" });
 
 const withMetadata = (
@@ -88,24 +88,28 @@ const withMetadata = (
 
 const logs: readonly Metric[] = [
   withMetadata(
-    ofSingle("kafka_log_log_logendoffset", "The offset that the next record gets.", (replica) => {
-      return replica.logEndOffset;
-    }),
+    ofSingle(
+      "kafka_log_log_logendoffset",
+      "Offset of the next record to be written.",
+      (replica) => {
+        return replica.logEndOffset;
+      },
+    ),
     ({ logEndOffset }) => logEndOffset,
   ),
   withMetadata(
-    ofSingle("kafka_log_log_logstartoffset", "The first offset that is there.", (replica) => {
+    ofSingle("kafka_log_log_logstartoffset", "Earliest available offset.", (replica) => {
       return replica.logStartOffset;
     }),
     ({ logStartOffset }) => logStartOffset,
   ),
   withMetadata(
-    ofEach("kafka_log_log_numlogsegments", "Segments of the log.", ({ segments }) => segments),
+    ofEach("kafka_log_log_numlogsegments", "Segments in the log.", ({ segments }) => segments),
     ({ segments }) => segments,
   ),
   gauge(
     "kafka_log_log_retentionsizein_percent",
-    "Size of the log, in percent of retention.bytes. With labels topic and partition; Kafka's usual rules make a label of each partition.",
+    "Log size as a percentage of retention.bytes. Has topic and partition labels, unlike with Kafka's usual exporter rules.",
     () => {},
     {
       ofPartition: ({ sizeBytes, retentionBytes }) =>
@@ -114,7 +118,7 @@ const logs: readonly Metric[] = [
     },
   ),
   withMetadata(
-    ofEach("kafka_log_log_size", "Bytes of the log.", ({ sizeBytes }) => sizeBytes),
+    ofEach("kafka_log_log_size", "Log size in bytes.", ({ sizeBytes }) => sizeBytes),
     ({ logBytes }) => logBytes,
   ),
 ];
@@ -122,28 +126,28 @@ const logs: readonly Metric[] = [
 const exporter: readonly Metric[] = [
   ofLed(
     "kafka_topic_partition_current_offset",
-    "Up to where consumers can read.",
+    "High watermark: the offset up to which consumers can read.",
     ({ highWatermark }) => highWatermark,
   ),
-  ofLed("kafka_topic_partition_oldest_offset", "The first offset that is there.", (replica) => {
+  ofLed("kafka_topic_partition_oldest_offset", "Earliest available offset.", (replica) => {
     return replica.logStartOffset;
   }),
-  ofLed("kafka_topic_partition_in_sync_replica", "Replicas in sync.", ({ inSync }) => inSync),
-  ofLed("kafka_topic_partition_leader", "The node that leads.", ({ leader }) => leader),
+  ofLed("kafka_topic_partition_in_sync_replica", "In-sync replicas.", ({ inSync }) => inSync),
+  ofLed("kafka_topic_partition_leader", "Node ID of the leader.", ({ leader }) => leader),
   ofLed(
     "kafka_topic_partition_leader_is_preferred",
-    "Whether the first of its replicas leads.",
+    "Whether the preferred replica is the leader.",
     ({ isPreferredLeader }) => isPreferredLeader,
   ),
-  ofLed("kafka_topic_partition_replicas", "Replicas.", ({ replicas }) => replicas),
+  ofLed("kafka_topic_partition_replicas", "Replica count.", ({ replicas }) => replicas),
   ofLed(
     "kafka_topic_partition_under_replicated_partition",
-    "Whether a replica is not in sync.",
+    "Whether any replica is out of sync.",
     ({ inSync, replicas }) => Number(inSync < replicas),
   ),
   gauge(
     "kafka_topic_partitions",
-    "Partitions of the topic; told by the node that leads its first one.",
+    "Partition count of the topic. Reported by the leader of partition 0.",
     ({ partitions }, put) =>
       partitions.eachExported(({ topic, partition, isLeader, partitionsOfTopic }) => {
         if (partition === 0 && isLeader === 1) put(labels({ topic }), partitionsOfTopic);

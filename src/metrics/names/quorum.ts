@@ -1,4 +1,5 @@
-// Of the metadata log and those who vote on it: Kafka's `raft-metrics`, `raft-channel-metrics`, `SnapshotEmitter`.
+// Metrics for the metadata log and its quorum: Kafka's `raft-metrics`, `raft-channel-metrics` and
+// `SnapshotEmitter`.
 
 import type { RaftReading } from "../../actors/raft-node/messages.ts";
 import { Histogram } from "../../base/histogram.ts";
@@ -18,67 +19,71 @@ const ofRaft = (
     if (facts.raft !== null) put("", of(facts.raft, facts));
   });
 
-/** Milliseconds on average, lately. */
+/** Returns the recent average in milliseconds. */
 function average({ memory }: Facts, key: string, cells: Uint8Array): number {
   const { sum, count } = memory.recent.histogram(key, new Histogram(numbersOf(cells)));
   return count === 0 ? 0 : sum / count / 1000;
 }
 
 const raft: readonly Metric[] = [
-  ofRaft("current_leader", "The node that leads; -1: none is known.", ({ leaderId }) => leaderId),
-  ofRaft("current_epoch", "The term.", ({ term }) => term),
-  ofRaft("current_vote", "Whom this node has voted for; -1: nobody.", ({ votedFor }) => votedFor),
+  ofRaft("current_leader", "Node ID of the leader, or -1 if unknown.", ({ leaderId }) => leaderId),
+  ofRaft("current_epoch", "The current Raft term.", ({ term }) => term),
+  ofRaft("current_vote", "The node that this one voted for, or -1.", ({ votedFor }) => votedFor),
   untyped(
     "kafka_server_raftmetrics_current_state",
-    "1 for what this node is: leader, candidate, prospective, follower or observer.",
+    "1 for this node's role: leader, candidate, prospective, follower or observer.",
     (facts, put) => {
       if (facts.raft !== null) put(labels({ current_state: facts.raft.role }), 1);
     },
   ),
   ofRaft(
     "high_watermark",
-    "Up to where a majority has the log.",
+    "Offset up to which the metadata log is committed.",
     (reading) => reading.highWatermark,
   ),
   ofRaft(
     "log_end_offset",
-    "The offset that the next record gets.",
+    "Offset of the next metadata record.",
     (reading) => reading.logEndOffset,
   ),
   ofRaft("log_end_epoch", "The term of the last record.", ({ logEndTerm }) => logEndTerm),
-  ofRaft("number_of_voters", "Nodes that vote.", ({ voters }) => voters),
-  ofRaft("number_of_observers", "Others that the leader sends to.", ({ observers }) => observers),
+  ofRaft("number_of_voters", "Number of voters.", ({ voters }) => voters),
+  ofRaft(
+    "number_of_observers",
+    "Number of observers that the leader replicates to.",
+    ({ observers }) => observers,
+  ),
   ofRaft("uncommitted_voter_change", "Whether voters are being added or removed.", (reading) =>
     Number(reading.isChangingVoters),
   ),
   ofRaft(
     "append_records_rate",
-    "Records a second that this node has appended as a leader, lately.",
+    "Recent rate of records appended as the leader, per second.",
     ({ appendedRecords }, { memory }) => memory.recent.rate("raft appended", appendedRecords),
   ),
   ofRaft(
     "fetch_records_rate",
-    "Records a second that this node has got from a leader, lately.",
+    "Recent rate of records received from the leader, per second.",
     ({ fetchedRecords }, { memory }) => memory.recent.rate("raft fetched", fetchedRecords),
   ),
   ofRaft(
     "commit_latency_avg",
-    "Milliseconds until a majority had a record of this leader, on average, lately.",
+    "Recent average time to commit a record, in milliseconds.",
     ({ commits }, facts) => average(facts, "raft commits", commits),
   ),
   ofRaft(
     "election_latency_avg",
-    "Milliseconds without a leader, on average, lately.",
+    "Recent average time without a leader during an election, in milliseconds.",
     ({ elections }, facts) => average(facts, "raft elections", elections),
   ),
   ofRaft(
     "poll_idle_ratio_avg",
-    "The share of time, 0 to 1, in which the metadata worker had nothing to do.",
+    "Fraction of time that the metadata worker was idle, from 0 to 1.",
     (_, facts) => idleShare(facts, "raft", facts.report.metadata!),
   ),
 ];
 
-/** What nodes say to each other about the metadata, and the metadata's snapshots. */
+/** Sums the control and snapshot lanes, which carry the metadata traffic. */
 function channelOf({ report }: Facts): LaneStats | undefined {
   const lanes = report.metadata?.traffic.lanes;
   if (lanes === undefined) return undefined;
@@ -111,7 +116,7 @@ const counted = (
     const lane = channelOf(facts);
     if (lane !== undefined) put("", of(lane));
   }),
-  gauge(`${CHANNEL}_${name}_rate`, `A second, lately: ${help}`, (facts, put) => {
+  gauge(`${CHANNEL}_${name}_rate`, `Recent rate per second: ${help}`, (facts, put) => {
     const lane = channelOf(facts);
     if (lane !== undefined) put("", facts.memory.recent.rate(`channel ${name}`, of(lane)));
   }),
@@ -129,23 +134,29 @@ const channel: readonly Metric[] = [
   ...counted("outgoing_byte", "Bytes to other nodes.", ({ bytesOut }) => bytesOut),
   ...counted("request", "Messages to other nodes.", ({ messagesOut }) => messagesOut),
   ...counted("response", "Messages from other nodes.", ({ messagesIn }) => messagesIn),
-  ...counted("network_io", "Messages either way.", (lane) => lane.messagesIn + lane.messagesOut),
-  ofChannel("request_size_avg", "Bytes of a message on average.", ({ bytesOut, messagesOut }) =>
-    messagesOut === 0 ? 0 : bytesOut / messagesOut,
+  ...counted(
+    "network_io",
+    "Messages sent and received.",
+    (lane) => lane.messagesIn + lane.messagesOut,
+  ),
+  ofChannel(
+    "request_size_avg",
+    "Average size of a sent message in bytes.",
+    ({ bytesOut, messagesOut }) => (messagesOut === 0 ? 0 : bytesOut / messagesOut),
   ),
 ];
 
 const snapshots: readonly Metric[] = [
   gauge(
     "kafka_server_snapshotemitter_latestsnapshotgeneratedbytes",
-    "Bytes of the latest snapshot that this node has made; 0: it has made none yet.",
+    "Size of this node's latest snapshot in bytes, or 0 if it hasn't written one.",
     (facts, put) => {
       if (facts.raft !== null) put("", facts.raft.snapshot.bytes);
     },
   ),
   gauge(
     "kafka_server_snapshotemitter_latestsnapshotgeneratedagems",
-    "Milliseconds since then, or since the node began.",
+    "Milliseconds since the latest snapshot, or since the node started.",
     ({ raft: reading, around }, put) => {
       if (reading === null) return;
       put("", around.nowMs - Math.max(reading.snapshot.atMs, around.process.startedMs));

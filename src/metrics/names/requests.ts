@@ -1,4 +1,4 @@
-// Requests by API: Kafka's `RequestMetrics`. Times are of the last minute or two.
+// Request metrics per API: Kafka's `RequestMetrics`. Percentiles cover the last minute or two.
 
 import type { ApiCounts } from "../../actors/front-door/counters/reading.ts";
 import type { Histogram } from "../../base/histogram.ts";
@@ -11,7 +11,7 @@ import { counter, gauge, labels } from "../metric.ts";
 const PRODUCE = 0;
 const FETCH = 1;
 const VERSIONS_MAX = 32;
-/** As Kafka's exporter rules write them. */
+/** Label values as Kafka's exporter rules format them. */
 export const quantiles: readonly (readonly [string, number])[] = [
   ["0.50", 0.5],
   ["0.75", 0.75],
@@ -24,13 +24,15 @@ export const quantiles: readonly (readonly [string, number])[] = [
 const names = new Map(declared.map(({ key, name }) => [key, name]));
 const errors = Object.entries(ErrorCode);
 
-/** Fetches are told twice, as in Kafka: followers do not fetch by requests here, so all are consumers'. */
+/**
+ * Fetch is also reported as FetchConsumer, as in Kafka. Followers don't send Fetch requests here.
+ */
 export function namesOf({ apiKey }: ApiCounts): readonly string[] {
   const name = names.get(apiKey) ?? String(apiKey);
   return apiKey === FETCH ? [name, "FetchConsumer"] : [name];
 }
 
-/** Of how many partitions the answer to a Produce request was this. */
+/** Counts the partitions for which Produce returned this error. */
 export function errorsOfProduce(apis: readonly ApiCounts[], errorCode: ErrorCode): number {
   return apis
     .filter(({ apiKey }) => apiKey === PRODUCE)
@@ -39,7 +41,7 @@ export function errorsOfProduce(apis: readonly ApiCounts[], errorCode: ErrorCode
 
 type Measured = (api: ApiCounts) => Histogram;
 
-/** Percentiles of what a histogram has got lately. */
+/** Writes the percentiles of a histogram's recent samples. */
 export function putQuantiles(
   { memory }: Facts,
   put: Put,
@@ -63,7 +65,7 @@ function distribution(name: string, help: string, of: Measured, scale: number): 
         }
       }
     }),
-    counter(`${full}_count_total`, `How often that was measured: ${help}`, ({ apis }, put) => {
+    counter(`${full}_count_total`, `Number of samples for: ${help}`, ({ apis }, put) => {
       for (const api of apis) {
         for (const request of namesOf(api)) put(labels({ request }), of(api).count);
       }
@@ -92,7 +94,7 @@ export const requestMetrics: readonly Metric[] = [
   ),
   counter(
     "kafka_network_requestmetrics_errors_total",
-    "Error codes in responses, each of them by its name; NONE is none.",
+    "Error codes in responses, by name. NONE means success.",
     ({ apis }, put) => {
       for (const api of apis) {
         for (const [error, code] of errors) {
@@ -103,22 +105,22 @@ export const requestMetrics: readonly Metric[] = [
       }
     },
   ),
-  ...distribution("requestbytes", "Bytes of a request.", (api) => api.requestBytes, 1),
+  ...distribution("requestbytes", "Request size in bytes.", (api) => api.requestBytes, 1),
   ...time("totaltimems", "totalUs", "Milliseconds from a request to its response."),
   ...time(
     "requestqueuetimems",
     "queueUs",
-    "Milliseconds for which a request waited for earlier ones of its client.",
+    "Milliseconds that a request waited behind earlier ones from its client.",
   ),
-  ...time("localtimems", "localUs", "Milliseconds in which this node worked on a request."),
+  ...time("localtimems", "localUs", "Milliseconds that this node spent processing a request."),
   ...time(
     "remotetimems",
     "remoteUs",
-    "Milliseconds for which a request waited for records, or for other members of a group.",
+    "Milliseconds that a request waited for records or for other group members.",
   ),
   ...distribution(
     "throttletimems",
-    "Milliseconds for which clients had to pause because of their quotas.",
+    "Milliseconds that clients were throttled by their quotas.",
     throttled,
     1 / 1000,
   ),

@@ -1,5 +1,5 @@
-// Connections by listener and worker, which takes the place of Kafka's network processors: `socket-server-metrics`,
-// `SocketServer`, `Processor`, and how busy threads are.
+// Connection and thread utilization metrics: Kafka's `socket-server-metrics`, `SocketServer` and
+// `Processor`. Workers take the place of Kafka's network processors.
 
 import type { ListenerCounts } from "../../actors/front-door/counters/reading.ts";
 import { addUp } from "../../actors/front-door/counters/reading.ts";
@@ -33,7 +33,7 @@ function socketsOf({ workers }: Facts): readonly Socket[] {
   });
 }
 
-/** Adding up once a reading is enough for all of these. */
+/** Caches the sums, so that they are computed once per reading. */
 const known = new WeakMap<Facts, readonly Socket[]>();
 function each(facts: Facts, visit: (socket: Socket) => void): void {
   const sockets = known.get(facts) ?? socketsOf(facts);
@@ -46,12 +46,12 @@ const full = (name: string): string => `kafka_server_socket_server_metrics_${nam
 const ofSocket = (name: string, help: string, of: (socket: Socket) => number): Metric =>
   gauge(full(name), help, (facts, put) => each(facts, (socket) => put(socket.labels, of(socket))));
 
-/** A counter, and by how much it grows in a second. */
+/** Declares a counter and its per-second rate. */
 const counted = (name: string, help: string, of: (socket: Socket) => number): readonly Metric[] => [
   counter(full(`${name}_total`), help, (facts, put) =>
     each(facts, (socket) => put(socket.labels, of(socket))),
   ),
-  gauge(full(`${name}_rate`), `A second, lately: ${help}`, (facts, put) =>
+  gauge(full(`${name}_rate`), `Recent rate per second: ${help}`, (facts, put) =>
     each(facts, (socket) => {
       const key = `${name} ${socket.labels}`;
       put(socket.labels, facts.memory.recent.rate(key, of(socket)));
@@ -60,27 +60,27 @@ const counted = (name: string, help: string, of: (socket: Socket) => number): re
 ];
 
 const connections: readonly Metric[] = [
-  ofSocket("connection_count", "Connections of clients.", ({ opened, closed }) => opened - closed),
+  ofSocket("connection_count", "Open client connections.", ({ opened, closed }) => opened - closed),
   ...counted("connection_creation", "Connections that were opened.", ({ opened }) => opened),
   ...counted("connection_close", "Connections that were closed.", ({ closed }) => closed),
   ofSocket(
     "expired_connections_killed_count",
-    "Connections that were closed because nothing was asked on them.",
+    "Connections that were closed for being idle.",
     ({ expired }) => expired,
   ),
-  ...counted("successful_authentication", "Logins.", ({ loggedIn }) => loggedIn),
-  ...counted("failed_authentication", "Logins that failed.", ({ loginsFailed }) => loginsFailed),
+  ...counted("successful_authentication", "Successful logins.", ({ loggedIn }) => loggedIn),
+  ...counted("failed_authentication", "Failed logins.", ({ loginsFailed }) => loginsFailed),
   ...counted("incoming_byte", "Bytes of requests.", ({ bytesIn }) => bytesIn),
   ...counted("outgoing_byte", "Bytes of responses.", ({ bytesOut }) => bytesOut),
   ...counted("request", "Requests.", ({ requests }) => requests),
   ...counted("response", "Responses.", ({ requests }) => requests),
   ...counted("network_io", "Requests and responses.", ({ requests }) => 2 * requests),
-  ofSocket("request_size_avg", "Bytes of a request on average.", ({ bytesIn, requests }) =>
+  ofSocket("request_size_avg", "Average request size in bytes.", ({ bytesIn, requests }) =>
     requests === 0 ? 0 : bytesIn / requests,
   ),
   gauge(
     full("connections_software"),
-    "Connections by the client's library.",
+    "Connections by client library.",
     ({ workers }, put) => {
       for (const { index, report } of workers) {
         for (const { listener, name, version, connections: count } of report.door?.clientSoftware ??
@@ -94,7 +94,7 @@ const connections: readonly Metric[] = [
   ),
 ];
 
-/** The share of time in which a thread had nothing to do, lately. */
+/** Returns the fraction of recent time that a thread was idle. */
 export function idleShare({ memory }: Facts, key: string, { vitals }: RuntimeReport): number {
   if (vitals === null) return 1;
   return memory.recent.share(`idle ${key}`, vitals.idleMs, vitals.activeMs);
@@ -120,7 +120,7 @@ const pool = (name: string, help: string, of: (facts: Facts) => number): Metric 
 const threads: readonly Metric[] = [
   gauge(
     "kafka_network_processor_idle_percent",
-    "The share of time, 0 to 1, in which a worker had nothing to do.",
+    "Fraction of time that a worker was idle, from 0 to 1.",
     (facts, put) => {
       for (const { index, report } of facts.workers) {
         put(labels({ networkProcessor: index }), idleShare(facts, `processor ${index}`, report));
@@ -129,19 +129,19 @@ const threads: readonly Metric[] = [
   ),
   idle(
     "kafka_network_socketserver_networkprocessoravgidle_percent",
-    "The share of time, 0 to 1, in which workers had nothing to do.",
+    "Average fraction of time that workers were idle, from 0 to 1.",
   ),
   idle(
     "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent",
-    "The same: what takes requests also carries them out.",
+    "Average fraction of time that workers were idle. Workers both read and handle requests.",
   ),
   idle(
     "kafka_server_kafkarequesthandlerpool_brokerrequesthandleravgidle_percent",
-    "The same again.",
+    "Average fraction of time that the workers for client requests were idle.",
   ),
   gauge(
     "kafka_server_kafkarequesthandlerpool_controllerrequesthandleravgidle_percent",
-    "The share of time, 0 to 1, in which the metadata worker had nothing to do.",
+    "Fraction of time that the metadata worker was idle, from 0 to 1.",
     (facts, put) => {
       const { metadata } = facts.report;
       if (metadata !== null) put("", idleShare(facts, "controller", metadata));
@@ -149,14 +149,14 @@ const threads: readonly Metric[] = [
   ),
   gauge(
     "kafka_network_requestchannel_requestqueuesize",
-    "Requests that wait for memory before they are read.",
+    "Requests waiting for memory before they can be read.",
     ({ workers }, put) =>
       put(
         "",
         workers.reduce((sum, { report }) => sum + (report.door?.admissionsWaiting ?? 0), 0),
       ),
   ),
-  pool("memorypoolavailable", "Bytes of requests that may still be read.", (facts) => {
+  pool("memorypoolavailable", "Memory available for incoming requests, in bytes.", (facts) => {
     return sumOfDoors(facts, "admittedBytesMax") - sumOfDoors(facts, "admittedBytes");
   }),
   pool("memorypoolused", "Bytes of requests in memory.", (facts) => {

@@ -1,4 +1,4 @@
-// What goes in and out, by topic and in all: Kafka's `BrokerTopicMetrics`.
+// Traffic per topic and in total: Kafka's `BrokerTopicMetrics`.
 
 import type { TopicCounts } from "../../actors/front-door/counters/reading.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
@@ -7,7 +7,7 @@ import type { Metric } from "../metric.ts";
 import { counter } from "../metric.ts";
 import { errorsOfProduce } from "./requests.ts";
 
-/** A series for each topic, beside one for all that has no label. */
+/** Declares one series per topic, plus an unlabeled total. */
 const byTopic = (name: string, of: keyof TopicCounts, help: string): Metric =>
   counter(`kafka_server_brokertopicmetrics_${name}_total`, help, (facts, put) => {
     put("", facts.memory.topicCounts.sum?.[of] ?? 0);
@@ -41,14 +41,14 @@ export const topicMetrics: readonly Metric[] = [
   byTopic(
     "failedproducerequests",
     "failedProduceRequests",
-    "Those that the broker could not carry out.",
+    "Produce requests that failed on the broker.",
   ),
   byTopic(
     "failedfetchrequests",
     "failedFetchRequests",
-    "Those that the broker could not carry out.",
+    "Fetch requests that failed on the broker.",
   ),
-  together("invalidmessagecrcrecords", "Batches that did not fit their checksum.", ({ apis }) =>
+  together("invalidmessagecrcrecords", "Batches that failed their checksum.", ({ apis }) =>
     errorsOfProduce(apis, ErrorCode.CORRUPT_MESSAGE),
   ),
   together("replicationbytesin", "Bytes from leaders on other nodes.", (facts) =>

@@ -7,7 +7,7 @@ import { refTo } from "../../../src/runtime/actor.ts";
 
 type Counting = { add: Call<{ readonly by: number }, number> };
 
-/** Actors "a" and "b", and what their coordinator notes. */
+/** Sets up actors "a" and "b", and records the coordinator's outbox. */
 function stage() {
   const notes: string[] = [];
   const actors = new ActorsById<Counting, ActorOfId<Counting>>({
@@ -20,7 +20,7 @@ function stage() {
   return { actors, notes, add };
 }
 
-test("an idle actor ends, but not while a request is on its way to it", () => {
+test("stops an idle actor, unless a request to it is in flight", () => {
   const { actors, notes, add } = stage();
   add("a");
   add("a");
@@ -32,7 +32,7 @@ test("an idle actor ends, but not while a request is on its way to it", () => {
   assert.equal(notes.length, 3, "it has ended already");
 });
 
-test("all end when the partition is given up", () => {
+test("stops all actors when the coordinator resigns", () => {
   const { actors, notes } = stage();
   actors.endAll();
   assert.deepEqual([notes, actors.size], [["stop a", "stop b"], 0]);

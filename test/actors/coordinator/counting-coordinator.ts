@@ -1,5 +1,5 @@
-// The smallest coordinator there is: it counts, by id. All that is its own is what a record looks like
-// (the id, and the count as a digit or more), whose it is, and what a request does to a count.
+// A minimal coordinator that keeps a counter per ID. It defines only its record format (the ID, and
+// the count in decimal) and one request.
 
 import type { JournalCasts } from "../../../src/actors/coordinator/journal.ts";
 import { Journal } from "../../../src/actors/coordinator/journal.ts";
@@ -23,7 +23,7 @@ import { bytes, text } from "../group/stage.ts";
 type Counted = { readonly errorCode: ErrorCode; readonly count: number };
 
 export type CountingProtocol = {
-  /** Adds, and tells what that makes. 0: only asks. */
+  /** Adds to the counter and returns the result. Pass 0 to read it. */
   add: Call<{ readonly id: string; readonly by: number }, Counted>;
 };
 

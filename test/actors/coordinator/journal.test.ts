@@ -13,7 +13,7 @@ const record = (name: string, size = 0): CoordinatorRecord => ({
   value: new Uint8Array(size),
 });
 
-/** A journal whose batches the test answers one by one. */
+/** Sets up a journal whose batches the test answers one by one. */
 function stage() {
   const batches: string[][] = [];
   const settled: string[] = [];
@@ -64,7 +64,7 @@ function stage() {
   };
 }
 
-test("what comes while a batch is under way leaves together as the next, in order", () => {
+test("entries that arrive while a batch is in flight form the next batch, in order", () => {
   const { append, answer, batches, settled, journal } = stage();
   for (const name of ["a", "b", "c"]) append(name);
   assert.deepEqual(batches, [["a"]]);
@@ -76,7 +76,7 @@ test("what comes while a batch is under way leaves together as the next, in orde
   assert.ok(journal.isIdle);
 });
 
-test("an entry that is alone is made when all before it are settled", () => {
+test("builds an alone entry only after all earlier ones have settled", () => {
   const { append, alone, answer, batches, settled } = stage();
   append("a");
   append("b");
@@ -94,7 +94,7 @@ test("an entry that is alone is made when all before it are settled", () => {
   assert.deepEqual(batches.at(-1), ["c"]);
 });
 
-test("an entry that comes to nothing is settled without a write", () => {
+test("settles an entry without records and writes nothing", () => {
   const { append, alone, answer, batches, settled } = stage();
   alone("nothing", () => []);
   assert.deepEqual([batches, settled], [[], ["nothing"]]);
@@ -106,7 +106,7 @@ test("an entry that comes to nothing is settled without a write", () => {
   assert.deepEqual(settled, ["nothing", "a", "nothing either"]);
 });
 
-test("an entry that is too large by itself spoils none of those that left with it", () => {
+test("an oversized entry doesn't fail the other entries in its batch", () => {
   const { append, answer, batches, settled, journal } = stage();
   for (const name of ["a", "b", "c", "large", "d", "e", "f"]) append(name);
   for (let at = 0; !journal.isIdle; at++) {
@@ -116,7 +116,7 @@ test("an entry that is too large by itself spoils none of those that left with i
   assert.deepEqual(settled, ["a", "b", "c", failed, "d", "e", "f"]);
 });
 
-test("a batch that is refused: all of it hear why, what comes after is tried", () => {
+test("fails all entries of a rejected batch, and still writes later ones", () => {
   const { append, answer, settled, journal } = stage();
   append("a");
   append("b");
@@ -134,7 +134,7 @@ test("a batch that is refused: all of it hear why, what comes after is tried", (
   ]);
 });
 
-test("a batch has a bound in bytes, a single entry may be larger", () => {
+test("limits the batch size, but allows a single larger entry", () => {
   const { append, answer, batches } = stage();
   append("first");
   append("large", 600_000);
@@ -145,7 +145,7 @@ test("a batch has a bound in bytes, a single entry may be larger", () => {
   assert.deepEqual(batches.at(-1), ["small"]);
 });
 
-test("entries that wait for a stuck disk are bounded", () => {
+test("limits the number of entries that wait for a stuck disk", () => {
   const { append, settled, answer } = stage();
   for (let i = 0; i < 10_001; i++) append(String(i));
   assert.deepEqual(settled, []);
@@ -158,7 +158,7 @@ test("entries that wait for a stuck disk are bounded", () => {
   assert.equal(settled.at(-1), "again");
 });
 
-test("what is appended while others hear of their batch waits for its turn", () => {
+test("an append from a callback queues behind earlier entries", () => {
   const { journal, append, answer, batches, heard } = stage();
   journal.append([record("a")], () => journal.append([record("after a")], heard("after a")));
   append("b");
@@ -166,7 +166,7 @@ test("what is appended while others hear of their batch waits for its turn", () 
   assert.deepEqual(batches, [["a"], ["b", "after a"]]);
 });
 
-test("where a sync takes long, those who have just been answered are waited for, a little", () => {
+test("lingers briefly for recently answered clients when syncs are slow", () => {
   const { append, answer, pass, batches, timers, journal } = stage();
   append("a");
   append("b");

@@ -1,4 +1,5 @@
-// What all coordinators are made of, under one that has never heard of a group.
+// Tests the shared coordinator building blocks with a coordinator that has nothing to do with
+// groups.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -14,7 +15,7 @@ import { partition, withPartition } from "./stage.ts";
 
 const kinds = [countingCoordinatorActor];
 
-/** Adds, or asks with 0. */
+/** Adds to a counter, or reads it if `by` is 0. */
 function add(harness: ActorHarness, id: string, by: number) {
   return harness.ask(countingCoordinator, "add", { id, by });
 }
@@ -22,7 +23,7 @@ function add(harness: ActorHarness, id: string, by: number) {
 const counted = (count: number) => ({ errorCode: ErrorCode.NONE, count });
 const refused = (errorCode: ErrorCode) => ({ errorCode, count: 0 });
 
-test("what was answered is there after a restart, the newest of each id", () => {
+test("restores the latest acknowledged value of each ID after a restart", () => {
   const disk = memoryDisk();
   const first = withPartition("__counts", kinds, disk);
   first.spawn(countingCoordinatorActor, "0", { partition });
@@ -39,7 +40,7 @@ test("what was answered is there after a restart, the newest of each id", () => 
   assert.deepEqual(counts, [66, 68, 66, 0]);
 });
 
-test("what a follower still cuts off when it is elected is not waited for", () => {
+test("doesn't wait for records that a newly elected follower is still truncating", () => {
   const harness = withPartition("__counts", kinds, memoryDisk(), false, [["replicator", "0"]]);
   harness.spawn(countingCoordinatorActor, "0", { partition });
   assert.deepEqual([add(harness, "a", 1).value, add(harness, "a", 1).value].at(-1), counted(2));
@@ -65,7 +66,7 @@ test("what a follower still cuts off when it is elected is not waited for", () =
   assert.deepEqual(count(), counted(1));
 });
 
-/** The partition is a puppet, whose log is empty and who answers writes when the test says so. */
+/** Uses a puppet partition with an empty log, which answers writes when the test says so. */
 function withPuppet(): ActorHarness {
   const harness = new ActorHarness({ kinds, puppets: [["partition", partition.key]] });
   harness.spawn(countingCoordinatorActor, "0", { partition });
@@ -78,7 +79,7 @@ function answerWrite(harness: ActorHarness, errorCode: ErrorCode): void {
   harness.answer("produce", { errorCode, baseOffset: 0, logAppendTimeMs: -1 });
 }
 
-test("a change is in force at once, and answered when it is durable", () => {
+test("applies a change immediately, and replies once it's durable", () => {
   const harness = withPuppet();
   const asked = [add(harness, "a", 1), add(harness, "a", 1), add(harness, "a", 0)];
   assert.deepEqual(
@@ -91,7 +92,7 @@ test("a change is in force at once, and answered when it is durable", () => {
   assert.deepEqual([asked[1]!.value, asked[2]!.value], [counted(2), counted(2)]);
 });
 
-test("a change that is refused is taken back with all that rests on it", () => {
+test("rolls back a rejected change and all that depend on it", () => {
   const harness = withPuppet();
   const asked = [add(harness, "a", 1), add(harness, "a", 2), add(harness, "a", 4)];
   const reader = add(harness, "a", 0);

@@ -1,4 +1,4 @@
-// A worker with one real partition on a disk in memory, as a coordinator finds it.
+// A worker with one real partition on an in-memory disk, ready for a coordinator.
 
 import { durabilityActor } from "../../../src/actors/durability/durability.ts";
 import { partitionRef } from "../../../src/actors/partition/messages.ts";
@@ -10,7 +10,10 @@ import { newPartition, topicConfig } from "../partition/stage.ts";
 export const TOPIC_ID = "OOOOOOOOOOOOOOOOOOOOOA";
 export const partition = partitionRef(TOPIC_ID, 0);
 
-/** `kinds` are those of the coordinator, which is still to be spawned; held: the disk answers when told. */
+/**
+ * `kinds` are the coordinator's actor kinds; the caller spawns it. With `isHeld`, the disk is
+ * paused.
+ */
 export function withPartition(
   topicName: string,
   kinds: readonly unknown[],

@@ -5,7 +5,7 @@ import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
 import { partition, TOPIC_ID } from "../coordinator/stage.ts";
 import { coordinator, CoordinatorStage } from "./stage.ts";
 
-test("groups begin with the first request, are listed, and are there after a restart", () => {
+test("creates groups on their first request, lists them, and restores them after a restart", () => {
   const stage = new CoordinatorStage();
   assert.deepEqual(stage.ids(), []);
   stage.commit("a", 5);
@@ -26,7 +26,7 @@ test("groups begin with the first request, are listed, and are there after a res
   assert.deepEqual([loaded?.fields["groups"], loaded?.fields["records"]], [2, 2]);
 });
 
-test("until the log is read everybody is told to come again", () => {
+test("returns COORDINATOR_LOAD_IN_PROGRESS until the log is loaded", () => {
   const first = new CoordinatorStage();
   first.commit("a", 5);
   const stage = first.restart({ isHeld: true });
@@ -39,7 +39,7 @@ test("until the log is read everybody is told to come again", () => {
   assert.equal(stage.offset("a"), 5);
 });
 
-test("a log that cannot be read: this is no coordinator", () => {
+test("returns NOT_COORDINATOR if the log can't be read", () => {
   const stage = new CoordinatorStage();
   stage.commit("a", 5);
   const broken = new CoordinatorStage(
@@ -55,7 +55,7 @@ test("a log that cannot be read: this is no coordinator", () => {
   assert.deepEqual(broken.ids(), []);
 });
 
-test("a group of which nothing is left ends, and a question alone leaves nothing behind", () => {
+test("stops the actor of a group without state, including one that was only queried", () => {
   const stage = new CoordinatorStage();
   const actors = () => stage.harness.worker.stats().actors;
   const before = actors();
@@ -68,7 +68,7 @@ test("a group of which nothing is left ends, and a question alone leaves nothing
   assert.deepEqual(stage.restart().ids(), []);
 });
 
-test("records that name no group are counted and passed over", () => {
+test("counts and skips records without a group ID", () => {
   const stage = new CoordinatorStage();
   const timestampMs = 1_700_000_000_000;
   const strange = [Uint8Array.of(0), Uint8Array.of(0, 1, 0x7f, 0xff, 65)];
@@ -82,10 +82,10 @@ test("records that name no group are counted and passed over", () => {
   assert.equal(warned?.fields["unreadable"], 2);
 });
 
-test("a record of a group in a form that is not known does not keep the rest from being read", () => {
+test("loads the rest of a group when one record has an unknown format", () => {
   const stage = new CoordinatorStage();
   stage.commit("a", 3);
-  // An offset of "a" in a value version to come, and a type of record to come.
+  // An offset of "a" with a future value version, and a future record type.
   const unknown = [
     Uint8Array.of(0, 1, 0, 1, 97, 0, 1, 117, 0, 0, 0, 0),
     Uint8Array.of(0, 99, 0, 1, 97),
@@ -109,14 +109,14 @@ test("a record of a group in a form that is not known does not keep the rest fro
   );
 });
 
-test("a log of many chunks adds up to the newest of each", () => {
+test("loads the latest offsets from a log that takes many fetches", () => {
   const stage = new CoordinatorStage({ offsetsLoadBufferBytes: 200 });
   for (let i = 1; i <= 200; i++) stage.commit(`g${i % 7}`, i, "t", i % 3);
   const later = stage.restart();
   for (let i = 200 - 20; i <= 200; i++) assert.equal(later.offset(`g${i % 7}`, "t", i % 3), i);
 });
 
-test("deleted topics and old offsets reach every group", () => {
+test("passes topic deletions and expiration checks to every group", () => {
   const stage = new CoordinatorStage({ offsetsRetentionCheckIntervalMs: 600_000 });
   stage.commit("a", 1);
   stage.commit("b", 2);
@@ -129,7 +129,7 @@ test("deleted topics and old offsets reach every group", () => {
   assert.deepEqual(stage.ids(), []);
 });
 
-test("changed settings don't put off the check for old offsets", () => {
+test("a settings change doesn't postpone the offset expiration check", () => {
   const stage = new CoordinatorStage({ offsetsRetentionCheckIntervalMs: 600_000 });
   stage.commit("a", 1);
   stage.harness.clock.jumpWall(stage.config.offsetsRetentionMs);
@@ -139,7 +139,7 @@ test("changed settings don't put off the check for old offsets", () => {
   assert.deepEqual(stage.ids(), []);
 });
 
-test("more offsets than fit into one batch go all the same", () => {
+test("removes more offsets than fit in one batch", () => {
   const long = "x".repeat(200);
   const commitMany = (stage: CoordinatorStage): void => {
     for (let from = 0; from < 8_000; from += 1_000) {
@@ -170,7 +170,7 @@ test("more offsets than fit into one batch go all the same", () => {
   isNothingLeft(withoutTopic);
 });
 
-test("a topic that is deleted while the log is read leaves no offsets behind", () => {
+test("removes the offsets of a topic that is deleted during loading", () => {
   const first = new CoordinatorStage();
   first.commit("a", 1);
   first.commit("a", 2, "u");
@@ -182,7 +182,7 @@ test("a topic that is deleted while the log is read leaves no offsets behind", (
   assert.equal(stage.restart().offset("a"), -1);
 });
 
-test("a topic that was deleted while nobody coordinated leaves no offsets to the next of its name", () => {
+test("removes the offsets of a topic that was deleted while the group had no coordinator", () => {
   const [before, now, other] = ["BBBBBBBBBBBBBBBBBBBBBA", TOPIC_ID, "UUUUUUUUUUUUUUUUUUUUUA"];
   const first = new CoordinatorStage();
   first.commitTo(before!, "a", 500);
@@ -198,13 +198,13 @@ test("a topic that was deleted while nobody coordinated leaves no offsets to the
   stage.harness.advance(20);
   assert.deepEqual([stage.offset("a"), stage.offset("a", "u")], [-1, 7]);
   assert.equal(stage.offset("b"), 3, "nobody knows which topic that was");
-  // Others may know of topics that the coordinator has not heard of.
+  // Other nodes may know topics that this coordinator doesn't know yet.
   stage.commitTo("NNNNNNNNNNNNNNNNNNNNNA", "a", 1, "new");
   assert.equal(stage.offset("a", "new"), 1);
   assert.equal(stage.restart().offset("a"), -1);
 });
 
-test("a change of configuration is heard by every group", () => {
+test("passes a settings change to every group", () => {
   const stage = new CoordinatorStage();
   stage.commit("a", 1);
   const config = { ...stage.config, offsetMetadataBytesMax: 0, membersMax: 1 };
@@ -215,7 +215,7 @@ test("a change of configuration is heard by every group", () => {
   assert.equal("errorCode" in value ? value.errorCode : -1, ErrorCode.GROUP_MAX_SIZE_REACHED);
 });
 
-test("one that drains refuses, lets nobody wait, and answers what is being written", () => {
+test("draining rejects new requests, fails parked ones and finishes writes in flight", () => {
   const stage = new CoordinatorStage();
   const member = stage.join("a").value;
   assert.ok("memberId" in member);
@@ -232,7 +232,7 @@ test("one that drains refuses, lets nobody wait, and answers what is being writt
   assert.deepEqual(committing.value, { errorCodes: [0] });
 });
 
-test("one that resigns ends its groups, and whoever waits there hears so", () => {
+test("resigning stops the groups and fails their parked requests", () => {
   const stage = new CoordinatorStage();
   stage.join("a");
   const parked = stage.join("a");
@@ -242,7 +242,7 @@ test("one that resigns ends its groups, and whoever waits there hears so", () =>
   assert.deepEqual(stage.fetch("a").value, { refused: ErrorCode.NOT_COORDINATOR });
 });
 
-test("10,000 groups that somebody has only asked to join leave nothing behind", () => {
+test("10,000 abandoned joins to different groups leave no actors behind", () => {
   const stage = new CoordinatorStage();
   const before = stage.harness.worker.stats().actors;
   for (let i = 0; i < 10_000; i++) {

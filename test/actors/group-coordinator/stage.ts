@@ -1,4 +1,5 @@
-// A coordinator and its groups over a real partition on a disk in memory; everyone else is a puppet.
+// Runs a coordinator and its groups over a real partition on an in-memory disk. Other actors are
+// puppets.
 
 import { groupActor } from "../../../src/actors/group/group.ts";
 import type { GroupRequests } from "../../../src/actors/group/messages.ts";
@@ -35,7 +36,7 @@ export class CoordinatorStage {
     });
   }
 
-  /** The same after the worker has died. */
+  /** Returns the same coordinator after a worker crash. */
   restart({ isHeld = false } = {}): CoordinatorStage {
     return new CoordinatorStage(this.config, this.disk, isHeld);
   }
@@ -48,13 +49,13 @@ export class CoordinatorStage {
     return this.#commit(groupId, offset, topic, [partitionIndex]);
   }
 
-  /** The same offset for many partitions: a code for each. */
+  /** Commits one offset for many partitions. Returns their error codes. */
   commitAll(groupId: string, offset: number, topic: string, partitions: readonly number[]) {
     const { value } = this.#commit(groupId, offset, topic, partitions);
     return "errorCodes" in value ? value.errorCodes : [value.refused];
   }
 
-  /** To the topic that has this id. */
+  /** Commits with an explicit topic ID. */
   commitTo(topicId: string, groupId: string, offset: number, topic = "t") {
     return this.#commit(groupId, offset, topic, [0], topicId);
   }
@@ -104,7 +105,7 @@ export class CoordinatorStage {
     return asked;
   }
 
-  /** The offset that a group has committed for a partition; -1: none. */
+  /** Fetches a partition's committed offset, which is -1 if there's none. */
   fetch(groupId: string, topic = "t", partitionIndex = 0) {
     return this.ask("fetchOffsets", {
       groupId,
@@ -124,7 +125,7 @@ export class CoordinatorStage {
     return this.harness.ask(coordinator, "listGroups", { states, types }).value;
   }
 
-  /** Ids, sorted, of all groups in the coordinator's list. */
+  /** Returns the sorted IDs of the listed groups. */
   ids(states: readonly string[] = [], types: readonly string[] = []): string[] {
     return this.list(states, types)
       .groups.map(({ groupId }) => groupId)

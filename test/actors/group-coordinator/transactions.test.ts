@@ -1,5 +1,5 @@
-// Offsets in transactions from the group to the log and back: over a real partition, with the transaction link as
-// a puppet that says of whom it knows.
+// Transactional offsets from the group to the log and back, over a real partition. The transaction
+// link is a puppet that verifies producers.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -49,7 +49,7 @@ class Transactions {
   }
 }
 
-test("a marker ends what its producer has put for all groups, and for no other", () => {
+test("a marker ends its producer's offsets in all groups, and leaves other producers' alone", () => {
   const transactions = new Transactions();
   for (const groupId of ["a", "b"]) {
     assert.deepEqual(transactions.put(groupId, 7, 5).value, { errorCodes: [0] });
@@ -63,7 +63,7 @@ test("a marker ends what its producer has put for all groups, and for no other",
   assert.deepEqual(transactions.offsets("a", "b", "c"), [5, 5, -1]);
 });
 
-test("a transaction that is open when the coordinator goes is ended by the next one", () => {
+test("the next coordinator ends a transaction that was open during a restart", () => {
   for (const isCommit of [true, false]) {
     const transactions = new Transactions();
     transactions.stage.commit("a", 1);
@@ -79,7 +79,7 @@ test("a transaction that is open when the coordinator goes is ended by the next 
   }
 });
 
-test("what the transaction's coordinator refuses is told as it is, and leaves nothing", () => {
+test("passes on the transaction coordinator's error and stores nothing", () => {
   const transactions = new Transactions();
   const refused = transactions.put("a", 7, 5, { joined: ErrorCode.INVALID_PRODUCER_ID_MAPPING });
   assert.deepEqual(refused.value, { refused: ErrorCode.INVALID_PRODUCER_ID_MAPPING });
@@ -87,14 +87,14 @@ test("what the transaction's coordinator refuses is told as it is, and leaves no
   assert.deepEqual(transactions.stage.ids(), []);
 });
 
-test("more offsets than a batch may have are refused as Kafka refuses them, and leave nothing", () => {
+test("rejects offsets that exceed the batch size with Kafka's error, and stores nothing", () => {
   const transactions = new Transactions();
   const refused = transactions.put("a", 7, 5, { count: 400, metadata: "x".repeat(4_000) });
   assert.deepEqual(refused.value, { refused: ErrorCode.UNKNOWN_SERVER_ERROR });
   assert.deepEqual(transactions.offsets("a"), [-1]);
 });
 
-test("while the log is read markers are to come again", () => {
+test("returns a retriable error for markers during loading", () => {
   const transactions = new Transactions();
   transactions.put("a", 7, 5);
   transactions.stage = transactions.stage.restart({ isHeld: true });

@@ -1,4 +1,4 @@
-// The log that a group writes to, and the drafts of what goes into it.
+// An in-memory log for a group's records, and builders for its contents.
 
 import { idAfterType, Replay } from "../../../src/actors/coordinator/replay.ts";
 import type { StoredRecord } from "../../../src/actors/coordinator/records.ts";
@@ -19,14 +19,14 @@ export class GroupLog {
     this.endOffset = nextOffsetOf(batch);
   }
 
-  /** Of the only group. */
+  /** Returns the records of the only group in the log. */
   stored(): readonly StoredRecord[] {
     const [records] = [...this.#replay.byId()].map(([, each]) => each);
     return records ?? [];
   }
 }
 
-/** The control batch that ends what a producer has written to a partition. */
+/** Builds a transaction marker for the producer. */
 export function endMarker(producerId: number, isCommit: boolean): Uint8Array {
   const key = Uint8Array.of(0, 0, 0, isCommit ? 1 : 0);
   const record = { key, value: new Uint8Array(6), timestampMs: 0 };
@@ -34,7 +34,7 @@ export function endMarker(producerId: number, isCommit: boolean): Uint8Array {
   return buildBatch([record], options);
 }
 
-/** `{ "t-0": 5 }`: what to commit. */
+/** Converts `{ "t-0": 5 }` to the topics of a commit request. */
 export function toCommit(
   offsets: Readonly<Record<string, number>>,
   { metadata, topicId }: { readonly metadata: string; readonly topicId: string },

@@ -1,4 +1,4 @@
-// Offsets in transactions as real Kafka 4.3.1 has written them (kafka/record.ts).
+// Loads transactional offsets that Kafka 4.3.1 wrote (recorded by kafka/record.ts).
 
 import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { batchSizeAt } from "../../../protocol/src/kafka/record-batch.ts";
 import { GroupLog } from "./group-log.ts";
 import { GroupStage } from "./stage.ts";
 
-test("offsets that Kafka has written in transactions count as they do there", () => {
+test("loads Kafka's transactional offsets with the same result as Kafka", () => {
   const bytes = new Uint8Array(readFileSync(join(import.meta.dirname, "kafka/offsets.bin")));
   const log = new GroupLog();
   for (let at = 0; at < bytes.length; at += batchSizeAt(bytes, at)) {

@@ -1,4 +1,4 @@
-// What members of a group say, as bytes.
+// Builders for the opaque bytes that group members send.
 
 import { ConsumerProtocolSubscription } from "../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
 import { Writer } from "../../../protocol/src/kafka/wire.ts";
@@ -13,7 +13,7 @@ export function text(of: Uint8Array): string {
   return new TextDecoder().decode(of);
 }
 
-/** What a consumer says that it reads. */
+/** Encodes a consumer's subscription. */
 export function subscription(...topics: readonly string[]): Uint8Array {
   const writer = new Writer();
   writer.int16(0);

@@ -15,7 +15,7 @@ import {
 const DAY_MS = 86_400_000;
 const topicId = "TTTTTTTTTTTTTTTTTTTTTA";
 
-test("a simple commit makes the group, and is seen when it is durable", () => {
+test("a commit without a member creates the group, and is visible once it's durable", () => {
   const stage = new GroupStage();
   assert.equal(stage.state, "unknown");
   stage.isHeld = true;
@@ -29,7 +29,7 @@ test("a simple commit makes the group, and is seen when it is durable", () => {
   assert.deepEqual(stage.restart().offsets(), { "t-0": 5, "t-1": 7, "u-0": 1 });
 });
 
-test("a commit that is not stored has not been", () => {
+test("a commit that can't be stored has no effect", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 5 });
   stage.isHeld = true;
@@ -49,7 +49,7 @@ test("a commit that is not stored has not been", () => {
   assert.deepEqual(stage.restart().offsets(), { "t-0": 5 });
 });
 
-test("members commit in their generation, and nobody else while there are any", () => {
+test("only members of the current generation can commit to a non-empty group", () => {
   const stage = new GroupStage();
   const [member] = stage.stable(1);
   const { memberId } = member!;
@@ -70,7 +70,7 @@ test("members commit in their generation, and nobody else while there are any", 
   assert.equal(refusalOf(commit(rejoined)), ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-test("a member that wakes after a rebalance does not overwrite what others have committed", () => {
+test("a zombie member can't overwrite offsets committed after a rebalance", () => {
   const stage = new GroupStage();
   const [, zombie] = stage.stable(2);
   const { memberId, generationId } = zombie!;
@@ -84,7 +84,7 @@ test("a member that wakes after a rebalance does not overwrite what others have 
   assert.deepEqual(stage.offsets(), { "t-0": 9 });
 });
 
-test("a generation that nobody knows of, by version", () => {
+test("the error for a commit to an unknown group depends on the request version", () => {
   const stage = new GroupStage();
   const commit = (apiVersion: number) =>
     stage.commit({ "t-0": 1 }, { memberId: "m", generationIdOrMemberEpoch: 3, apiVersion });
@@ -92,7 +92,7 @@ test("a generation that nobody knows of, by version", () => {
   assert.equal(refusalOf(commit(9)), ErrorCode.GROUP_ID_NOT_FOUND);
 });
 
-test("metadata comes back as it was, and has a bound, per partition", () => {
+test("returns offset metadata unchanged, and limits its size per partition", () => {
   const stage = new GroupStage({ config: { offsetMetadataBytesMax: 10 } });
   const long = stage.commit({ "t-0": 1 }, { metadata: "x".repeat(11) });
   assert.deepEqual(answerOf(long).errorCodes, [ErrorCode.OFFSET_METADATA_TOO_LARGE]);
@@ -114,7 +114,7 @@ test("metadata comes back as it was, and has a bound, per partition", () => {
   });
 });
 
-test("what was committed to another topic of the same name is not told", () => {
+test("doesn't return an offset that was committed to an earlier topic with the same name", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 4 }, { topicId });
   const args = { groupId: GROUP_ID, memberId: null, memberEpoch: -1, requireStable: false };
@@ -127,7 +127,7 @@ test("what was committed to another topic of the same name is not told", () => {
   assert.equal(ask("UUUUUUUUUUUUUUUUUUUUUA"), -1n);
 });
 
-test("offsets go a week after the group became empty, and the group with the last of them", () => {
+test("offsets expire a week after the group becomes empty, and the group expires with them", () => {
   const stage = new GroupStage();
   const [member] = stage.stable(1);
   const { memberId } = member!;
@@ -144,7 +144,7 @@ test("offsets go a week after the group became empty, and the group with the las
   assert.deepEqual(stage.log.stored(), []);
 });
 
-test("in a stable group only offsets of topics that it does not read any more go", () => {
+test("in a stable group, only offsets of unsubscribed topics expire", () => {
   const stage = new GroupStage();
   const [member] = stage.stable(1, { sessionTimeoutMs: 1_000_000_000 });
   const { memberId } = member!;
@@ -152,7 +152,7 @@ test("in a stable group only offsets of topics that it does not read any more go
   stage.harness.clock.jumpWall(7 * DAY_MS);
   stage.tell("expireOffsets");
   assert.deepEqual(stage.offsets(), { "t-0": 1 });
-  // While it rebalances nobody knows what it will read.
+  // During a rebalance, the subscriptions aren't known.
   stage.commit({ "old-0": 2 }, { memberId, generationIdOrMemberEpoch: 1 });
   stage.join();
   stage.harness.clock.jumpWall(7 * DAY_MS);
@@ -160,7 +160,7 @@ test("in a stable group only offsets of topics that it does not read any more go
   assert.deepEqual(stage.offsets(), { "t-0": 1, "old-0": 2 });
 });
 
-test("a group of another kind than consumers keeps its offsets while it has members", () => {
+test("a non-consumer group keeps its offsets while it has members", () => {
   const stage = new GroupStage();
   const connect = { protocolType: "connect", protocols: { v0: bytes("") } };
   const [member] = stage.stable(1, connect);
@@ -172,7 +172,7 @@ test("a group of another kind than consumers keeps its offsets while it has memb
   assert.equal(refusalOf(stage.deleteOffsets({ t: [0] })), ErrorCode.NON_EMPTY_GROUP);
 });
 
-test("simple offsets go a week after their commit; a retention time of their own comes first", () => {
+test("standalone offsets expire a week after their commit, unless they have their own retention", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1 });
   stage.commit({ "t-1": 1 }, { retentionTimeMs: 1_000 });
@@ -180,7 +180,7 @@ test("simple offsets go a week after their commit; a retention time of their own
   stage.harness.clock.jumpWall(1_000);
   stage.tell("expireOffsets");
   assert.deepEqual(stage.offsets(), { "t-0": 1, "t-2": 1 });
-  // It is in the log in the one form that has a time of its own.
+  // The custom retention survives a restart, because it's stored in record version 1.
   const later = stage.restart();
   later.harness.clock.jumpWall(7 * DAY_MS);
   later.tell("expireOffsets");
@@ -190,7 +190,7 @@ test("simple offsets go a week after their commit; a retention time of their own
   assert.equal(later.state, "unknown");
 });
 
-test("a deleted topic takes its offsets with it", () => {
+test("deleting a topic removes its offsets", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1, "u-0": 2 });
   stage.deleteTopics("t", "never-seen");
@@ -198,7 +198,7 @@ test("a deleted topic takes its offsets with it", () => {
   assert.deepEqual(stage.restart().offsets(), { "u-0": 2 });
 });
 
-test("what is committed to the next topic of its name stays", () => {
+test("deleting a topic keeps the offsets of a newer topic with the same name", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1 }, { topicId: DELETED_TOPIC_ID });
   stage.commit({ "t-1": 2 }, { topicId });
@@ -206,7 +206,7 @@ test("what is committed to the next topic of its name stays", () => {
   assert.deepEqual(stage.offsets(), { "t-1": 2 });
 });
 
-test("OffsetDelete: topics that are read are refused, the rest goes", () => {
+test("OffsetDelete rejects subscribed topics and deletes the rest", () => {
   const stage = new GroupStage();
   assert.equal(refusalOf(stage.deleteOffsets({ t: [0] })), ErrorCode.GROUP_ID_NOT_FOUND);
   const [member] = stage.stable(1, { protocols: { range: subscription("t") } });
@@ -217,7 +217,7 @@ test("OffsetDelete: topics that are read are refused, the rest goes", () => {
   assert.deepEqual(stage.restart().offsets(), { "t-0": 1, "old-1": 3 });
 });
 
-test("a client that leaves out the last fields of its version reads what it says, and no more", () => {
+test("reads the topics of a subscription that omits its version's trailing fields", () => {
   const week = 7 * DAY_MS;
   for (const version of [1, 2, 3, 4]) {
     const stage = new GroupStage();
@@ -234,7 +234,7 @@ test("a client that leaves out the last fields of its version reads what it says
   }
 });
 
-test("DeleteGroups: nobody may be in it; nothing of it is left", () => {
+test("DeleteGroups requires an empty group, and removes all of its records", () => {
   const stage = new GroupStage();
   assert.equal(answerOf(stage.delete()).errorCode, ErrorCode.GROUP_ID_NOT_FOUND);
   const [member] = stage.stable(1);
@@ -248,7 +248,7 @@ test("DeleteGroups: nobody may be in it; nothing of it is left", () => {
   assert.equal(stage.join().value.generationId, 1, "the next of its name begins anew");
 });
 
-test("a commit on its way to the disk is not overlooked by the end of its group", () => {
+test("deleting a group also removes a commit that was in flight", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1 });
   stage.isHeld = true;
@@ -263,7 +263,7 @@ test("a commit on its way to the disk is not overlooked by the end of its group"
   assert.deepEqual([stage.log.stored(), stage.offsets()], [[], {}]);
 });
 
-test("a group that could not be deleted is as it was", () => {
+test("a group is unchanged if its deletion can't be stored", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1 });
   stage.isHeld = true;

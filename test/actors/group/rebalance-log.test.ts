@@ -1,5 +1,5 @@
-// What a group tells the history of its node: why it began to share its partitions anew, who came and went meanwhile, and for
-// whom the others waited.
+// The events that a group reports to the node's history: why a rebalance started, which members
+// changed, and which were slow.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -15,7 +15,7 @@ const lastOf = (stage: GroupStage): RebalanceOver => {
 
 const slow = { sessionTimeoutMs: 60_000 };
 
-test("a member that comes late is named, with when half of them were there", () => {
+test("names the slowest member, and reports when half of the members had rejoined", () => {
   const stage = new GroupStage();
   const members = stage.stable(4, slow);
   const [first, second, third, late] = members;
@@ -44,7 +44,7 @@ test("a member that comes late is named, with when half of them were there", () 
   );
 });
 
-test("who does not come back in time is left behind, and named", () => {
+test("names a member that was removed for not rejoining in time", () => {
   const stage = new GroupStage();
   const [leader, missing] = stage.stable(2, slow);
   stage.join({ ...slow, memberId: leader!.memberId });
@@ -59,7 +59,7 @@ test("who does not come back in time is left behind, and named", () => {
   );
 });
 
-test("a group whose last member leaves has shared with nobody", () => {
+test("reports a finished rebalance with no members when the last one leaves", () => {
   const stage = new GroupStage();
   const [only] = stage.stable(1);
   stage.leave({ memberId: only!.memberId, groupInstanceId: null, reason: "closed" });
@@ -68,7 +68,7 @@ test("a group whose last member leaves has shared with nobody", () => {
   assert.equal(over!.what === "shared" && over!.members, 0);
 });
 
-test("a group of the consumer protocol has shared when the last member has what it is meant to have", () => {
+test("a consumer group's rebalance finishes when the last member reaches its target", () => {
   const stage = new ConsumerStage({ topics: { t: 2 } });
   const told = () =>
     stage.harness.heard

@@ -1,6 +1,5 @@
-// Whatever happens to a group, a new start finds in the log what has been answered: the same offsets, the
-// same members with the same assignments in the same generation whenever the group is stable, and the
-// same group or none.
+// After any sequence of events, a restart restores what was acknowledged: the same offsets, the
+// same members, assignments and generation for a stable group, and no records for a deleted one.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -41,7 +40,7 @@ const events: fc.Arbitrary<Event> = fc.oneof(
   },
 ) as fc.Arbitrary<Event>;
 
-/** Members as the test knows them, by what they have last been answered. */
+/** Tracks the members by their latest responses. */
 class Crowd {
   readonly stage = new GroupStage({ config: { initialRebalanceDelayMs: 1_000 } });
   readonly joins: (Asked<JoinReply> | undefined)[] = [];
@@ -118,13 +117,13 @@ test("replay equals live state", () => {
       const { stage } = crowd;
       stage.isHeld = false;
       stage.settle();
-      // The journal may wait a moment for others to write with it.
+      // The journal may still be lingering.
       stage.advance(100);
       const again = new GroupStage({ log: stage.log });
       assert.deepEqual(again.offsets(), stage.offsets());
       const [live, replayed] = [stage.describe(), again.describe()];
       if (stage.state === "Stable") assert.deepEqual(replayed, live);
-      // What has not become stable has not been stored: the last that was is found.
+      // Only stable and empty groups are stored, so a replay finds the last such state.
       if (stage.state === "Empty" && !isRefused(replayed) && !isRefused(live)) {
         assert.deepEqual(replayed.members, []);
       }

@@ -1,5 +1,5 @@
-// A group actor between two puppets: its coordinator, and the partition that keeps its records. What it
-// writes is answered at once, or when the test says so, and can be replayed into a new group.
+// Runs a group actor with puppets for its coordinator and its partition. Writes are acknowledged
+// immediately or when the test says so, and can be replayed into a new group.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
@@ -42,7 +42,7 @@ export const group = groupRef(COORDINATOR_KEY, GROUP_ID);
 const broker = resolveBrokerSettings({ "node.id": "1", "log.dirs": "/data" });
 assert.ok("settings" in broker);
 
-/** Kafka's defaults, without the delay of the first rebalance. */
+/** Kafka's defaults, but with no initial rebalance delay. */
 export const groupConfig: GroupSettings = {
   ...broker.settings.group,
   initialRebalanceDelayMs: 0,
@@ -51,7 +51,7 @@ export const groupConfig: GroupSettings = {
 export type Protocols = Readonly<Record<string, Uint8Array>>;
 type JoinOptions = Partial<Omit<JoinArgs, "protocols">> & { readonly protocols?: Protocols };
 
-/** Of one call, once it is answered. */
+/** Returns the reply, and fails if the request was refused. */
 export function answerOf<R>(asked: Asked<R | Refused>): R {
   const { value } = asked;
   assert.ok(!isRefused(value as object), `refused: ${inspect(value)}`);
@@ -66,7 +66,7 @@ export function refusalOf(asked: Asked<unknown>): ErrorCode {
 
 export type StageOptions = {
   readonly config?: Partial<GroupSettings>;
-  /** Where the group finds itself. */
+  /** The log to load the group from. */
   readonly log?: GroupLog;
   readonly seed?: number;
 };
@@ -74,7 +74,7 @@ export type StageOptions = {
 export class GroupStage {
   readonly harness: ActorHarness;
   readonly log: GroupLog;
-  /** Writes wait for `settle`. */
+  /** If true, writes wait for `settle`. */
   isHeld = false;
   config: GroupSettings;
 
@@ -101,12 +101,12 @@ export class GroupStage {
     this.#soon();
   }
 
-  /** The same group after a restart of its node. */
+  /** Returns the same group after a node restart. */
   restart(options: Omit<StageOptions, "log"> = {}): GroupStage {
     return new GroupStage({ config: this.config, ...options, log: this.log });
   }
 
-  /** Answers what the group writes, until it writes nothing more. */
+  /** Answers the group's writes until there are no more. */
   settle(errorCode: ErrorCode = ErrorCode.NONE): void {
     for (let [write] = this.writes(); write !== undefined; [write] = this.writes()) {
       const baseOffset = this.log.endOffset;
@@ -123,7 +123,7 @@ export class GroupStage {
     }
   }
 
-  /** The batches that wait for an answer. */
+  /** Returns the unanswered writes. */
   writes() {
     return this.harness.unanswered("produce");
   }
@@ -133,7 +133,7 @@ export class GroupStage {
   }
 
   advance(byMs: number): void {
-    // In steps, so that what is written on the way is answered on the way.
+    // Advance in steps, so that writes are answered along the way.
     for (let left = byMs; left > 0; left -= Math.min(left, 500)) {
       this.harness.advance(Math.min(left, 500));
       this.#soon();
@@ -160,13 +160,13 @@ export class GroupStage {
 
   join(options: JoinOptions = {}): Asked<JoinReply> {
     const asked = this.joinAtOnce(options);
-    // Without a delay the first rebalance waits for those who come at the same moment.
+    // With no delay, the initial rebalance still waits for simultaneous joins.
     if (this.config.initialRebalanceDelayMs === 0) this.harness.advance(0);
     this.#soon();
     return asked;
   }
 
-  /** The moment is not over yet. */
+  /** Joins without running the timers that are due. */
   joinAtOnce({ protocols = { range: subscription("t") }, ...more }: JoinOptions = {}) {
     const asked = this.harness.ask(group, "joinGroup", {
       groupId: GROUP_ID,
@@ -231,7 +231,7 @@ export class GroupStage {
     return isRefused(reply) ? [reply.refused] : reply.members.map(({ errorCode }) => errorCode);
   }
 
-  /** `{ "t-0": 5 }`: the offsets to commit. */
+  /** Commits offsets given as `{ "t-0": 5 }`. */
   commit(
     offsets: Readonly<Record<string, number>>,
     more: Partial<Omit<CommitArgs, "topics">> & { metadata?: string; topicId?: string } = {},
@@ -251,7 +251,7 @@ export class GroupStage {
     return asked as Asked<PartitionErrors | Refused>;
   }
 
-  /** `{ "t-0": 5 }`: the offsets to commit with the transaction of the producer. */
+  /** Commits offsets given as `{ "t-0": 5 }` in the producer's transaction. */
   commitInTransaction(
     producerId: number,
     offsets: Readonly<Record<string, number>>,
@@ -275,7 +275,10 @@ export class GroupStage {
     return asked as Asked<PartitionErrors | Refused>;
   }
 
-  /** The oldest commit in a transaction is written, and answered when the answer is called; or refused. */
+  /**
+   * Writes or rejects the oldest transactional commit. Call the returned function to deliver the
+   * reply.
+   */
   writeInTransaction(errorCode: ErrorCode = ErrorCode.NONE): () => void {
     const [append] = this.harness.unanswered("appendInTransaction");
     assert.ok(append !== undefined);
@@ -300,12 +303,12 @@ export class GroupStage {
     this.#soon();
   }
 
-  /** Everything that is committed: `{ "t-0": 5 }`. */
+  /** Returns all committed offsets as `{ "t-0": 5 }`. */
   offsets(): Record<string, number> {
     return this.fetch({ requireStable: false, topics: null });
   }
 
-  /** Of these partitions of the topic `t`; an error stands there as its negative code. */
+  /** Fetches stable offsets for partitions of topic `t`. An error appears as its negated code. */
   stableOffsets(...partitions: readonly number[]): Record<string, number> {
     const topics = [{ name: "t", topicId: ZERO_UUID, partitions }];
     return this.fetch({ requireStable: true, topics });
@@ -331,7 +334,7 @@ export class GroupStage {
       | Refused;
   }
 
-  /** "unknown" when there is no such group. */
+  /** "unknown" if the group doesn't exist. */
   get state(): string {
     const described = this.describe();
     return isRefused(described) ? "unknown" : described.state;
@@ -352,7 +355,7 @@ export class GroupStage {
     return asked as Asked<PartitionErrors | Refused>;
   }
 
-  /** What it has told the history of its node. */
+  /** Returns the events that the group reported to the node's history. */
   told(): readonly HistoryEvent[] {
     const noted = this.harness.heard.filter(({ message }) => message === "noted");
     return noted.flatMap(({ args }) => args["events"] as readonly HistoryEvent[]);
@@ -363,9 +366,12 @@ export class GroupStage {
     return answerOf(asked as Asked<{ rebalances: readonly Rebalance[] } | Refused>).rebalances;
   }
 
-  // ------------------------------------------------------------ whole stories
+  // ------------------------------------------------------------ scenarios
 
-  /** So many members of a stable group; the first one leads. Each is assigned its own number. */
+  /**
+   * Builds a stable group of `count` members. The first is the leader, and each is assigned its
+   * index.
+   */
   stable(count: number, options: JoinOptions = {}): JoinReply[] {
     const first = this.join(options);
     const known: JoinReply[] = [first.value];

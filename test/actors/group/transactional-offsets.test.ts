@@ -1,5 +1,5 @@
-// Offsets in transactions (KIP-98, KIP-447), with the group's log beside it: whatever happens, a group that is
-// brought to life from the log knows the same as the one that wrote it.
+// Transactional offsets (KIP-98, KIP-447). Each check also runs against a group reloaded from the
+// log, which must agree with the live one.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -9,7 +9,7 @@ import { answerOf, DELETED_TOPIC_ID, GroupStage, refusalOf } from "./stage.ts";
 const DAY_MS = 86_400_000;
 const UNSTABLE = -ErrorCode.UNSTABLE_OFFSET_COMMIT;
 
-/** What is committed, and what of it is stable, of the group and of one that reads its log. */
+/** Checks the committed and stable offsets of both the live group and a reloaded one. */
 function assertOffsets(
   stage: GroupStage,
   counted: Readonly<Record<string, number>>,
@@ -22,7 +22,7 @@ function assertOffsets(
   }
 }
 
-test("offsets of a transaction count when it commits, and are waited for until then", () => {
+test("transactional offsets are unstable until the transaction commits", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1, "t-1": 1 });
   const committing = stage.commitInTransaction(7, { "t-0": 5, "t-2": 5 });
@@ -32,7 +32,7 @@ test("offsets of a transaction count when it commits, and are waited for until t
   assertOffsets(stage, { "t-0": 5, "t-1": 1, "t-2": 5 }, { "t-0": 5, "t-1": 1, "t-2": 5 });
 });
 
-test("offsets of an aborted transaction have never been", () => {
+test("an abort discards the transaction's offsets", () => {
   const stage = new GroupStage();
   stage.commitInTransaction(7, { "t-0": 5 });
   assert.equal(stage.state, "Empty");
@@ -41,7 +41,7 @@ test("offsets of an aborted transaction have never been", () => {
   assert.equal(stage.state, "unknown");
 });
 
-test("a transaction ends what its own producer has put, and that once", () => {
+test("a marker applies only to its own producer's offsets, and only once", () => {
   const stage = new GroupStage();
   stage.commitInTransaction(7, { "t-0": 5 });
   stage.commitInTransaction(7, { "t-0": 6 });
@@ -54,7 +54,7 @@ test("a transaction ends what its own producer has put, and that once", () => {
   assertOffsets(stage, { "t-0": 6, "t-1": 9 }, { "t-0": 6, "t-1": 9 });
 });
 
-test("from the moment it is taken, before it is written, a commit is waited for", () => {
+test("an offset is unstable as soon as its commit is accepted, before it's written", () => {
   const stage = new GroupStage();
   stage.isHeld = true;
   const committing = stage.commitInTransaction(7, { "t-0": 5 });
@@ -65,7 +65,7 @@ test("from the moment it is taken, before it is written, a commit is waited for"
   assert.equal(stage.state, "unknown");
 });
 
-test("of a plain commit and one in a transaction the later in the log is right", () => {
+test("between a plain and a transactional commit, the later one in the log wins", () => {
   const stage = new GroupStage();
   stage.commitInTransaction(7, { "t-0": 5, "t-1": 5 });
   stage.commit({ "t-0": 3 });
@@ -74,7 +74,7 @@ test("of a plain commit and one in a transaction the later in the log is right",
   assertOffsets(stage, { "t-0": 3, "t-1": 5 }, { "t-0": 3, "t-1": 5 });
 });
 
-test("whose answer comes late was still written when it was", () => {
+test("orders a commit by its log position even if its reply arrives late", () => {
   for (const isDeleted of [false, true]) {
     const stage = new GroupStage();
     stage.commit({ "t-0": 1 });
@@ -93,7 +93,7 @@ test("whose answer comes late was still written when it was", () => {
   }
 });
 
-test("of two transactions the later in the log is right, whichever ends first", () => {
+test("between two transactions, the later commit in the log wins, whichever ends first", () => {
   for (const first of [7, 8]) {
     const stage = new GroupStage();
     stage.commitInTransaction(7, { "t-0": 5 });
@@ -105,7 +105,7 @@ test("of two transactions the later in the log is right, whichever ends first", 
   }
 });
 
-test("an offset does not expire while a transaction has one for its partition, nor does the group", () => {
+test("neither an offset nor its group expires while a transaction has an offset for the partition", () => {
   const stage = new GroupStage();
   stage.commit({ "t-0": 1, "t-1": 1 });
   stage.commitInTransaction(7, { "t-0": 5 });
@@ -118,7 +118,7 @@ test("an offset does not expire while a transaction has one for its partition, n
   assert.equal(stage.state, "unknown");
 });
 
-test("what is deleted is deleted in transactions as well", () => {
+test("deletions also remove offsets in open transactions", () => {
   const deletions: readonly ((stage: GroupStage) => void)[] = [
     (stage) => stage.deleteOffsets({ t: [0, 1] }),
     (stage) => stage.delete(),
@@ -136,7 +136,7 @@ test("what is deleted is deleted in transactions as well", () => {
   }
 });
 
-test("who commits for a member is fenced by its generation, not by a rebalance under way", () => {
+test("a transactional commit is fenced by the generation, but not by an ongoing rebalance", () => {
   const stage = new GroupStage();
   const unknown = { memberId: "x", generationIdOrMemberEpoch: 0 };
   assert.equal(
@@ -154,7 +154,7 @@ test("who commits for a member is fenced by its generation, not by a rebalance u
     [{ groupInstanceId: "i" }, ErrorCode.UNKNOWN_MEMBER_ID],
   ] as const;
   for (const [more, expected] of refused) assert.equal(refusalOf(commit(more)), expected);
-  // A producer need not say for whom.
+  // The producer doesn't have to identify a member.
   assert.deepEqual(answerOf(commit({})).errorCodes, [0]);
   stage.join({ memberId });
   assert.deepEqual(answerOf(commit({ memberId, generationIdOrMemberEpoch: 2 })).errorCodes, [0]);

@@ -1,5 +1,4 @@
-// The history of a node over a disk in memory: what is noted is found again, also by the next process, within its bounds,
-// and whatever its names are.
+// A node's history on an in-memory disk: searching, restarts, size limits and unusual names.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -50,7 +49,7 @@ class Stage {
   }
 }
 
-test("what is noted is found at once, and by the next process", () => {
+test("finds events immediately, and again after a restart", () => {
   const disk = memoryDisk();
   const before = new Stage(disk);
   before.note(led(10, 1), led(20, 2));
@@ -70,7 +69,7 @@ test("what is noted is found at once, and by the next process", () => {
   assert.deepEqual(after.times({ limit: 2 }), [20, 30]);
 });
 
-test("a node that goes through its metadata log again notes nothing twice", () => {
+test("doesn't store events twice when the node replays its metadata log", () => {
   const disk = memoryDisk();
   const before = new Stage(disk);
   before.note(led(10, 1), led(20, 2));
@@ -81,14 +80,14 @@ test("a node that goes through its metadata log again notes nothing twice", () =
   assert.deepEqual(after.times(), [10, 20, 30]);
 });
 
-test("events without a time have happened now", () => {
+test("stamps events without a time with the current time", () => {
   const stage = new Stage(memoryDisk());
   stage.note({ what: "controller", node: 2, atMs: 0 });
   const [event] = stage.find().events;
   assert.ok(event!.atMs > 0);
 });
 
-test("topics, groups and nodes are told apart, whatever they are called", () => {
+test("filters by topic, group and node, whatever characters their names have", () => {
   const stage = new Stage(memoryDisk());
   const names = ['a"b\\c\n', "\u2028 ünï 🎈", "\ud800", "__proto__", "a", "a,b", "what"];
   const of = (group: string, atMs: number): HistoryEvent => ({
@@ -105,12 +104,12 @@ test("topics, groups and nodes are told apart, whatever they are called", () => 
   assert.equal(stage.times({ node: 1 }).length, names.length);
 });
 
-test("the files stay within their bounds, and the oldest events go first", () => {
+test("keeps the files within their size limit by dropping the oldest events", () => {
   const disk = memoryDisk();
   const bounds = { bytesMax: 20_000, segmentBytesMax: 2_000 };
   const stage = new Stage(disk, bounds);
   for (let at = 1; at <= 400; at++) {
-    // Names that hardly shrink.
+    // Use names that barely compress.
     stage.note(led(at, 1, `${Math.sin(at)}${Math.cos(at)}`));
     stage.write();
   }
@@ -123,12 +122,12 @@ test("the files stay within their bounds, and the oldest events go first", () =>
   assert.equal(times.at(-1), 400);
   assert.ok(times[0]! > 1);
   assert.equal(stage.find().sinceMs, times[0]);
-  // None is missing in between, also for the next process.
+  // There are no gaps, even after a restart.
   assert.equal(times.length, 401 - times[0]!);
   assert.deepEqual(new Stage(disk, bounds).times(), times);
 });
 
-test("a disk without room costs no event that fits into memory, and is told of once", () => {
+test("keeps events in memory while the disk is full, and warns once", () => {
   const stage = new Stage(memoryDisk());
   stage.harness.disk.failNext("write", "ENOSPC", 2);
   stage.note(led(10, 1));
@@ -145,7 +144,7 @@ test("a disk without room costs no event that fits into memory, and is told of o
   assert.equal(stage.harness.stopNodeReason, undefined);
 });
 
-test("of what cannot be written for long the oldest is lost, and counted", () => {
+test("drops and counts the oldest events when writes keep failing", () => {
   const stage = new Stage(memoryDisk());
   stage.harness.disk.failNext("create", "EIO", 1);
   const long = "x".repeat(1024 * 1024);
@@ -153,12 +152,14 @@ test("of what cannot be written for long the oldest is lost, and counted", () =>
   assert.deepEqual(stage.times(), [4, 5, 6]);
   stage.write();
   stage.write();
-  const [lost] = stage.harness.logged.filter(({ event }) => event.includes("are lost"));
+  const [lost] = stage.harness.logged.filter(({ event }) =>
+    event.includes("dropped history events"),
+  );
   assert.equal(lost?.fields["events"], 3);
   assert.deepEqual(stage.times(), [4, 5, 6]);
 });
 
-test("an end that a crash has torn is cut off", () => {
+test("truncates a torn write after a crash", () => {
   const disk = memoryDisk();
   const before = new Stage(disk);
   before.note(led(10, 1));
@@ -176,7 +177,7 @@ test("an end that a crash has torn is cut off", () => {
   assert.deepEqual(new Stage(disk).times(), [10, 20, 30]);
 });
 
-test("a segment that was begun in vain hides nothing of those before it", () => {
+test("an empty last segment doesn't hide the earlier ones", () => {
   const disk = memoryDisk();
   const bounds = { bytesMax: 1_000_000, segmentBytesMax: 1 };
   const before = new Stage(disk, bounds);
@@ -191,7 +192,7 @@ test("a segment that was begun in vain hides nothing of those before it", () => 
   assert.deepEqual(after.times(), [10, 20]);
 });
 
-test("what is written while somebody searches is found once", () => {
+test("returns an event once if it's written during a search", () => {
   const stage = new Stage(memoryDisk());
   stage.note(led(10, 1));
   stage.write();

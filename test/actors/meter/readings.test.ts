@@ -1,5 +1,5 @@
-// What nodes tell of themselves for metrics, in a simulated cluster: each of its own partitions and groups, and how
-// far a group is behind in partitions that other nodes lead.
+// The reports behind the metrics, in a simulated cluster. Each node reports its own partitions and
+// groups, including lag in partitions that other nodes lead.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -28,7 +28,10 @@ const commitApi = { request: OffsetCommitRequest, response: OffsetCommitResponse
 const deleteApi = { request: DeleteRecordsRequest, response: DeleteRecordsResponse };
 const findApi = { request: FindCoordinatorRequest, response: FindCoordinatorResponse };
 
-/** `orders` has a partition on each node, with as many records, of which the group has read one, two and three. */
+/**
+ * Creates `orders` with one partition per node and `RECORDS` in each. The group has read 1, 2 and
+ * 3.
+ */
 function clusterWithGroup() {
   const cluster = new SimCluster({ nodes: NODES });
   const client = cluster.client(1);
@@ -85,11 +88,11 @@ function read(cluster: SimCluster, nodeId: number): NodeReport {
   return report!;
 }
 
-describe("a cluster that is read", () => {
+describe("a cluster's reports", () => {
   const { cluster, coordinator } = clusterWithGroup();
   const reports = Array.from({ length: NODES }, (_, at) => read(cluster, at + 1));
 
-  it("tells of each partition where it is led", () => {
+  it("list each partition on its leader", () => {
     const rows = reports.flatMap(({ nodeId, workers }) =>
       workers.flatMap((worker) =>
         rowsOf(worker!.partitions)
@@ -116,7 +119,7 @@ describe("a cluster that is read", () => {
     }
   });
 
-  it("knows the lag of a group in partitions of other nodes", () => {
+  it("include a group's lag in partitions on other nodes", () => {
     const groups = reports.flatMap(({ nodeId, groups: told }) =>
       told.flatMap((each) => groupRows(each).map((row) => ({ ...row, nodeId }))),
     );
@@ -134,7 +137,7 @@ describe("a cluster that is read", () => {
     );
   });
 
-  it("has one controller, which knows all brokers", () => {
+  it("show one active controller, which knows all brokers", () => {
     const active = reports.filter(({ metadata }) => metadata!.controller.isActive);
     assert.equal(active.length, 1);
     const { controller, raft } = active[0]!.metadata!;
@@ -144,7 +147,7 @@ describe("a cluster that is read", () => {
     for (const { metadata } of reports) assert.equal(metadata!.raft!.leaderId, active[0]!.nodeId);
   });
 
-  it("counts no records that have been deleted as lag", () => {
+  it("don't count deleted records as lag", () => {
     const logStart = RECORDS / 2;
     for (let partitionIndex = 0; partitionIndex < NODES; partitionIndex++) {
       const partitions = [{ partitionIndex, offset: logStart }];
@@ -168,7 +171,7 @@ describe("a cluster that is read", () => {
     );
   });
 
-  it("tells the rest when a node is gone, and leaves what that one knew unknown", () => {
+  it("mark the lag as unknown only for partitions on a node that is down", () => {
     const gone = (coordinator % NODES) + 1;
     cluster.node(gone).staysDown = true;
     cluster.node(gone).kill();

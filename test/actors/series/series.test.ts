@@ -1,4 +1,5 @@
-// The series of a worker: every ten seconds they note what the meter reads, and tell it by topic and by group.
+// The series actor samples the meter every ten seconds, and returns the samples by topic and by
+// group.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -23,7 +24,7 @@ const rows = <Cell extends object>(width: number, places: Cell, all: readonly Pa
   return new Uint8Array(cells.buffer);
 };
 
-test("sizes, rates and lag by topic and by group", () => {
+test("records sizes, rates and lag by topic and by group", () => {
   const harness = new ActorHarness({ kinds: [seriesActor], puppets: [["meter", "0"]] });
   harness.spawn(seriesActor, "0", {});
   for (let step = 1; step <= 3; step++) {

@@ -1,10 +1,10 @@
-// Numbers over time in two bytes each: how exact they are, how an hour becomes a day, and what is forgotten.
+// The 16-bit time series table: precision, rolling hours up into days, and eviction.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { packed, SeriesTable, unpacked } from "../../../src/actors/series/table.ts";
 
-/** The work of a table is done in parts; here all at once. */
+/** Runs interruptible work to completion. */
 function all<T>(work: Generator<undefined, T>): T {
   for (;;) {
     const next = work.next();
@@ -12,7 +12,7 @@ function all<T>(work: Generator<undefined, T>): T {
   }
 }
 
-test("small numbers are exact, large ones right to a thousandth, and none stays none", () => {
+test("small numbers are exact, large ones are within 0.1%, and missing values stay missing", () => {
   for (const value of [0, 1, 7, 2047]) assert.equal(unpacked(packed(value)), value);
   for (let value = 2048; value < 4e12; value *= 1.7) {
     const read = unpacked(packed(value))!;
@@ -23,7 +23,7 @@ test("small numbers are exact, large ones right to a thousandth, and none stays 
   assert.equal(unpacked(packed(-1)), null);
 });
 
-test("an hour goes round, and every five minutes are one step of the day", () => {
+test("the hour wraps around, and every five minutes become one day step", () => {
   const table = new SeriesTable(10, ["last", "sum"]);
   for (let step = 0; step <= 720; step++) {
     assert.ok(all(table.begin(step)));
@@ -41,7 +41,7 @@ test("an hour goes round, and every five minutes are one step of the day", () =>
   assert.equal(table.untilMs("day"), 7_200_000);
 });
 
-test("steps without numbers stay empty, also where nobody noted anything for hours", () => {
+test("steps without values stay empty, even after a gap of hours", () => {
   const table = new SeriesTable(10, ["last", "sum"]);
   for (const step of [0, 1, 3]) {
     all(table.begin(step));
@@ -59,7 +59,7 @@ test("steps without numbers stay empty, also where nobody noted anything for hou
   assert.deepEqual(new Set(day.slice(2)), new Set([null]));
 });
 
-test("while a step of the day is worked out, all of those before it can be read", () => {
+test("earlier day steps stay readable while the next one is computed", () => {
   const table = new SeriesTable(10, ["last", "sum"]);
   const DAYS = 2;
   for (let step = 0; step < DAYS * 8640; step++) {
@@ -75,7 +75,7 @@ test("while a step of the day is worked out, all of those before it can be read"
   assert.deepEqual(table.read("a", 0, "day"), [...before.slice(1), before.at(-1)! + 1]);
 });
 
-test("what has had no numbers for a day makes room; beyond its bounds it takes nothing new", () => {
+test("evicts rows that have been empty for a day, and ignores new keys when full", () => {
   const table = new SeriesTable(2, ["last", "sum"]);
   all(table.begin(0));
   assert.deepEqual(
@@ -112,7 +112,7 @@ test("10,000 partitions and 1,000 groups take less than 32 MiB", () => {
   assert.ok(after.arrayBuffers - before.arrayBuffers > 20 * 1024 * 1024);
 });
 
-test("a clock that was ahead by hours and is put back takes its steps with it", () => {
+test("discards its data when the clock is set back by hours", () => {
   const table = new SeriesTable(10, ["last", "sum"]);
   for (let step = 20_000; step < 20_100; step++) {
     all(table.begin(step));

@@ -1,4 +1,4 @@
-// What a transaction link tells the meter of partitions that have asked whether they are part of a transaction.
+// The transaction verification statistics that the link reports to the meter.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { Histogram } from "../../../src/base/histogram.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { ActorHarness } from "../../support/actor-harness.ts";
 
-test("how long coordinators took, and how often they said no", () => {
+test("reports coordinator response times and the number of failed verifications", () => {
   const harness = new ActorHarness({
     kinds: [transactionLinkActor],
     puppets: [["transaction-coordinator", "states-0"]],

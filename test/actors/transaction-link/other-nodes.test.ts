@@ -1,4 +1,5 @@
-// What a transaction link says to those of other nodes, and what becomes of questions that nobody answers.
+// Messages between the transaction links of different nodes, and the handling of unanswered
+// questions.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -20,7 +21,7 @@ class Stage {
   #isDue = false;
   #isWatched = false;
 
-  /** `drawn`: by chance, when its process began. */
+  /** `drawn` is the random number that the process drew at startup. */
   constructor(drawn = 0) {
     const out = {
       peer: (command: PeerCommand) => {
@@ -58,7 +59,7 @@ class Stage {
 }
 
 describe("links of two nodes", () => {
-  test("do not answer a process for the one that was there before", () => {
+  test("ignore an answer that was meant for a previous process", () => {
     const [before, after] = [new Stage(5), new Stage(6)];
     for (const stage of [before, after]) {
       stage.nodes.opened(2, 0);
@@ -71,7 +72,7 @@ describe("links of two nodes", () => {
     assert.deepEqual(after.replies.get(1), [ErrorCode.NONE]);
   });
 
-  test("answer the worker that has asked, and no other of its node", () => {
+  test("send each answer only to the worker that asked", () => {
     const stage = new Stage();
     for (const workerIndex of [0, 1]) stage.nodes.opened(2, workerIndex);
     stage.nodes.answer(2, 1, 40, [ErrorCode.NONE]);
@@ -88,7 +89,7 @@ describe("links of two nodes", () => {
     ]);
   });
 
-  test("say all that a run of turns brings in one message", () => {
+  test("batch all items from one run of turns into one message", () => {
     const stage = new Stage();
     stage.nodes.opened(2, 0);
     for (const callId of [1, 2, 3]) stage.nodes.ask(2, question, { worker: 0, callId });
@@ -105,7 +106,7 @@ describe("links of two nodes", () => {
     );
   });
 
-  test("give up a node that cannot be reached, and ask another meanwhile", () => {
+  test("time out an unreachable node without delaying the others", () => {
     const stage = new Stage();
     stage.nodes.opened(3, 0);
     stage.ask(2, 1);
@@ -122,7 +123,7 @@ describe("links of two nodes", () => {
     assert.equal(stage.sent.length, 1, "nobody waits for that any more");
   });
 
-  test("do not wait for an answer when the stream has gone, but say what was not said yet", () => {
+  test("fail sent questions when the stream closes, and keep the unsent ones", () => {
     const stage = new Stage();
     stage.nodes.opened(2, 0);
     stage.ask(2, 1);
@@ -135,7 +136,7 @@ describe("links of two nodes", () => {
     assert.equal(stage.sent.length, 2);
   });
 
-  test("do not believe an answer of another length", () => {
+  test("reject an answer with the wrong number of error codes", () => {
     const stage = new Stage();
     stage.nodes.opened(2, 0);
     stage.ask(2, 1);

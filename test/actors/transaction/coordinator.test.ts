@@ -5,7 +5,7 @@ import { p0, p1, TransactionStage } from "./stage.ts";
 
 const { NONE, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED, INVALID_TXN_STATE } = ErrorCode;
 
-test("a transaction is answered when it is decided, and over when its partitions know", () => {
+test("answers EndTxn once the decision is durable, and completes once the markers are written", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   assert.deepEqual(producer, { errorCode: NONE, producerId: 1_000, producerEpoch: 0 });
@@ -28,7 +28,7 @@ test("a transaction is answered when it is decided, and over when its partitions
   assert.equal(stage.status(), "CompleteCommit");
 });
 
-test("a topic that this node has not heard of is in no transaction, for nobody would tell it of the end", () => {
+test("doesn't add a topic that this node doesn't know, since it would get no marker", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   stage.unheardOf.add(p0.topicName);
@@ -40,7 +40,7 @@ test("a topic that this node has not heard of is in no transaction, for nobody w
   assert.equal(stage.status(), "Ongoing");
 });
 
-test("the next transaction begins as soon as the one before has ended, and is written with its end", () => {
+test("starts the next transaction as soon as the previous one ends, in the same write", () => {
   const stage = new TransactionStage();
   const first = stage.init();
   stage.add(first);
@@ -52,7 +52,7 @@ test("the next transaction begins as soon as the one before has ended, and is wr
   assert.equal(stage.status(), "Ongoing");
 });
 
-test("who waits too long for the end of the transaction before is told to come again", () => {
+test("returns CONCURRENT_TRANSACTIONS if the previous transaction takes too long to end", () => {
   const stage = new TransactionStage();
   const first = stage.init();
   stage.add(first);
@@ -64,7 +64,7 @@ test("who waits too long for the end of the transaction before is told to come a
   assert.deepEqual(adding.value.errorCodes, [CONCURRENT_TRANSACTIONS]);
 });
 
-test("a second producer aborts the transaction of the first, which is fenced", () => {
+test("a second producer aborts the first one's transaction and fences it", () => {
   const stage = new TransactionStage();
   const first = stage.init();
   stage.add(first);
@@ -79,7 +79,7 @@ test("a second producer aborts the transaction of the first, which is fenced", (
   assert.equal(stage.end(second).errorCode, INVALID_TXN_STATE);
 });
 
-test("another coordinator finishes what was decided", () => {
+test("the next coordinator completes a prepared transaction", () => {
   const stage = new TransactionStage();
   const first = stage.init();
   stage.add(first, [p0, p1]);

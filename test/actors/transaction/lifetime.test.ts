@@ -1,4 +1,4 @@
-// What becomes of transactional ids over time: timeouts, a disk that fails, ids that nobody uses, another coordinator.
+// Transactional IDs over time: timeouts, disk failures, expiration and coordinator changes.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { p0, p1, TransactionStage } from "./stage.ts";
 
 const { NONE, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED, INVALID_PRODUCER_ID_MAPPING } = ErrorCode;
 
-test("a transaction that runs out of time is aborted, and its producer fenced", () => {
+test("aborts a transaction that times out, and fences its producer", () => {
   const stage = new TransactionStage();
   const producer = stage.init("t", undefined, 5_000);
   stage.add(producer);
@@ -24,12 +24,12 @@ test("a transaction that runs out of time is aborted, and its producer fenced", 
   assert.deepEqual(stage.add(producer), [PRODUCER_FENCED]);
 });
 
-test("its time goes on under the next coordinator", () => {
+test("the timeout keeps running under the next coordinator", () => {
   const stage = new TransactionStage();
   stage.add(stage.init("t", undefined, 5_000));
   stage.harness.advance(3_000);
   const next = stage.restart();
-  // The new machine's clock begins anew, where the transaction began.
+  // The new node's clock starts over, at the transaction's start time.
   next.harness.advance(4_999);
   assert.equal(next.markers.length, 0);
   next.harness.advance(1_000);
@@ -37,7 +37,7 @@ test("its time goes on under the next coordinator", () => {
   assert.equal(next.markers.length, 1);
 });
 
-test("markers are written until every partition has them", () => {
+test("retries markers until every partition has one", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   stage.add(producer, [p0, p1]);
@@ -52,7 +52,7 @@ test("markers are written until every partition has them", () => {
   assert.equal(stage.status(), "CompleteCommit");
 });
 
-test("a topic that has gone does not keep its transaction for ever", () => {
+test("a deleted topic doesn't block its transaction forever", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   stage.add(producer);
@@ -66,7 +66,7 @@ test("a topic that has gone does not keep its transaction for ever", () => {
   assert.equal(stage.status(), "CompleteCommit");
 });
 
-test("what cannot be written has not happened, and may be tried again", () => {
+test("a failed write leaves the transaction unchanged", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   stage.add(producer);
@@ -77,7 +77,7 @@ test("what cannot be written has not happened, and may be tried again", () => {
   assert.equal(stage.markers.length, 0);
 });
 
-test("ids that nobody uses are forgotten, those in use are not", () => {
+test("expires unused IDs and keeps active ones", () => {
   const config = { idExpirationMs: 60_000, idExpirationCheckIntervalMs: 10_000 };
   const stage = new TransactionStage({ config });
   const old = stage.init("old");
@@ -97,7 +97,7 @@ test("ids that nobody uses are forgotten, those in use are not", () => {
   assert.equal(next.status("young"), "Empty");
 });
 
-test("changed settings don't put off the check for unused ids", () => {
+test("a settings change doesn't postpone the ID expiration check", () => {
   const config = { idExpirationMs: 60_000, idExpirationCheckIntervalMs: 100_000 };
   const stage = new TransactionStage({ config });
   stage.init("old");
@@ -108,7 +108,7 @@ test("changed settings don't put off the check for unused ids", () => {
   assert.equal(stage.status("old"), undefined);
 });
 
-test("a short transactional.id.expiration.ms is kept to", () => {
+test("honors a short transactional.id.expiration.ms", () => {
   const config = { idExpirationMs: 2_000, idExpirationCheckIntervalMs: 500 };
   const stage = new TransactionStage({ config });
   const producer = stage.init("short");
@@ -122,7 +122,7 @@ test("a short transactional.id.expiration.ms is kept to", () => {
   assert.equal(stage.status("short"), undefined);
 });
 
-test("an id at rest is an entry of its coordinator, and comes to life when it is used", () => {
+test("an idle ID has no actor until it's used again", () => {
   const stage = new TransactionStage();
   const ids = Array.from({ length: 100 }, (_, number) => `t${number}`);
   const producers = ids.map((id) => stage.init(id));
@@ -134,7 +134,7 @@ test("an id at rest is an entry of its coordinator, and comes to life when it is
   assert.equal(stage.status(transactionalId), "Ongoing");
 });
 
-test("a thousand partitions, one by one, are one transaction", () => {
+test("adds 1,000 partitions to one transaction, one at a time", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   const partitions = Array.from({ length: 1_000 }, (_, index) => ({ topicName: "wide", index }));
@@ -143,7 +143,7 @@ test("a thousand partitions, one by one, are one transaction", () => {
   assert.deepEqual((stage.markers[0]!.args as { partitions: unknown }).partitions, partitions);
 });
 
-test("an id of 10 KiB is one like any other; one that no record can hold is refused", () => {
+test("accepts a 10 KiB ID, and rejects one that doesn't fit in a record", () => {
   const stage = new TransactionStage();
   const long = "x".repeat(10 * 1024);
   assert.equal(stage.init(long).errorCode, NONE);
@@ -152,7 +152,7 @@ test("an id of 10 KiB is one like any other; one that no record can hold is refu
   assert.equal(stage.init("next").errorCode, NONE);
 });
 
-test("more partitions than a record can hold are refused, and those before go on", () => {
+test("rejects more partitions than fit in a record, and keeps the transaction usable", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
   stage.add(producer);
@@ -165,7 +165,7 @@ test("more partitions than a record can hold are refused, and those before go on
   assert.deepEqual((stage.markers[0]!.args as { partitions: unknown }).partitions, [p0]);
 });
 
-test("a coordinator that has not read its partition, or gives it up, says so", () => {
+test("returns NOT_COORDINATOR after resigning", () => {
   const stage = new TransactionStage({ disk: memoryDisk() });
   const producer = stage.init();
   stage.add(producer);
@@ -175,7 +175,7 @@ test("a coordinator that has not read its partition, or gives it up, says so", (
   assert.deepEqual(stage.add(producer), [ErrorCode.NOT_COORDINATOR]);
 });
 
-test("what is written follows the cluster's transaction.version, which may change meanwhile", () => {
+test("follows the cluster's transaction.version, even when it changes", () => {
   const stage = new TransactionStage({ clusterVersion: 0 });
   const first = stage.init();
   stage.add(first, [p0], { transactionVersion: 0 });

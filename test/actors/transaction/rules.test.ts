@@ -1,5 +1,6 @@
-// What a producer's request does in every state, by both protocols: the answers of Kafka 4.3.2, which
-// test/foreign/diff/scenarios/24-transactions.ts holds against it.
+// The result of each producer request in every state, for both transaction versions. Expected
+// results match Kafka 4.3.2, and test/foreign/diff/scenarios/24-transactions.ts checks them against
+// it.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -41,7 +42,7 @@ const states = {
 } as const satisfies Readonly<Record<string, TransactionState>>;
 type Name = keyof typeof states;
 
-/** In a word: the code of a refusal, the state that it changes to, or what else it does. */
+/** Summarizes a decision as its error name, its new state, or its kind. */
 function inAWord(decision: Decision): string {
   switch (decision.does) {
     case "refuse":
@@ -63,8 +64,8 @@ const FENCED = "PRODUCER_FENCED";
 const INVALID = "INVALID_TXN_STATE";
 const BUSY = "CONCURRENT_TRANSACTIONS";
 
-describe("the end of a transaction", () => {
-  // Of the first protocol, with the producer's epoch: commit, abort.
+describe("ending a transaction", () => {
+  // Results before version 2, with the current epoch.
   const first: Readonly<Record<Name, readonly [commit: string, abort: string]>> = {
     Empty: [INVALID, INVALID],
     Ongoing: ["PrepareCommit 5", "PrepareAbort 5"],
@@ -73,7 +74,7 @@ describe("the end of a transaction", () => {
     CompleteCommit: ["answer", INVALID],
     CompleteAbort: [INVALID, "answer"],
   };
-  // Of the second, where the epoch before is that of somebody who has not heard the answer.
+  // Results in version 2. The previous epoch comes from a producer that missed the response.
   const second: Readonly<
     Record<Name, readonly [commit: string, abort: string, again: string, abortAgain: string]>
   > = {
@@ -85,7 +86,7 @@ describe("the end of a transaction", () => {
     CompleteAbort: [INVALID, "PrepareAbort 6", FENCED, "answer"],
   };
   for (const name of Object.keys(states) as Name[]) {
-    test(`in ${name}`, () => {
+    test(`matches Kafka in ${name}`, () => {
       const end = (...args: Parameters<typeof ending>): string =>
         inAWord(decideEnd(states[name], ending(...args)));
       assert.deepEqual([end(true, 0, EPOCH), end(false, 0, EPOCH)], first[name]);
@@ -98,7 +99,7 @@ describe("the end of a transaction", () => {
     });
   }
 
-  test("brings another producer id when the epochs are used up, also to who asks again", () => {
+  test("rotates the producer ID when the epochs run out, and repeats the answer on a retry", () => {
     const last = { ...states.Ongoing, producerEpoch: 32_766 };
     const asked = ending(true, 2, 32_766);
     assert.equal(inAWord(decideEnd(last, asked)), "needProducerId");
@@ -107,7 +108,7 @@ describe("the end of a transaction", () => {
     const after = completed(decision.to, nowMs);
     assert.deepEqual([after.producerId, after.producerEpoch], [9, 0]);
     assert.equal(inAWord(decideEnd(after, asked)), "answer");
-    // Its next transaction begins before the partitions have heard of the last one.
+    // The next transaction starts before the last one's markers are written.
     const next = { producerId: 9, producerEpoch: 0, partitions: [p0], transactionVersion: 2 };
     assert.equal(inAWord(decideAdd(decision.to, { ...next, nowMs })), "wait");
   });
@@ -135,11 +136,11 @@ describe("a partition", () => {
     });
   }
 
-  test("is not added to what nobody has heard of", () => {
+  test("isn't added for an unknown transactional ID", () => {
     assert.equal(inAWord(add(undefined)), "INVALID_PRODUCER_ID_MAPPING");
   });
 
-  test("is verified, and told when it is not part of the transaction", () => {
+  test("fails verification if it isn't in the transaction", () => {
     const asked = { producerId: 7, producerEpoch: EPOCH, partitions: [p0, p1] };
     const { NONE, TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS, PRODUCER_FENCED } = ErrorCode;
     assert.deepEqual(verify(states.Ongoing, asked), [NONE, TRANSACTION_ABORTABLE]);
@@ -151,7 +152,7 @@ describe("a partition", () => {
   });
 });
 
-describe("a producer that begins", () => {
+describe("a producer that initializes", () => {
   const init = (state: TransactionState | undefined, id = -1, epoch = -1, freshProducerId = -1) =>
     decideInit(state, {
       ...{ producerId: id, producerEpoch: epoch, timeoutMs: 1, freshProducerId },
@@ -159,7 +160,7 @@ describe("a producer that begins", () => {
     });
   const idle = [states.Empty, states.CompleteCommit, states.CompleteAbort];
 
-  test("gets the next epoch, and shuts out the one before", () => {
+  test("gets the next epoch and fences the previous producer", () => {
     for (const state of idle) assert.equal(inAWord(init(state)), "Empty 6");
     for (const state of [states.PrepareAbort, states.PrepareCommit]) {
       assert.equal(inAWord(init(state)), BUSY);
@@ -169,7 +170,7 @@ describe("a producer that begins", () => {
     assert.ok(decision.does === "change" && decision.errorCode === ErrorCode[BUSY]);
   });
 
-  test("goes on as who it has been, hears the same answer twice, or is fenced", () => {
+  test("resumes with its ID, gets the same answer on a retry, or is fenced", () => {
     for (const state of idle) {
       assert.equal(inAWord(init(state, 7, EPOCH)), "Empty 6");
       assert.equal(inAWord(init(state, 7, retry)), "Empty 5");
@@ -181,7 +182,7 @@ describe("a producer that begins", () => {
     }
   });
 
-  test("gets another id when the epochs are used up", () => {
+  test("gets a new ID when its epochs run out", () => {
     for (const state of idle) {
       const last = { ...state, producerEpoch: 32_766, lastProducerEpoch: 32_765 };
       assert.equal(inAWord(init(last)), "needProducerId");
@@ -193,7 +194,7 @@ describe("a producer that begins", () => {
     }
   });
 
-  test("is fenced with the last epoch there is, and the next gets another id", () => {
+  test("fences its predecessor with the last epoch, and then gets a new ID", () => {
     const last = { ...states.Ongoing, producerEpoch: 32_766 };
     const decision = init(last);
     assert.equal(inAWord(decision), "PrepareAbort 32767");

@@ -1,5 +1,5 @@
-// A transaction coordinator and its transactions over a real partition on a disk in memory. The test plays the
-// transaction link: it says which partitions have taken their markers.
+// Runs a transaction coordinator and its actors over a real partition on an in-memory disk. The
+// test acts as the transaction link and acknowledges markers.
 
 import { transactionCoordinatorActor } from "../../../src/actors/transaction/coordinator.ts";
 import type {
@@ -38,7 +38,6 @@ type Options = {
   readonly leaderEpoch?: number;
 };
 
-/** Some partition. */
 export const p0: PartitionOfTransaction = { topicName: "money", index: 0 };
 export const p1: PartitionOfTransaction = { topicName: "money", index: 1 };
 
@@ -47,7 +46,7 @@ export class TransactionStage {
   readonly harness: ActorHarness;
   readonly #options: Options;
   #freshIds = 1_000;
-  /** Topics that the metadata of this node does not have yet. */
+  /** Topics that this node's metadata doesn't have yet. */
   readonly unheardOf = new Set<string>();
 
   constructor(options: Options = {}) {
@@ -67,7 +66,7 @@ export class TransactionStage {
     this.harness.advance(0);
   }
 
-  /** The same after the node has died: another coordinator, in the next epoch. */
+  /** Returns the next coordinator, in the next epoch, after a node failure. */
   restart(options: Options = {}): TransactionStage {
     const { leaderEpoch = 0 } = this.#options;
     return new TransactionStage({
@@ -85,7 +84,7 @@ export class TransactionStage {
     return asked as Asked<P[K]["reply"]>;
   }
 
-  /** What the broker actor answers. */
+  /** Answers partition lookups for the broker actor. */
   #locate(): void {
     for (const { args } of this.harness.unanswered("locate")) {
       const { partitions } = args as { partitions: readonly PartitionOfTransaction[] };
@@ -96,16 +95,16 @@ export class TransactionStage {
     }
   }
 
-  /** The cluster's transaction.version has changed. */
+  /** Changes the cluster's transaction.version. */
   configure(clusterVersion: number): void {
     const config = { ...transactionConfig, ...this.#options.config };
     this.harness.tell(coordinator, "configure", { config, clusterVersion });
     this.harness.advance(0);
   }
 
-  // ------------------------------------------------------------ what a producer does
+  // ------------------------------------------------------------ producer requests
 
-  /** As the front door does it: with a producer id as soon as one is needed. */
+  /** Like the front door, retries with a fresh producer ID if one is needed. */
   init(
     transactionalId = "t",
     { producerId, producerEpoch }: ProducerIdentity = { producerId: -1, producerEpoch: -1 },
@@ -150,14 +149,14 @@ export class TransactionStage {
     return second;
   }
 
-  // ------------------------------------------------------------ what the partitions do
+  // ------------------------------------------------------------ markers
 
-  /** The markers that are being written. */
+  /** The marker writes in flight. */
   get markers(): readonly Heard[] {
     return this.harness.unanswered("writeMarkers");
   }
 
-  /** All partitions answer the oldest of them. */
+  /** Answers the oldest marker write for all its partitions. */
   mark(...errorCodes: readonly ErrorCode[]): void {
     const { partitions } = this.markers[0]!.args as { partitions: readonly unknown[] };
     const all = partitions.map((_, at) => errorCodes[at] ?? ErrorCode.NONE);

@@ -1,4 +1,9 @@
-// A member of a classic group.
+// The state of a classic group: its members, generation and rebalance phase. This class keeps that
+// state consistent. It sends no replies and starts no timers; requests.ts and rebalance.ts do that.
+//
+//   Empty -> PreparingRebalance -> CompletingRebalance -> Stable
+//              ^ membership changes        |                |
+//              +---------------------------+----------------+
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { isSame } from "../../../../protocol/src/base/bytes.ts";
@@ -64,7 +69,7 @@ export function metadataFor({ protocols }: ClassicMember, protocolName: string |
   return protocols.find(({ name }) => name === protocolName)?.metadata ?? noBytes;
 }
 
-/** Whether it offers the same as before, in the same order (`ClassicGroupMember.matches`). */
+/** Compares names, metadata and order (`ClassicGroupMember.matches`). */
 export function hasSameProtocols(
   member: ClassicMember,
   protocols: readonly JoinProtocol[],
@@ -76,13 +81,6 @@ export function hasSameProtocols(
   });
 }
 
-// A classic group's members, generation and state, and the bookkeeping that keeps them consistent. It
-// answers nobody and starts no timers: that is done by the rooms beside it, one per message.
-//
-//   Empty -> PreparingRebalance -> CompletingRebalance -> Stable
-//              ^ any change of members     |                |
-//              +---------------------------+----------------+
-
 type ClassicState = "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Stable";
 
 export const CONSUMER_PROTOCOL_TYPE = "consumer";
@@ -91,23 +89,25 @@ type Renewal = Pick<ClassicMember, "protocols" | "rebalanceTimeoutMs" | "session
 
 export class ClassicGroup {
   readonly #members = new Map<string, MutableMember>();
-  /** Instance id -> member id (KIP-345). */
+  /** Instance ID -> member ID (KIP-345). */
   readonly #staticMembers = new Map<string, string>();
-  /** Ids given out whose owners have not come again yet, and until when they may (KIP-394). */
+  /** Member IDs that were handed out but haven't joined yet, with their deadlines (KIP-394). */
   readonly #pendingJoins = new Map<string, number>();
-  /** Members of the generation that have not asked for their assignment. */
+  /** Members of the current generation that haven't sent SyncGroup. */
   readonly #pendingSyncs = new Set<string>();
   #generationId = 0;
   #protocolType: string | null = null;
   #protocolName: string | null = null;
   #leaderId: string | null = null;
-  /** By the subscriptions of all members; undefined when nobody can tell. */
+  /** Union of all members' subscriptions, or undefined if their metadata can't be parsed. */
   #subscribedTopics: ReadonlySet<string> | undefined;
-  /** Since when it is in this state; -1: not known, the record is an old one. */
+  /**
+   * When the group entered its current state, or -1 if its record is too old to have a timestamp.
+   */
   #stateSinceMs = -1;
-  /** Somebody joined while the first rebalance was waiting for more. */
+  /** True if a member joined during the initial rebalance delay. */
   #newMemberAdded = false;
-  /** The protocols that all members know; undefined when it has to be found out anew. */
+  /** Cache of the protocols that all members support. */
   #common: ReadonlySet<string> | undefined;
   #state: ClassicState = "Empty";
   #previousState: ClassicState = "Empty";
@@ -162,7 +162,7 @@ export class ClassicGroup {
     this.#stateSinceMs = nowMs;
   }
 
-  /** Somebody is in it, or about to come in. */
+  /** True if the group has members, or a member is about to join. */
   get isInUse(): boolean {
     return this.#state !== "Empty" || this.#members.size > 0 || this.#pendingJoins.size > 0;
   }
@@ -179,9 +179,9 @@ export class ClassicGroup {
     return this.#staticMembers.get(groupInstanceId);
   }
 
-  // ------------------------------------------------------------ who may speak
+  // ------------------------------------------------------------ validation
 
-  /** What is wrong with one who calls itself a member (`ClassicGroup.validateMember`). */
+  /** Checks that the member exists and hasn't been fenced (`ClassicGroup.validateMember`). */
   memberError(memberId: string, groupInstanceId: string | null): ErrorCode {
     if (groupInstanceId !== null) {
       const owner = this.#staticMembers.get(groupInstanceId);
@@ -191,7 +191,7 @@ export class ClassicGroup {
     return this.#members.has(memberId) ? ErrorCode.NONE : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 
-  /** Whether somebody who offers these can join: there must be one that all members know. */
+  /** Returns true if at least one of the protocols is supported by all current members. */
   supports(protocolType: string, protocols: readonly JoinProtocol[]): boolean {
     if (protocolType === "" || protocols.length === 0) return false;
     if (this.#members.size === 0) return true;
@@ -200,7 +200,7 @@ export class ClassicGroup {
     return protocols.some(({ name }) => common.has(name));
   }
 
-  // ------------------------------------------------------------ members come and go
+  // ------------------------------------------------------------ membership
 
   /** Remembers a member ID that was handed out with MEMBER_ID_REQUIRED. */
   addPendingJoin(memberId: string, deadlineMs: number): void {
@@ -217,7 +217,10 @@ export class ClassicGroup {
       this.#newMemberAdded = true;
     }
     if (this.#members.size === 0) this.#protocolType = protocolType;
-    assert(this.#protocolType === protocolType, "members of one group have one protocol type");
+    assert(
+      this.#protocolType === protocolType,
+      "all members of a group have the same protocol type",
+    );
     this.#pendingJoins.delete(member.memberId);
     this.#common = this.#members.size === 0 ? undefined : this.#commonWith(member);
     this.#members.set(member.memberId, member);
@@ -240,7 +243,7 @@ export class ClassicGroup {
     this.#leaderId = successor ?? null;
   }
 
-  /** The same static member under a new id, in the old one's place. */
+  /** Gives a static member a new member ID, keeping its position in the member order. */
   replace(old: ClassicMember, memberId: string): ClassicMember {
     const member = { ...old, memberId, parkedJoin: undefined, parkedSync: undefined };
     const wasLeader = this.isLeader(old.memberId);
@@ -256,7 +259,7 @@ export class ClassicGroup {
     return member;
   }
 
-  /** What it says of itself when it joins again. */
+  /** Updates a member from its latest JoinGroup request. */
   renew(member: MutableMember, now: Renewal): void {
     if (!hasSameProtocols(member, now.protocols)) this.#common = undefined;
     member.protocols = now.protocols;
@@ -264,9 +267,9 @@ export class ClassicGroup {
     member.sessionTimeoutMs = now.sessionTimeoutMs;
   }
 
-  /** As if it had never been; only when nobody is in it. */
+  /** Resets an empty group to its initial state. */
   forget(): void {
-    assert(this.#members.size === 0, "a group with members is not forgotten");
+    assert(this.#members.size === 0, "only an empty group can be reset");
     this.#pendingJoins.clear();
     this.#generationId = 0;
     this.#protocolType = null;
@@ -318,7 +321,7 @@ export class ClassicGroup {
     return wasAdded;
   }
 
-  /** The longest that any member wants to be waited for. */
+  /** The longest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const { rebalanceTimeoutMs } of this.#members.values()) {
@@ -339,7 +342,7 @@ export class ClassicGroup {
     return true;
   }
 
-  /** Keeps the leader if it has joined, else takes one that has. False: nobody has. */
+  /** Keeps the leader if it has rejoined, or picks a member that has. Returns false if none has. */
   electJoinedLeader(): boolean {
     const leader = this.#leaderId === null ? undefined : this.#members.get(this.#leaderId);
     if (leader === undefined) return false;
@@ -374,7 +377,7 @@ export class ClassicGroup {
     this.findSubscribedTopics();
   }
 
-  /** Of the protocols that all members know, the one that most of them like best. */
+  /** Picks the common protocol that most members prefer. */
   selectProtocol(): string | null {
     const common = this.#commonProtocols();
     const votes = new Map<string, number>();
@@ -396,7 +399,7 @@ export class ClassicGroup {
     return (this.#common ??= this.#findCommonProtocols());
   }
 
-  /** A hundred that join one after another are not gone through a hundred times. */
+  /** Updates the cache incrementally, so that N joins in a row don't take O(N²) time. */
   #commonWith({ protocols }: ClassicMember): ReadonlySet<string> {
     const common = this.#commonProtocols();
     return new Set(protocols.map(({ name }) => name).filter((name) => common.has(name)));
@@ -417,7 +420,7 @@ export class ClassicGroup {
     this.#subscribedTopics = subscribedTopicsOf(this);
   }
 
-  /** Whoever cannot be understood may be subscribed to anything. */
+  /** If the subscriptions can't be parsed, every topic is treated as subscribed. */
   isSubscribedTo(topic: string): boolean {
     return this.usesConsumerProtocol && (this.#subscribedTopics?.has(topic) ?? true);
   }
@@ -447,10 +450,7 @@ export class ClassicGroup {
   }
 }
 
-// Which topics a classic group of consumers is subscribed to, as far as the members' metadata can be
-// read.
-
-/** Undefined: not to be told. */
+/** Returns undefined if the members' subscriptions can't be parsed. */
 function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | undefined {
   if (!group.usesConsumerProtocol) return undefined;
   const topics = new Set<string>();
@@ -464,9 +464,7 @@ function subscribedTopicsOf(group: ClassicGroup): ReadonlySet<string> | undefine
   return topics;
 }
 
-// What DescribeGroups tells of a classic group.
-
-/** Metadata means something in a stable group only; assignments stand until there are new ones. */
+/** Builds the DescribeGroups result. Metadata is only reported for a stable group. */
 export function describeGroup(group: ClassicGroup): DescribedGroup {
   const isStable = group.state === "Stable";
   return {

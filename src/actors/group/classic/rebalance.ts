@@ -1,11 +1,11 @@
-// A rebalance of a classic group, from what causes it to the answers of all joins
+// Rebalances of a classic group, and the session timeouts that trigger them
 // (`GroupMetadataManager.prepareRebalance`, `completeClassicGroupJoin`).
 //
-//   cause -> PreparingRebalance: members are told by their heartbeats to join again
-//         -> all have, or the rebalance timeout is over: those who have not are left behind
-//         -> the next generation; everybody hears of it, the leader of all others too
+//   1. PreparingRebalance: heartbeat responses ask the members to rejoin.
+//   2. Once all have rejoined, or the rebalance timeout expires, the rest are removed.
+//   3. The next generation starts and all joins are answered. The leader gets the member list.
 //
-// A group that was empty waits a while for more members first (KIP-134).
+// A group that was empty first waits a little for more members (KIP-134).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { GroupMetadataValue } from "../../../../protocol/src/kafka/records/group/02-group-metadata.ts";
@@ -17,15 +17,15 @@ import type { ClassicGroup, ClassicMember, JoinReplyTo, SyncReplyTo } from "./cl
 import { groupRecordOf, metadataFor, noBytes } from "./classic-group.ts";
 
 /**
- * Who has just been given its id is about to come with it. Not to wait so long for it would make a
- * second generation, of which all others hear with their next heartbeats only.
+ * How long to wait for a client that has just received its member ID. If it misses this generation,
+ * it forces a second one, which the other members only notice at their next heartbeat.
  */
 const PENDING_JOIN_GRACE_MS = 10;
 
-/** More than that at one moment are likely to be followed by others, whose connections are being made. */
+/** If more members than this join at once, others are probably still connecting. */
 const FEW_MEMBERS = 16;
 
-/** Begins one, or goes on with the one that is under way. */
+/** Starts a rebalance, or advances the one in progress. */
 export function rebalance(
   g: GroupState,
   cause: RebalanceCause,
@@ -38,7 +38,7 @@ export function rebalance(
     if (hasJoined) g.rebalanceLog.memberResponded(member);
     return completeJoinIfDue(g);
   }
-  // Nobody is left in an empty group whose absence could concern anyone.
+  // An empty group has nothing to rebalance.
   if (g.classic.state === "Empty" && g.classic.members.size === 0) return;
   const { generationId, members } = g.classic;
   g.rebalanceLog.started({ generationId, cause, reason, members: members.size }, member);
@@ -64,7 +64,7 @@ function startInitialDelay(g: GroupState, classic: ClassicGroup): void {
   scheduleInitialDelay(g, { delayMs, remainingMs, graceMs: PENDING_JOIN_GRACE_MS });
 }
 
-/** All who waited have been told to come again. */
+/** Restarts the timer that an upgrade stopped, after the upgrade was rolled back. */
 export function restartRebalanceTimer(g: GroupState, classic: ClassicGroup): void {
   const { state, previousState, rebalanceTimeoutMs, generationId } = classic;
   if (state === "CompletingRebalance") {
@@ -77,12 +77,12 @@ export function restartRebalanceTimer(g: GroupState, classic: ClassicGroup): voi
 
 type InitialDelay = GroupEvents["initialJoinDue"]["args"];
 
-/** Also without a delay: those who come together are one generation, not one after another. */
+/** Uses a timer even for a delay of 0, so that members that arrive together share a generation. */
 function scheduleInitialDelay(g: GroupState, delay: InitialDelay): void {
   g.out.startTimer("join", delay.delayMs, "initialJoinDue", delay);
 }
 
-/** Whoever came meanwhile may be followed by others: the wait is prolonged, up to a bound. */
+/** Extends the delay if more members joined during it, up to the rebalance timeout. */
 export function initialJoinDue(g: GroupState, delay: InitialDelay): void {
   const { classic, config } = g;
   const { delayMs, remainingMs, graceMs } = delay;
@@ -99,8 +99,9 @@ export function initialJoinDue(g: GroupState, delay: InitialDelay): void {
 }
 
 /**
- * Without a delay, the last of a few who had asked for an id ends the wait: the clock's next tick would
- * be a millisecond later, which is more than all the rest of a join.
+ * With no initial delay and a small group, the last pending member completes the join right away.
+ * Waiting for the next timer tick would take a millisecond, which is longer than the rest of the
+ * join.
  */
 export function endInitialWaitIfDue(g: GroupState): void {
   const { classic, config } = g;
@@ -109,15 +110,15 @@ export function endInitialWaitIfDue(g: GroupState): void {
   completeJoin(g);
 }
 
-/** Somebody has joined, or gone. */
+/** Call after a member joins or leaves. */
 export function completeJoinIfDue(g: GroupState): void {
   if (g.classic.state !== "PreparingRebalance") return;
-  // A group that was empty waits for its time to be over, whoever has joined.
+  // A group that was empty waits for the initial delay, even if all members have joined.
   if (g.classic.previousState !== "Empty" && g.classic.allHaveJoined) completeJoin(g);
 }
 
 function completeJoinOrWait(g: GroupState): void {
-  // Who has only been given an id is waited for as long as the members allow, and there are none.
+  // The rebalance timeout comes from the members. Without members, pending joins get no time.
   if (g.classic.allHaveJoined || g.classic.members.size === 0) return completeJoin(g);
   g.out.startTimer("join", g.classic.rebalanceTimeoutMs, "joinDue", {});
 }
@@ -127,13 +128,13 @@ export function completeJoin(g: GroupState): void {
   if (classic.state !== "PreparingRebalance") return;
   g.out.stopTimer("join");
   for (const member of [...classic.members.values()]) {
-    // A static member keeps its place until its session is over.
+    // A static member stays in the group until its session expires.
     if (member.parkedJoin !== undefined || member.groupInstanceId !== null) continue;
     g.rebalanceLog.memberChanged("join not repeated in time", member);
     removeMember(g, member, ErrorCode.UNKNOWN_MEMBER_ID);
   }
   if (!classic.electJoinedLeader() && classic.members.size > 0) {
-    // Nobody has come back. The next to do so, or the end of the last session, goes on from here.
+    // No member has rejoined. The next join or the last session timeout continues from here.
     g.out.startTimer("join", classic.rebalanceTimeoutMs, "joinDue", {});
     return;
   }
@@ -149,7 +150,10 @@ export function completeJoin(g: GroupState): void {
   g.out.startTimer("sync", classic.rebalanceTimeoutMs, "syncDue", { generationId });
 }
 
-/** So that a new start finds the group empty, and since when. */
+/**
+ * Stores the empty group, so that after a restart offsets still expire based on when it became
+ * empty.
+ */
 function becomeEmpty(g: GroupState): void {
   storeGroup(g, new Map(), (errorCode) => {
     if (errorCode === ErrorCode.NONE) return;
@@ -160,7 +164,7 @@ function becomeEmpty(g: GroupState): void {
   });
 }
 
-/** Members that have not asked for what the leader gave them are gone. */
+/** Removes the members that didn't send SyncGroup within the rebalance timeout. */
 export function syncDue(g: GroupState, generationId: number): void {
   const { classic } = g;
   if (classic.generationId !== generationId || classic.pendingSyncs.size === 0) return;
@@ -184,9 +188,9 @@ export function resetAssignments(g: GroupState, errorCode: ErrorCode): void {
   }
 }
 
-// A classic group as a record, and back.
+// ------------------------------------------------------------ storing and loading
 
-/** Stores the group as it stands with these assignments, which need not be in force yet. */
+/** Writes the group with the given assignments, which may not be in effect yet. */
 export function storeGroup(
   g: GroupState,
   assignments: ReadonlyMap<string, Uint8Array>,
@@ -196,7 +200,7 @@ export function storeGroup(
   const record = groupRecordOf(g.groupId, classic, assignments);
   g.journal.append([record], (errorCode) => {
     if (errorCode === ErrorCode.NONE) g.markClassicStored();
-    // It may have become a consumer group meanwhile, and whoever waited has been answered.
+    // If the group was upgraded in the meantime, the waiting requests have already been answered.
     if (g.classic !== classic) return;
     settle(errorCode);
   });
@@ -208,16 +212,14 @@ export function restoreGroup(g: GroupState, value: GroupMetadataValue): void {
   for (const member of g.classic.members.values()) restartSession(g, member);
 }
 
-// Until when each member counts as alive. One timer serves all members of a group: it is set for the
-// earliest deadline it knows of, and a heartbeat only moves its member's deadline (departures.ts).
+// ------------------------------------------------------------ sessions
 //
-// A member whose join or sync is parked cannot send heartbeats and does not expire, unless it is new:
-// it may have gone away without a trace, so it is answered after some minutes and asked to come again.
+// One timer serves the whole group. It's set for the earliest deadline, and a heartbeat only moves
+// its member's deadline.
 
-/** Kafka's (`GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS`). */
+/** Same as Kafka's `GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS`. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 
-/** It has been heard of. */
 export function restartSession(
   g: GroupState,
   member: ClassicMember,
@@ -227,12 +229,16 @@ export function restartSession(
   g.watchSession(member.deadlineMs);
 }
 
-/** It waits for us, not we for it. Its session begins anew with the answer. */
+/**
+ * A member with a parked request can't send heartbeats, so it doesn't expire. New members are the
+ * exception: they may have disconnected unnoticed, so they expire after
+ * `NEW_MEMBER_JOIN_TIMEOUT_MS`.
+ */
 function isWaitingForReply({ isNew, parkedJoin, parkedSync }: ClassicMember): boolean {
   return !isNew && (parkedJoin !== undefined || parkedSync !== undefined);
 }
 
-/** Sets the timer anew when it has fired. */
+/** Sets the timer for the earliest deadline in the group. */
 export function watchSessions(g: GroupState): void {
   let earliest = Infinity;
   for (const member of g.classic.members.values()) {
@@ -244,8 +250,6 @@ export function watchSessions(g: GroupState): void {
   g.watchSession(earliest);
 }
 
-// Members that go: of their own will, or because nothing has been heard of them for too long.
-
 export function expireSessions(g: GroupState): void {
   const nowMs = g.environment.monotonicMs();
   for (const [memberId, deadlineMs] of [...g.classic.pendingJoins]) {
@@ -255,7 +259,7 @@ export function expireSessions(g: GroupState): void {
   }
   for (const member of [...g.classic.members.values()]) {
     if (member.deadlineMs > nowMs || isWaitingForReply(member)) continue;
-    // The end of one may have removed another.
+    // Removing an earlier member may have completed a rebalance that removed this one.
     if (g.classic.members.get(member.memberId) !== member) continue;
     removeMember(g, member, ErrorCode.UNKNOWN_MEMBER_ID);
     rebalance(g, "session expired", member, null);
@@ -263,9 +267,11 @@ export function expireSessions(g: GroupState): void {
   watchSessions(g);
 }
 
-// Answers to parked joins and syncs. A member's call is answered once, whatever ends its wait.
+// ------------------------------------------------------------ parked joins and syncs
+//
+// Each parked request is answered exactly once, however the wait ends.
 
-/** The generation as it stands, for one of its members. */
+/** Builds a successful JoinGroup reply for the current generation. */
 export function joinReply(group: ClassicGroup, memberId: string, isLeader: boolean): JoinReply {
   return {
     errorCode: ErrorCode.NONE,
@@ -287,7 +293,7 @@ function allMembers({ members, protocolName }: ClassicGroup): JoinedMember[] {
   }));
 }
 
-/** A second join of the same member takes the place of the first. */
+/** A second JoinGroup from the same member replaces the first. */
 export function parkJoin(g: GroupState, member: ClassicMember, replyTo: JoinReplyTo): void {
   answerJoin(g, member, noJoin(ErrorCode.REBALANCE_IN_PROGRESS, member.memberId));
   g.classic.swapParkedJoin(member, replyTo);
@@ -303,7 +309,7 @@ export function parkSync(g: GroupState, member: ClassicMember, replyTo: SyncRepl
   g.classic.swapParkedSync(member, replyTo);
 }
 
-/** With the member's assignment, or without if there is an error. */
+/** Sends the member's assignment, or only the error code if there is one. */
 export function answerSync(g: GroupState, member: ClassicMember, errorCode: ErrorCode): void {
   const replyTo = g.classic.swapParkedSync(member, undefined);
   if (replyTo === undefined) return;
@@ -317,15 +323,15 @@ export function answerSync(g: GroupState, member: ClassicMember, errorCode: Erro
   });
 }
 
-/** Takes a member out; what it waits for is answered with the error. */
+/** Removes a member and fails its parked requests with `errorCode`. */
 export function removeMember(g: GroupState, member: ClassicMember, errorCode: ErrorCode): void {
   answerJoin(g, member, noJoin(errorCode, ""));
   answerSync(g, member, errorCode);
   g.classic.remove(member);
 }
 
-// The node is going down: nobody is left waiting. Members look for their coordinator anew, and find the
-// group as it is in the log.
+// Fails all parked requests because the node is shutting down. The members then look up their new
+// coordinator, which loads the group from the log.
 
 export function drainMembers(g: GroupState): void {
   for (const timer of ["sessions", "join", "sync"]) g.out.stopTimer(timer);

@@ -1,5 +1,7 @@
-// JoinGroup (`GroupMetadataManager.classicGroupJoin`): who may come in, and what that means for the
-// others. A join is parked until the next generation begins, or answered at once if nothing changes.
+// Request handlers for a classic group: JoinGroup, SyncGroup, Heartbeat and LeaveGroup.
+//
+// A JoinGroup is parked until the next generation starts, or answered right away if it changes
+// nothing (`GroupMetadataManager.classicGroupJoin`).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { fitsString } from "../../../../protocol/src/kafka/wire.ts";
@@ -27,7 +29,9 @@ import {
   storeGroup,
 } from "./rebalance.ts";
 
-/** Ids given out and not yet used. Clients that hear of it wait a little and ask again. */
+/**
+ * Limit on member IDs that were handed out but not used yet. Further clients get a retriable error.
+ */
 export const PENDING_JOINS_MAX = 10_000;
 
 export function joinGroup(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): void {
@@ -49,14 +53,14 @@ export function joinGroup(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): 
   rejoin(g, args, replyTo);
 }
 
-/** Members that are in already stay in, also if the bound has been lowered since. */
+/** Existing members may stay even if `group.max.size` has been lowered since they joined. */
 function hasRoom({ classic, config }: GroupState, memberId: string): boolean {
   const member = classic.members.get(memberId);
   switch (classic.state) {
     case "Empty":
       return true;
     case "PreparingRebalance":
-      // Those who join first in a group that is too large may stay.
+      // In an oversized group, the members that rejoin first get to stay.
       return member?.parkedJoin !== undefined || classic.awaitingJoinCount < config.membersMax;
     case "CompletingRebalance":
     case "Stable":
@@ -68,7 +72,7 @@ function joinAsNew(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): void {
   const { classic } = g;
   const { groupInstanceId, clientId, requiresKnownMemberId } = args;
   const memberId = `${groupInstanceId ?? clientId}-${newUuid(g)}`;
-  // Kafka finds out when it writes its answer, and answers this.
+  // Kafka returns this error when it fails to serialize the response.
   if (!fitsString(memberId))
     return g.out.reply(replyTo, noJoin(ErrorCode.UNKNOWN_SERVER_ERROR, ""));
   if (groupInstanceId !== null) {
@@ -76,8 +80,8 @@ function joinAsNew(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): void {
     const old = oldId === undefined ? undefined : classic.members.get(oldId);
     if (old !== undefined) return replaceStaticMember(g, old, memberId, args, replyTo);
   } else if (requiresKnownMemberId) {
-    // It has to show that it got its id; else each attempt of a client that gives up too early would
-    // leave a member behind (KIP-394).
+    // The client must rejoin with its ID. Otherwise a client that times out and retries would leave
+    // a dead member behind on every attempt (KIP-394).
     if (classic.pendingJoins.size >= PENDING_JOINS_MAX) {
       return g.out.reply(replyTo, noJoin(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ""));
     }
@@ -91,7 +95,7 @@ function joinAsNew(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): void {
 
 const hexOf = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
-/** In the form that Java gives a random UUID. */
+/** Returns a random UUID in the format of Java's `UUID.randomUUID()`. */
 function newUuid({ environment }: GroupState): string {
   const bytes = environment.bytes(16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;
@@ -108,7 +112,7 @@ function addMember(g: GroupState, memberId: string, args: JoinArgs, replyTo: Joi
   const { classic } = g;
   const member = newClassicMember({ ...args, memberId }, replyTo);
   classic.add(member, args.protocolType);
-  // It may have gone away without a trace while it waits: its socket is not read meanwhile.
+  // The socket isn't read while the join is parked, so a disconnect would go unnoticed.
   restartSession(g, member, NEW_MEMBER_JOIN_TIMEOUT_MS);
   rebalance(g, "member joined", member, args.reason);
 }
@@ -132,11 +136,11 @@ function rejoin(g: GroupState, args: JoinArgs, replyTo: JoinReplyTo): void {
     case "PreparingRebalance":
       return updateMember(g, member, args, replyTo, "member rejoined");
     case "CompletingRebalance":
-      // The answer to its first join may have been lost.
+      // The response to its first JoinGroup may have been lost.
       if (same) return out.reply(replyTo, joinReply(classic, memberId, isLeader));
       return updateMember(g, member, args, replyTo, "subscription changed");
     case "Stable":
-      // A leader joins because it sees a reason that only it can see, such as more partitions.
+      // The leader rejoins for changes that only it can see, such as new partitions.
       if (isLeader) return updateMember(g, member, args, replyTo, "leader rejoined");
       if (!same) return updateMember(g, member, args, replyTo, "subscription changed");
       return out.reply(replyTo, joinReply(classic, memberId, false));
@@ -157,9 +161,11 @@ function updateMember(
   rebalance(g, cause, member, args.reason);
 }
 
-// A static member that comes back under its instance id gets a new member id, and whoever used the old
-// one is fenced (KIP-345). In a stable group whose protocol does not change that is all: the others do
-// not notice. The leader is told to leave the assignment as it is, if it can be told so (KIP-814).
+// ------------------------------------------------------------ static members
+//
+// A static member that rejoins with its instance ID gets a new member ID, and the old one is fenced
+// (KIP-345). If the group is stable and its protocol stays the same, there's no rebalance. A
+// returning leader is asked to skip the assignment if its version supports that (KIP-814).
 
 function replaceStaticMember(
   g: GroupState,
@@ -197,12 +203,12 @@ function replaceWithoutRebalance(
   );
   g.out.startTimer("store", g.config.offsetsCommitTimeoutMs, "storeDue", { generationId });
   storeGroup(g, assignments, (errorCode) => {
-    // A rebalance may have begun meanwhile; it answers, and stores what it comes to.
+    // If a rebalance has started in the meantime, it answers the join and stores the group.
     const isSameGeneration = classic.state === "Stable" && classic.generationId === generationId;
     if (!isSameGeneration || classic.members.get(memberId) !== member) return;
     if (errorCode !== ErrorCode.NONE) return undoReplacement(g, old, member, errorCode);
     if (!args.supportsSkippingAssignment) {
-      // It must not take itself for the leader, or it would hand out assignments that nobody wants.
+      // If the member saw itself as the leader, it would compute an assignment that isn't used.
       const reply = joinReply(classic, memberId, false);
       return answerJoin(g, member, { ...reply, leader: leaderBefore ?? "" });
     }
@@ -223,8 +229,10 @@ function undoReplacement(
   restartSession(g, restored);
 }
 
-// SyncGroup (`GroupMetadataManager.classicGroupSync`): the leader brings everybody's assignment, each
-// member fetches its own. It is in force when it is stored; until then all wait.
+// ------------------------------------------------------------ SyncGroup
+//
+// The leader sends all assignments, and each member fetches its own. All members wait until the
+// assignments are stored (`GroupMetadataManager.classicGroupSync`).
 
 export function syncGroup(g: GroupState, args: SyncArgs, replyTo: SyncReplyTo): void {
   const { classic } = g;
@@ -249,7 +257,7 @@ function syncError({ classic }: GroupState, args: SyncArgs): ErrorCode {
   const error = classic.memberError(args.memberId, args.groupInstanceId);
   if (error !== ErrorCode.NONE) return error;
   if (args.generationId !== classic.generationId) return ErrorCode.ILLEGAL_GENERATION;
-  // KIP-559: both sides must mean the same, where they say what they mean.
+  // KIP-559: if the request names a protocol, it must match the group's.
   const differ = (theirs: string | null, ours: string | null): boolean =>
     theirs !== null && ours !== null && theirs !== ours;
   if (
@@ -263,8 +271,9 @@ function syncError({ classic }: GroupState, args: SyncArgs): ErrorCode {
 }
 
 /**
- * Replicas that are to have it may be out of reach. Members may find another coordinator, who reaches them. Of a join
- * they would not think so for minutes, as others may have to be waited for.
+ * Fails the requests that are still waiting for a log write. The replicas may be unreachable from
+ * here but reachable from another coordinator. Clients wait minutes for a JoinGroup response, so
+ * they wouldn't look for one on their own.
  */
 export function storeDue(g: GroupState, generationId: number): void {
   const { classic } = g;
@@ -273,7 +282,7 @@ export function storeDue(g: GroupState, generationId: number): void {
   if (awaitsAssignments(classic, generationId))
     return failAssignments(g, COORDINATOR_NOT_AVAILABLE);
   if (classic.state !== "Stable" || classic.generationId !== generationId) return;
-  // Static members that have come back: for nothing else does anybody join and wait in a stable group.
+  // In a stable group, only returning static members have a parked join.
   for (const member of classic.members.values()) {
     if (member.parkedJoin === undefined) continue;
     answerJoin(g, member, noJoin(COORDINATOR_NOT_AVAILABLE, ""));
@@ -281,7 +290,7 @@ export function storeDue(g: GroupState, generationId: number): void {
   }
 }
 
-/** Another member may have joined or gone meanwhile: then this assignment is of no use. */
+/** Returns false if a membership change has made this generation's assignment obsolete. */
 function awaitsAssignments(classic: ClassicGroup, generationId: number): boolean {
   return classic.state === "CompletingRebalance" && classic.generationId === generationId;
 }
@@ -303,7 +312,7 @@ function storeAssignments(g: GroupState, { assignments }: SyncArgs): void {
     if (errorCode !== ErrorCode.NONE) return failAssignments(g, errorCode);
     classic.enter("Stable", g.environment.wallMs());
     for (const member of classic.members.values()) {
-      // Whom the leader has forgotten gets nothing to read, which is no error.
+      // A member that the leader left out gets an empty assignment. That isn't an error.
       classic.assign(member, byMember.get(member.memberId) ?? noBytes);
       if (member.parkedSync === undefined) continue;
       answerSync(g, member, ErrorCode.NONE);
@@ -312,7 +321,7 @@ function storeAssignments(g: GroupState, { assignments }: SyncArgs): void {
   });
 }
 
-// Heartbeat: a member is alive, and hears whether it has to join again.
+// ------------------------------------------------------------ Heartbeat
 
 export function heartbeat(g: GroupState, args: Args<"heartbeat">): ErrorCode {
   const { classic } = g;
@@ -323,8 +332,10 @@ export function heartbeat(g: GroupState, args: Args<"heartbeat">): ErrorCode {
   return classic.state === "PreparingRebalance" ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-// LeaveGroup (`GroupMetadataManager.classicGroupLeaveToClassicGroup`): one rebalance for all that leave
-// together. A static member is named by its instance id, and its member id may be left out.
+// ------------------------------------------------------------ LeaveGroup
+//
+// Members that leave in one request cause a single rebalance. A static member can be identified by
+// its instance ID alone (`GroupMetadataManager.classicGroupLeaveToClassicGroup`).
 
 export function leaveGroup(g: GroupState, leaving: readonly LeavingMember[]): LeftMember[] {
   let first: { readonly member: ClassicMember; readonly reason: string | null } | undefined;
@@ -342,7 +353,7 @@ export function leaveGroup(g: GroupState, leaving: readonly LeavingMember[]): Le
   return left;
 }
 
-/** The member that is to go; or what there is to say when there is none. */
+/** Returns the member to remove, or the result code if there's none. Also drops a pending join. */
 function findLeavingMember(
   { classic }: GroupState,
   memberId: string,

@@ -1,33 +1,33 @@
-// What a server-side assignor is given and what it answers (KIP-848: the coordinator, not a leader
-// among the members, shares partitions out).
+// The server-side assignors of consumer groups (KIP-848): `range` and `uniform`. They are pure
+// functions from subscriptions and partition counts to assignments.
 
 import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 
-/** Topic id -> partitions in ascending order. No topic has an empty list. */
+/** Topic ID -> partitions in ascending order. Lists are never empty. */
 export type Assignment = ReadonlyMap<string, readonly number[]>;
 
 export type AssignorMember = {
   readonly memberId: string;
-  /** Static members (KIP-345) have one. */
+  /** Set for static members (KIP-345). */
   readonly instanceId: string | null;
-  /** Each of them is a key of `partitionCounts`. */
+  /** Subscribed topics. Each is a key of `partitionCounts`. */
   readonly topicIds: ReadonlySet<string>;
-  /** What it was meant to own until now; stickiness keeps to it. */
+  /** The previous target assignment, which sticky assignors try to keep. */
   readonly assigned: Assignment;
 };
 
 export type GroupToAssign = {
   readonly members: readonly AssignorMember[];
-  /** Topic id -> how many partitions it has. */
+  /** Topic ID -> partition count. */
   readonly partitionCounts: ReadonlyMap<string, number>;
 };
 
-/** Member id -> its new assignment; every member has an entry. Same input, same answer. */
+/** Returns member ID -> new assignment, with an entry for every member. Must be deterministic. */
 type Assignor = (group: GroupToAssign) => ReadonlyMap<string, Assignment>;
 
 export const emptyAssignment: Assignment = new Map();
 
-/** In Java's order of strings, which is by UTF-16 units, as JavaScript's is. */
+/** Compares by UTF-16 code units, like Java's `String.compareTo`. */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
@@ -36,7 +36,7 @@ function byMemberId(a: AssignorMember, b: AssignorMember): number {
   return compareText(a.memberId, b.memberId);
 }
 
-/** Whether all members subscribe to the same topics: most groups do, and are simpler to share out. */
+/** Returns true if all members subscribe to the same topics, which is the common, simpler case. */
 function isHomogeneous(members: readonly AssignorMember[]): boolean {
   const first = members[0]?.topicIds;
   return members.every(
@@ -46,17 +46,16 @@ function isHomogeneous(members: readonly AssignorMember[]): boolean {
   );
 }
 
-// The assignors by the names that members ask for them (`group.consumer.assignors`).
-
-// The range assignor: of each topic every subscriber gets one run of neighbouring partitions, so
-// that topics with the same number of partitions are shared out alike and can be joined
-// (KIP-848, RangeAssignor). The place of a member in the order decides what it gets; static members
-// come first, by instance id, so that their partitions stay when the process starts anew under
-// another member id.
+// ------------------------------------------------------------ range
+//
+// Each subscriber gets a contiguous range of each topic, so topics with the same partition count
+// are assigned alike and can be joined (`RangeAssignor`). Ranges follow the member order. Static
+// members come first, sorted by instance ID, so they keep their partitions when they restart with a
+// new member ID.
 
 const RANGE = "range";
 
-/** What is left of one topic while the members come by in order. */
+/** The part of a topic that hasn't been assigned yet. */
 type Share = { next: number; readonly least: number; extras: number };
 
 export function assignRange(group: GroupToAssign): ReadonlyMap<string, Assignment> {
@@ -96,9 +95,9 @@ function staticFirst(a: AssignorMember, b: AssignorMember): number {
   return byMemberId(a, b);
 }
 
-// The uniform assignor, the default of consumer groups: balance first, then stickiness (KIP-848,
-// UniformAssignor). Where all members subscribe to the same topics, each gets its quota, and keeps
-// what it has up to it; where they do not, see uniform-heterogeneous.ts.
+// ------------------------------------------------------------ uniform
+//
+// The default assignor. It favors balance over stickiness (`UniformAssignor`).
 
 const UNIFORM = "uniform";
 
@@ -113,9 +112,9 @@ export function assignUniform(group: GroupToAssign): ReadonlyMap<string, Assignm
 type Partition = { readonly topicId: string; readonly partition: number };
 
 /**
- * Total partitions over members, rounded down, is everyone's quota; the remainder gives one more to
- * as many members. Those who have the most now are given it first, so that a member that leaves or
- * comes moves no more partitions than it must.
+ * Used when all members subscribe to the same topics. Each member's quota is the partition count
+ * divided by the member count, rounded down. The remainder goes to the members that own the most
+ * now, so a join or leave moves as few partitions as possible.
  */
 function assignHomogeneous(
   members: readonly AssignorMember[],
@@ -150,7 +149,7 @@ function assignHomogeneous(
   return assignments;
 }
 
-/** How many partitions each member is to get. */
+/** Returns the number of partitions that each member should get. */
 function quotasOf(
   members: readonly AssignorMember[],
   topicIds: readonly string[],
@@ -169,7 +168,7 @@ function quotasOf(
   return quotas;
 }
 
-/** The part of an assignment that fits the quota; marks it as taken. */
+/** Keeps as much of an assignment as the quota allows, and marks those partitions as taken. */
 function keepWithin(
   assigned: Assignment,
   topicIds: readonly string[],
@@ -183,7 +182,7 @@ function keepWithin(
     const own: number[] = [];
     for (const partition of assigned.get(topicId) ?? []) {
       if (count === quota) break;
-      // Partitions never go away while their topic lives; an id that comes twice belongs to the first.
+      // A topic never loses partitions. If two members claim one, the first keeps it.
       if (marks[partition] !== 0) continue;
       marks[partition] = 1;
       own.push(partition);
@@ -213,21 +212,22 @@ function countOf(assigned: Assignment): number {
   return count;
 }
 
-// The uniform assignor for members with different subscriptions (KIP-848,
-// UniformHeterogeneousAssignmentBuilder). Perfect balance is not always possible here: who subscribes
-// to a topic nobody else wants has all of it. So everyone keeps what it has, what is free goes to the
-// least loaded of those who may have it, and then partitions move from the most to the least loaded
-// subscriber of each topic until no move makes things more even.
+// ------------------------------------------------------------ uniform, with different subscriptions
+//
+// Perfect balance isn't always possible: a topic's only subscriber gets all of its partitions.
+// Members keep what they own, and unowned partitions go to the least loaded subscriber. Then
+// partitions move from the most to the least loaded subscriber of each topic until no move improves
+// the balance (`UniformHeterogeneousAssignmentBuilder`).
 
-/** Rounds over all topics. One round is enough for most subscriptions; a second finds nothing to do. */
+/** Limit on balancing passes over all topics. Most groups need only one. */
 const MAX_ROUNDS = 16;
 const UNOWNED = -1;
 
 type Topic = {
   readonly topicId: string;
-  /** Indices of members, ascending. */
+  /** Member indexes in ascending order. */
   readonly subscribers: readonly number[];
-  /** By partition. */
+  /** Partition -> member index. */
   readonly owners: Int32Array;
 };
 
@@ -246,7 +246,9 @@ function assignHeterogeneous(
   return collect(members, topics);
 }
 
-/** Those with the fewest possible owners per partition first: the others can still be used to level. */
+/**
+ * Sorts topics with the fewest subscribers per partition first. Later topics can even out the load.
+ */
 function topicsOf(
   members: readonly AssignorMember[],
   partitionCounts: ReadonlyMap<string, number>,
@@ -299,7 +301,7 @@ function assignUnowned({ subscribers, owners }: Topic, loads: Int32Array): void 
   });
 }
 
-/** Evens out the subscribers of one topic; the number of partitions that moved. */
+/** Balances one topic across its subscribers. Returns the number of partitions moved. */
 function balance(topic: Topic, loads: Int32Array): number {
   const { subscribers, owners } = topic;
   if (subscribers.length < 2) return 0;
@@ -331,7 +333,7 @@ function balance(topic: Topic, loads: Int32Array): number {
   }
 }
 
-/** The top of a heap once entries whose load has changed since have been put back in their place. */
+/** Returns the top of the heap, after reinserting entries whose load has changed. */
 function peekCurrent(heap: MinHeap<number>, keyOf: (index: number) => number): number | undefined {
   for (;;) {
     const index = heap.peek();
@@ -357,7 +359,7 @@ function collect(
   return new Map(members.map(({ memberId }, index) => [memberId, assignments[index]!]));
 }
 
-// ------------------------------------------------------------ all assignors
+// ------------------------------------------------------------ by name, as in `group.consumer.assignors`
 
 export const assignors: ReadonlyMap<string, Assignor> = new Map([
   [UNIFORM, assignUniform],

@@ -1,6 +1,6 @@
-// One change of a consumer group: the records that make it, each applied as it is written, so that
-// what comes later in the same change sees what came before. The records are one batch of the log:
-// all of them are stored, or none and the change is taken back.
+// An atomic change to a consumer group, and builders for the records that it consists of. Each
+// record is applied when it's written, so later steps of the change see earlier ones. The records
+// form one batch in the log: either all are stored, or the change is rolled back.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { PendingChange } from "../../coordinator/pending-changes.ts";
@@ -12,10 +12,10 @@ import type { ConsumerGroup, Member, Owned, ResolvedPattern, Undo } from "./cons
 import type { ConsumerGroupRecord } from "./records.ts";
 import { encodeConsumerGroupRecord } from "./records.ts";
 
-/** Why the group has a new epoch, which makes it rebalance. */
+/** Reason for a group epoch bump, which starts a rebalance. */
 export type EpochReason = {
   readonly cause: RebalanceCause;
-  /** Undefined: no single member's doing. */
+  /** The member that caused it, if there is one. */
   readonly member: Member | undefined;
 };
 
@@ -114,7 +114,7 @@ export class Change implements PendingChange {
   }
 }
 
-// Why a request was refused, as the client hears it. Texts are what Kafka's tools show.
+// The result of a request that makes no change. Messages match Kafka's, since its tools print them.
 
 export type Refusal = { readonly errorCode: ErrorCode; readonly errorMessage: string };
 
@@ -126,8 +126,10 @@ export function isRefusal(result: object): result is Refusal {
   return "errorCode" in result;
 }
 
-// The parts of a consumer group's state as records (`GroupCoordinatorRecordHelpers`). Lists are in
-// one order, always the same, so that the same state gives the same bytes.
+// ------------------------------------------------------------ record builders
+//
+// See `GroupCoordinatorRecordHelpers`. Lists are sorted, so the same state always encodes to the
+// same bytes.
 
 export function memberRecord(member: Member): ConsumerGroupRecord {
   const value = {
@@ -192,7 +194,7 @@ export function patternRecord(pattern: string, resolved: ResolvedPattern): Consu
   return { kind: "pattern", pattern, value: { topics, version, timestamp: timestampMs } };
 }
 
-/** A member goes: the order is Kafka's, which reads it back. */
+/** Removes a member. Kafka expects the tombstones in this order. */
 export function memberTombstones(memberId: string): readonly ConsumerGroupRecord[] {
   return [
     { kind: "current", memberId, value: null },
@@ -201,7 +203,7 @@ export function memberTombstones(memberId: string): readonly ConsumerGroupRecord
   ];
 }
 
-/** The whole group goes. */
+/** Removes the whole group. */
 export function groupTombstones(group: ConsumerGroup): readonly ConsumerGroupRecord[] {
   const memberIds = [...group.members.keys()];
   const of = (kind: "current" | "target" | "member") => (memberId: string) =>
@@ -214,7 +216,7 @@ export function groupTombstones(group: ConsumerGroup): readonly ConsumerGroupRec
     ...[...group.patterns.keys()].map(
       (pattern) => ({ kind: "pattern", pattern, value: null }) as const,
     ),
-    // An older Kafka may have left one.
+    // An older Kafka version may have written this record.
     { kind: "partitions", value: null },
     { kind: "group", value: null },
   ];

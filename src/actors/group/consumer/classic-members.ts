@@ -1,6 +1,9 @@
-// JoinGroup of a member that speaks the classic protocol in a consumer group
-// (`GroupMetadataManager.classicGroupJoinToConsumerGroup`). Nobody waits for the others here, and
-// nobody leads: the coordinator assigns, and each member is a step further with each of its joins.
+// Members that use the classic protocol inside a consumer group (KIP-848, "Upgrade").
+//
+// There's no leader and no join barrier: the coordinator computes the assignment. A member's
+// generation is its member epoch. Heartbeat responses ask it to rejoin whenever it has partitions
+// to revoke or take over, and each JoinGroup reconciles it one step
+// (`GroupMetadataManager.classicGroupJoinToConsumerGroup`).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ConsumerProtocolSubscription } from "../../../../protocol/src/kafka/records/consumer-protocol/consumer-protocol-subscription.ts";
@@ -28,7 +31,7 @@ export function classicJoin(change: Change, args: JoinArgs, context: GroupContex
   if (!supports(group, memberId, args)) {
     return noJoin(ErrorCode.INCONSISTENT_GROUP_PROTOCOL, "");
   }
-  // Kafka looks at what a member subscribes to when it comes to stay.
+  // Like Kafka, parse the subscription only when the member rejoins with its ID.
   if (isNew && args.groupInstanceId === null && args.requiresKnownMemberId) {
     return noJoin(ErrorCode.MEMBER_ID_REQUIRED, memberId);
   }
@@ -39,7 +42,7 @@ export function classicJoin(change: Change, args: JoinArgs, context: GroupContex
   const described = describedBy(found.member, args, subscription);
   const owned = listed(subscription, context);
   const after = advance(change, { ...found, described, owned }, context);
-  // It is to ask for its assignment within that time.
+  // The member now has one rebalance timeout to send SyncGroup.
   group.clearRebalanceDeadline(memberId);
   group.awaitClassicMember(after, context);
   return {
@@ -50,7 +53,7 @@ export function classicJoin(change: Change, args: JoinArgs, context: GroupContex
   };
 }
 
-/** Some protocol must be one that all others of its kind know as well. */
+/** Returns true if at least one of the protocols is supported by all other classic members. */
 function supports(group: ConsumerGroup, memberId: string, args: JoinArgs): boolean {
   if (args.protocolType !== CONSUMER_PROTOCOL_TYPE) return false;
   const others = [...group.members.values()].filter(
@@ -101,7 +104,7 @@ function describedBy(
   };
 }
 
-/** Members of the eager protocols own nothing when they join. */
+/** Returns the partitions that the member owns. With an eager assignor, there are none. */
 function listed(
   { ownedPartitions }: ConsumerProtocolSubscription,
   { topics }: GroupContext,
@@ -112,9 +115,7 @@ function listed(
   });
 }
 
-// Members that still speak the classic protocol in a consumer group (KIP-848, "Upgrade"): heartbeat,
-// sync and leave. Their generation is their member epoch; whatever they have to do next, give up or
-// take over, they do by joining again, which heartbeats tell them to.
+// ------------------------------------------------------------ Heartbeat, SyncGroup and LeaveGroup
 
 type ClassicConsumer = Member & { readonly classic: NonNullable<Member["classic"]> };
 
@@ -127,7 +128,7 @@ export function classicHeartbeat(
   const member = classicMemberOf(group, args);
   if (typeof member === "number") return member;
   group.extendSession(member, context);
-  // There may be nobody else to do it when its time has come.
+  // A delayed target assignment may be due, and this may be the only member sending heartbeats.
   updateTarget(change, context);
   if (!mustRejoin(group, member)) return ErrorCode.NONE;
   group.awaitClassicMember(member, context);
@@ -140,7 +141,7 @@ function mustRejoin(group: ConsumerGroup, member: Member): boolean {
   return member.state === MemberState.UNRELEASED_PARTITIONS && !awaitsOthers(group, member);
 }
 
-/** Whether somebody still has what it is to have. */
+/** Returns true if another member still owns part of this member's target assignment. */
 function awaitsOthers(group: ConsumerGroup, { memberId, assigned }: Member): boolean {
   for (const [topicId, partitions] of group.targets.get(memberId) ?? []) {
     for (const partition of partitions) {
@@ -166,12 +167,12 @@ export function classicSync(
   if (typeof member === "number") return failed(member);
   const { protocolType, protocolName } = args;
   const [protocol] = member.classic.supportedProtocols;
-  // KIP-559: both sides must mean the same, where they say what they mean.
+  // KIP-559: if the request names a protocol, it must match the member's.
   const differs =
     (protocolType !== null && protocolType !== "consumer") ||
     (protocolName !== null && protocolName !== protocol!.name);
   if (differs) return failed(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  // One that is giving something up joins once more for that, and catches up then.
+  // A member that is revoking partitions rejoins afterward anyway, and catches up then.
   if (
     group.assignmentEpoch > member.memberEpoch &&
     member.state !== MemberState.UNREVOKED_PARTITIONS
@@ -186,7 +187,10 @@ export function classicSync(
   return { errorCode: ErrorCode.NONE, protocolType, protocolName, assignment };
 }
 
-/** Who leaves, in the order asked. An administrator removes members of either protocol like this. */
+/**
+ * Resolves the leaving members, in request order. Admins remove members of either protocol this
+ * way.
+ */
 export function leavers(
   group: ConsumerGroup,
   leaving: readonly LeavingMember[],
@@ -207,7 +211,7 @@ function leaverOf(
   groupInstanceId: string | null,
 ): Member | ErrorCode {
   if (memberId === "" && groupInstanceId !== null) {
-    // Whoever that is now.
+    // Remove whichever member currently has the instance ID.
     return group.staticMemberOf(groupInstanceId) ?? ErrorCode.UNKNOWN_MEMBER_ID;
   }
   return memberOf(group, memberId, groupInstanceId);

@@ -1,6 +1,8 @@
-// The state of one consumer group (KIP-848). All of it that must outlive a restart is what the
-// group's records add up to, and only apply.ts changes it; the rest, marked so, is begun anew by
-// whoever loads the group.
+// The state of a consumer group (KIP-848).
+//
+// Durable state changes only through `applyRecord`, both for new records and for those replayed
+// from the log, so a loaded group is identical to the one that was stored. Deadlines aren't stored.
+// Members get new ones when the group is loaded (`GroupMetadataManager.onLoaded`).
 
 import type { ConsumerGroupMemberMetadataValue } from "../../../../protocol/src/kafka/records/group/05-consumer-group-member-metadata.ts";
 import type { ConsumerGroupCurrentMemberAssignmentValue } from "../../../../protocol/src/kafka/records/group/08-consumer-group-current-member-assignment.ts";
@@ -9,7 +11,7 @@ import type { TopicCatalog } from "../messages.ts";
 import type { Assignment } from "./assignors.ts";
 import type { ConsumerGroupRecord } from "./records.ts";
 
-/** `MemberState`, as numbered in the records. */
+/** Kafka's `MemberState`, with the numbers used in records. */
 export const MemberState = {
   STABLE: 0,
   UNREVOKED_PARTITIONS: 1,
@@ -18,47 +20,49 @@ export const MemberState = {
 } as const;
 export type MemberState = (typeof MemberState)[keyof typeof MemberState];
 
-/** Of a group that nobody subscribes to anything in; no record says it. */
+/** Epoch of a group that has no group record yet. */
 const FIRST_EPOCH = 1;
 
-/** Epochs that mean something else. */
+/** Special member epochs in heartbeat requests. */
 export const JOIN_EPOCH = 0;
 export const LEAVE_EPOCH = -1;
-/** A static member is away and will be back. */
+/** A static member is leaving temporarily. */
 export const STATIC_LEAVE_EPOCH = -2;
 
-/** Topic id -> partition -> the member epoch at which it was assigned. No topic is empty. */
+/**
+ * Topic ID -> partition -> the member epoch at which it was assigned. Inner maps are never empty.
+ */
 export type Owned = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
 export const nothingOwned: Owned = new Map();
 
-/** Never changed in place: another takes its place in the group. */
+/** Immutable. An update replaces the member in the group. */
 export type Member = {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly rackId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
-  /** Sorted, each once. */
+  /** Sorted, without duplicates. */
   readonly subscribedTopicNames: readonly string[];
-  /** Empty: none. */
+  /** Empty if the member has no pattern. */
   readonly subscribedTopicRegex: string;
   readonly rebalanceTimeoutMs: number;
   readonly serverAssignor: string | null;
-  /** Of a member that still speaks the classic protocol. */
+  /** Set if the member uses the classic protocol. */
   readonly classic: ConsumerGroupMemberMetadataValue["classicMemberMetadata"];
   readonly memberEpoch: number;
   readonly previousMemberEpoch: number;
   readonly state: MemberState;
   readonly assigned: Owned;
-  /** Told to give up, and not yet heard to have done so. */
+  /** Partitions that the member was asked to revoke and hasn't confirmed yet. */
   readonly pendingRevocation: Owned;
 };
 
-/** The topics that a pattern matched, sorted, when it was last looked at. */
+/** The topics that a pattern matched when it was last resolved, sorted. */
 export type ResolvedPattern = {
   readonly topics: readonly string[];
-  /** Of the catalog of topics. */
+  /** Version of the topic catalog at that time. */
   readonly version: number;
   readonly timestampMs: number;
 };
@@ -89,7 +93,7 @@ export function isReconciled(member: Member, assignmentEpoch: number): boolean {
   return member.state === MemberState.STABLE && member.memberEpoch === assignmentEpoch;
 }
 
-/** The names are those that clients see. */
+/** State names as clients see them. */
 type ConsumerGroupState = "Empty" | "Assigning" | "Reconciling" | "Stable";
 
 export type Undo = () => void;
@@ -101,11 +105,11 @@ type Overdue = { readonly expired: readonly string[]; readonly unrevoked: readon
 export type GroupContext = {
   readonly settings: ConsumerGroupSettings;
   readonly topics: TopicCatalog;
-  /** Names of topics that the client may not see. */
+  /** Topics that the client isn't authorized to describe. */
   readonly hidden: readonly string[];
-  /** Of the clock that only goes forward: deadlines. */
+  /** Monotonic time, for deadlines. */
   readonly nowMs: number;
-  /** Goes into records. */
+  /** Wall-clock time, for records. */
   readonly wallMs: number;
   readonly newMemberId: () => string;
 };
@@ -185,7 +189,7 @@ export class ConsumerGroup {
     return this.#owners.get(topicId)?.get(partition);
   }
 
-  /** What a member subscribes to by name and by pattern. A pattern nobody has resolved matches none. */
+  /** Returns the member's topics, by name and by pattern. An unresolved pattern matches nothing. */
   subscribedTopics(member: Member): readonly string[] {
     const matched = this.#patterns.get(member.subscribedTopicRegex)?.topics ?? [];
     if (matched.length === 0) return member.subscribedTopicNames;
@@ -193,7 +197,7 @@ export class ConsumerGroup {
     return [...new Set([...member.subscribedTopicNames, ...matched])];
   }
 
-  /** What anybody subscribes to, whether it exists or not. Whoever asks of many topics asks for this once. */
+  /** Includes topics that don't exist. Scans all members, so call it once, outside of loops. */
   allSubscribedTopics(): ReadonlySet<string> {
     const names = new Set<string>();
     for (const member of this.#members.values()) {
@@ -202,7 +206,6 @@ export class ConsumerGroup {
     return names;
   }
 
-  /** Whether anybody subscribes by this pattern. */
   isPatternUsed(pattern: string): boolean {
     for (const member of this.#members.values()) {
       if (member.subscribedTopicRegex === pattern) return true;
@@ -260,8 +263,8 @@ export class ConsumerGroup {
   }
 
   /**
-   * Compaction may leave the records of a member in another order than they were written in, so either
-   * of them begins it (`ConsumerGroup.getOrMaybeCreatePersistedMember`).
+   * Compaction can reorder a member's records, so any of them may create the member
+   * (`ConsumerGroup.getOrMaybeCreatePersistedMember`).
    */
   #memberOf(memberId: string): Member {
     return this.#members.get(memberId) ?? newMember(memberId);
@@ -280,7 +283,7 @@ export class ConsumerGroup {
     return () => this.#swapMember(memberId, undefined, old);
   }
 
-  /** It owns nothing any more; another record removes it. */
+  /** Takes away the member's partitions. A separate tombstone removes the member itself. */
   #clearAssignment(memberId: string): Undo {
     const old = this.#members.get(memberId);
     if (old === undefined) return nothing;
@@ -325,7 +328,7 @@ export class ConsumerGroup {
       const owners = this.#owners.get(topicId);
       if (owners === undefined) continue;
       for (const partition of epochs.keys()) {
-        // Somebody else may have it by now, when records come out of a compacted log.
+        // In a compacted log, another member may already own the partition.
         if (owners.get(partition) === memberId) owners.delete(partition);
       }
       if (owners.size === 0) this.#owners.delete(topicId);
@@ -339,7 +342,7 @@ export class ConsumerGroup {
     this.#sessionDeadlines.set(member.memberId, context.nowMs + timeoutMs);
   }
 
-  /** Called after each step of a member's reconciliation. */
+  /** Starts or clears the revocation deadline. Call after each reconciliation step. */
   watchRevocation(member: Member, context: GroupContext): void {
     if (member.state !== MemberState.UNREVOKED_PARTITIONS || member.classic !== null) {
       this.#rebalanceDeadlines.delete(member.memberId);
@@ -351,7 +354,9 @@ export class ConsumerGroup {
     });
   }
 
-  /** One that speaks the classic protocol is to join again, or has, and is to ask for its assignment. */
+  /**
+   * Starts the deadline for a classic member's next JoinGroup or SyncGroup, unless one is running.
+   */
   awaitClassicMember(
     { memberId, memberEpoch, rebalanceTimeoutMs }: Member,
     { nowMs }: GroupContext,
@@ -369,7 +374,7 @@ export class ConsumerGroup {
     this.#rebalanceDeadlines.delete(memberId);
   }
 
-  /** After the group was loaded, or a change was taken back: everyone has a deadline, nobody else. */
+  /** Makes the deadlines match the current members. Call after loading or a rollback. */
   armDeadlines(context: GroupContext): void {
     for (const memberId of [...this.#sessionDeadlines.keys()]) {
       if (!this.#members.has(memberId)) this.clearDeadlines(memberId);
@@ -380,13 +385,13 @@ export class ConsumerGroup {
     }
   }
 
-  /** The next of one member. */
+  /** Returns the member's earliest deadline. */
   deadlineOf(memberId: string): number {
     const session = this.#sessionDeadlines.get(memberId) ?? Infinity;
     return Math.min(session, this.#rebalanceDeadlines.get(memberId)?.dueMs ?? Infinity);
   }
 
-  /** Infinity: none. */
+  /** Returns the earliest deadline in the group, or Infinity. */
   nextDeadlineMs(): number {
     let next = Infinity;
     for (const dueMs of this.#sessionDeadlines.values()) next = Math.min(next, dueMs);
@@ -394,7 +399,10 @@ export class ConsumerGroup {
     return next;
   }
 
-  /** Member ids. Who is both is silent. */
+  /**
+   * Returns the IDs of members that missed a deadline. A member that missed both is listed as
+   * `expired`.
+   */
   overdue(nowMs: number): Overdue {
     const expired = new Set<string>();
     for (const [memberId, dueMs] of this.#sessionDeadlines) {
@@ -428,12 +436,6 @@ export class ConsumerGroup {
   }
 }
 
-// The only place that changes the lasting state of a consumer group: by its records, one at a time,
-// whether they were just made or come out of the log. So a group that is loaded is the group that
-// was.
-//
-// Each step tells how to take it back, for a change that could not be stored.
-
 function put<V>(map: Map<string, V>, key: string, value: V | undefined): Undo {
   const old = map.get(key);
   if (value === undefined) map.delete(key);
@@ -464,7 +466,7 @@ function withAssignment(old: Member, value: ConsumerGroupCurrentMemberAssignment
     ...old,
     memberEpoch,
     previousMemberEpoch,
-    // A state that some later Kafka has added.
+    // A newer Kafka version may have added states.
     state: memberStates.has(state) ? (state as MemberState) : MemberState.UNKNOWN,
     assigned: ownedOf(value.assignedPartitions, memberEpoch),
     pendingRevocation: ownedOf(value.partitionsPendingRevocation, memberEpoch),
@@ -473,7 +475,7 @@ function withAssignment(old: Member, value: ConsumerGroupCurrentMemberAssignment
 
 type StoredPartitions = ConsumerGroupCurrentMemberAssignmentValue["assignedPartitions"];
 
-/** Kafka before 4.3 kept no epoch of each partition: the member's own stands for it. */
+/** Kafka before 4.3 didn't store an epoch per partition. Use the member epoch instead. */
 function ownedOf(listed: StoredPartitions, memberEpoch: number): Owned {
   if (listed.length === 0) return nothingOwned;
   return new Map(
@@ -491,7 +493,3 @@ function assignmentOf(
     listed.map(({ topicId, partitions }) => [topicId, partitions.toSorted((a, b) => a - b)]),
   );
 }
-
-// When members are out of the group: a session that nothing was heard in, or partitions that were
-// not given up within the member's own rebalance timeout. The deadlines are not in the log; whoever
-// loads a group gives its members new ones (`GroupMetadataManager.onLoaded`).

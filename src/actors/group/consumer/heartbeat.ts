@@ -1,6 +1,6 @@
-// ConsumerGroupHeartbeat: how members of a consumer group join, learn what they own, tell what they
-// have given up, and leave (KIP-848, `GroupMetadataManager.consumerGroupHeartbeat`). One heartbeat
-// makes or changes the member and takes it one step towards what it is meant to own (advance.ts).
+// ConsumerGroupHeartbeat: members use it to join, receive assignments, confirm revocations and
+// leave (KIP-848, `GroupMetadataManager.consumerGroupHeartbeat`). This file validates the request
+// and finds the member. reconcile.ts then moves the member toward its target assignment.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ConsumerHeartbeatArgs, ConsumerHeartbeatReply } from "../messages.ts";
@@ -21,7 +21,7 @@ import { checkPattern, dropIfUnused, hashOf, subscribedCatalogTopics } from "./s
 
 export type HeartbeatResult = { readonly reply: ConsumerHeartbeatReply };
 
-/** The request is one that makes sense (check-heartbeat.ts). What it changes is written to `change`. */
+/** Handles a request that passed `checkHeartbeat`, and writes its effects to `change`. */
 export function heartbeat(
   change: Change,
   args: ConsumerHeartbeatArgs,
@@ -31,7 +31,7 @@ export function heartbeat(
   const { group } = change;
   const full = checkSize(group, args.memberId, context.settings.membersMax);
   if (full !== undefined) return full;
-  // Clients of the first version are given an id.
+  // Version 0 clients get their member ID from the coordinator.
   const memberId = args.memberId === "" ? context.newMemberId() : args.memberId;
   const found = findMember(group, memberId, args);
   if (isRefusal(found)) return found;
@@ -71,7 +71,7 @@ export function checkSize(
   return refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, text);
 }
 
-/** The member with what the heartbeat says of it; the same one when that is nothing new. */
+/** Returns the member updated from the heartbeat, or the same object if nothing changed. */
 function describedBy(member: Member, args: ConsumerHeartbeatArgs): Member {
   const names = args.subscribedTopicNames;
   const next: Member = {
@@ -108,10 +108,11 @@ function assignmentOf(owned: Owned): NonNullable<ConsumerHeartbeatReply["assignm
   return { topicPartitions };
 }
 
-// What a ConsumerGroupHeartbeat must look like, whatever the group
-// (`GroupCoordinatorService.throwIfConsumerGroupHeartbeatRequestIsInvalid`).
+// ------------------------------------------------------------ request validation
+//
+// See `GroupCoordinatorService.throwIfConsumerGroupHeartbeatRequestIsInvalid`.
 
-/** From here on clients make their own member id (KIP-1082). */
+/** First version in which clients generate their own member ID (KIP-1082). */
 const OWN_MEMBER_ID_VERSION = 1;
 
 export function checkHeartbeat(
@@ -152,7 +153,7 @@ function problemOfJoin(args: ConsumerHeartbeatArgs): string | undefined {
   if (args.topicPartitions?.length !== 0) {
     return "TopicPartitions must be empty when (re-)joining.";
   }
-  // Both may be empty: such a member has no topics and still belongs to the group.
+  // Either may be empty. Such a member has no topics but still belongs to the group.
   if (args.subscribedTopicNames === null && args.subscribedTopicRegex === null) {
     return "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.";
   }
@@ -163,17 +164,18 @@ function isBlank(text: string | null): boolean {
   return text !== null && text.trim() === "";
 }
 
-// Which member a heartbeat comes from, and whether it may be that member
-// (`GroupMetadataManager.getOrMaybeSubscribe{Dynamic,Static}ConsumerGroupMember`).
+// ------------------------------------------------------------ finding the member
+//
+// See `GroupMetadataManager.getOrMaybeSubscribe{Dynamic,Static}ConsumerGroupMember`.
 
 export type MemberLookup =
   | {
       readonly member: Member;
-      /** The static member whose place it takes. */ readonly replaces?: Member;
+      readonly replaces?: Member;
     }
   | Refusal;
 
-/** `memberId` is that of the request, or a new one. Changes nothing. */
+/** `memberId` comes from the request or was just generated. Doesn't change the group. */
 export function findMember(
   group: ConsumerGroup,
   memberId: string,
@@ -200,7 +202,7 @@ function unknownMember(group: ConsumerGroup, memberId: string): Refusal {
 function joinAsStatic(group: ConsumerGroup, memberId: string, instanceId: string): MemberLookup {
   const old = group.staticMemberOf(instanceId);
   if (old === undefined) return { member: group.members.get(memberId) ?? newMember(memberId) };
-  // A member of the classic protocol gives way at once: that is how a group is migrated.
+  // A classic member is replaced immediately, which allows a rolling migration.
   if (old.classic === null && old.memberEpoch !== STATIC_LEAVE_EPOCH) {
     return refusal(
       ErrorCode.UNRELEASED_INSTANCE_ID,
@@ -216,7 +218,7 @@ export function replacing(old: Member, memberId: string): MemberLookup {
   return { member, replaces: old };
 }
 
-/** Whether the instance id is that member's. */
+/** Checks that the instance ID belongs to the member. */
 export function checkStatic(
   group: ConsumerGroup,
   memberId: string,
@@ -235,8 +237,8 @@ export function checkStatic(
 }
 
 /**
- * The epoch must be the member's. The one before it is accepted as well from a member that owns no
- * more than it was given: the answer that told it the new one may be lost.
+ * Checks the member epoch. The previous epoch is also accepted if the member owns only partitions
+ * that are still assigned to it, because the response with the new epoch may have been lost.
  */
 function checkEpoch(member: Member, epoch: number, owned: ListedPartitions | null): MemberLookup {
   if (epoch === JOIN_EPOCH || epoch === member.memberEpoch) return { member };
@@ -260,9 +262,9 @@ function isWithin(owned: ListedPartitions | null, assigned: Owned): boolean {
   });
 }
 
-// Members go: by their own will, for a while, or because their time is up.
+// ------------------------------------------------------------ leaving and expiring
 
-/** A heartbeat whose epoch says that the member goes. */
+/** Handles a heartbeat with a leave epoch. */
 export function leave(
   change: Change,
   args: ConsumerHeartbeatArgs,
@@ -292,7 +294,10 @@ export function leave(
   return { reply };
 }
 
-/** It keeps its place and its target until its session ends, for another process to take. */
+/**
+ * The static member keeps its target assignment until its session expires, so a restart can reclaim
+ * it.
+ */
 function leaveTemporarily(change: Change, instanceId: string): void {
   const member = change.group.staticMemberOf(instanceId)!;
   change.write(
@@ -301,7 +306,7 @@ function leaveTemporarily(change: Change, instanceId: string): void {
   change.group.clearRebalanceDeadline(member.memberId);
 }
 
-/** A new epoch, once for all of them. */
+/** Removes the members with a single epoch bump. */
 export function removeMembers(
   change: Change,
   memberIds: readonly string[],
@@ -320,7 +325,7 @@ export function removeMembers(
   change.bumpEpoch(hashOf(subscribedCatalogTopics(group, topics)), { cause, member });
 }
 
-/** Removes all whose time is up; undefined when nobody's is. */
+/** Removes all members that missed a deadline. Returns undefined if there are none. */
 export function expireMembers(group: ConsumerGroup, context: GroupContext): Change | undefined {
   const { expired, unrevoked } = group.overdue(context.nowMs);
   if (expired.length + unrevoked.length === 0) return undefined;

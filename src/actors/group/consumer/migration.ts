@@ -1,6 +1,7 @@
-// A live group changes from one protocol to the other (KIP-848, "Upgrade" and "Downgrade"): to the
-// consumer protocol when the first member that speaks it joins, back to the classic one when the last
-// such member has gone. Whoever is in the group stays in it. The records of both forms are one batch.
+// Online migration between the two group protocols (KIP-848, "Upgrade" and "Downgrade"). A group
+// upgrades when the first consumer protocol member joins, and downgrades when the last one leaves.
+// Existing members stay in the group. The old form's tombstones and the new form's records are
+// written in one batch.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { ClassicMember } from "../classic/classic-group.ts";
@@ -44,7 +45,7 @@ import type { GroupContext, Member, Owned } from "./consumer-group.ts";
 import { ConsumerGroup, newMember } from "./consumer-group.ts";
 import { hashOf, subscribedCatalogTopics } from "./subscriptions.ts";
 
-/** To the consumer protocol: an empty group becomes a new one, another takes its members along. */
+/** Converts the classic group and its members, if any, to a consumer group. */
 export function upgrade(g: GroupState, context: GroupContext): Change | Refusal {
   const { classic, groupId } = g;
   const members = classic.state === "Empty" ? [] : consumersOf(g, context);
@@ -64,7 +65,7 @@ export function upgrade(g: GroupState, context: GroupContext): Change | Refusal 
   return change;
 }
 
-/** Those who wait for the rebalance that it is in are to join again; there, if the change is taken back. */
+/** Asks members with parked requests to rejoin. After a rollback, they rejoin the classic group. */
 export function finishUpgrade(g: GroupState, change: Change, classic: ClassicGroup): void {
   endClassicWaits(g, classic, ErrorCode.REBALANCE_IN_PROGRESS);
   change.onRollback(() => restartRebalanceTimer(g, classic));
@@ -78,13 +79,13 @@ function endClassicWaits(g: GroupState, classic: ClassicGroup, errorCode: ErrorC
   }
 }
 
-/** The log may hold the classic group, or be about to. */
+/** Writes a tombstone if the classic group is in the log or may be in a pending write. */
 function endClassic(g: GroupState, change: Change): void {
   if (!g.isClassicStored && g.journal.isIdle) return;
   change.writeClassic(groupMetadataTombstone(g.groupId), () => g.markClassicRemoved());
 }
 
-/** The members as they will be; or why the group cannot change over. */
+/** Returns the converted members, or the reason why the group can't be upgraded. */
 function consumersOf(g: GroupState, context: GroupContext): Member[] | string {
   const { classic } = g;
   if (!context.settings.mayUpgrade) return "online upgrade is disabled";
@@ -103,13 +104,14 @@ function consumersOf(g: GroupState, context: GroupContext): Member[] | string {
   return members;
 }
 
-/** With the last assignment of the classic group, which is also what it is meant to own. */
+/** The member's last classic assignment becomes both its current and its target assignment. */
 function consumerOf(
   { generationId, protocolName }: ClassicGroup,
   member: ClassicMember,
   { topics }: GroupContext,
 ): Member | undefined {
-  // Until the first rebalance is over no protocol is chosen: then it is the member's first.
+  // No protocol is selected until the first rebalance completes, so fall back to the member's
+  // first.
   const chosen = metadataFor(member, protocolName);
   const metadata = chosen.byteLength > 0 ? chosen : member.protocols[0]?.metadata;
   const subscription = metadata && readSubscription(metadata);
@@ -160,9 +162,9 @@ function targetOf(owned: Owned): ReadonlyMap<string, readonly number[]> {
   );
 }
 
-// ------------------------------------------------------------ back
+// ------------------------------------------------------------ downgrade
 
-/** Whether nobody is left but members of the classic protocol, and the group may follow them. */
+/** Returns true if only classic members are left and the settings allow a downgrade. */
 export function mayDowngrade(g: GroupState, group: ConsumerGroup): boolean {
   if (group.members.size === 0 || group.members.size > g.config.membersMax) return false;
   if (!g.config.consumer.mayDowngrade) return false;
@@ -170,7 +172,7 @@ export function mayDowngrade(g: GroupState, group: ConsumerGroup): boolean {
   return true;
 }
 
-/** To the classic protocol, where a rebalance follows. The change has made the group what it is. */
+/** Converts the group, as `change` left it, to a classic group and starts a rebalance. */
 export function downgrade(g: GroupState, change: Change, context: GroupContext): void {
   const classic = classicOf(change.group, context);
   const [epoch] = change.takeNewEpochs();
@@ -184,7 +186,7 @@ export function downgrade(g: GroupState, change: Change, context: GroupContext):
   rebalance(g, epoch?.cause ?? "member left", identityOf(epoch?.member), null);
 }
 
-/** An empty consumer group becomes a classic one that nobody has heard of. */
+/** Replaces an empty consumer group with a new classic group. */
 export function resetToClassic(g: GroupState, consumer: ConsumerGroup): Change {
   const change = new Change(consumer);
   leaveConsumer(g, change, new ClassicGroup());
@@ -202,7 +204,7 @@ function leaveConsumer(g: GroupState, change: Change, classic: ClassicGroup): vo
   g.switchProtocol(classic, undefined);
 }
 
-/** As if the target had been handed out by a leader. */
+/** Builds a stable classic group whose assignments are the members' target assignments. */
 function classicOf(consumer: ConsumerGroup, context: GroupContext): ClassicGroup {
   const classic = new ClassicGroup();
   for (const member of consumer.members.values()) {

@@ -1,4 +1,9 @@
-// What a heartbeat comes to.
+// Reconciliation in a consumer group (KIP-848). Each heartbeat, and each JoinGroup of a classic
+// member, goes through `advance`:
+//
+//   1. Create or update the member, and bump the group epoch if its subscription changed.
+//   2. Compute a new target assignment if the group epoch is ahead of it.
+//   3. Move the member one step toward its target.
 
 import type { ConsumerHeartbeatArgs } from "../messages.ts";
 import type { Assignment } from "./assignors.ts";
@@ -23,24 +28,18 @@ import {
 
 export type ListedPartitions = NonNullable<ConsumerHeartbeatArgs["topicPartitions"]>;
 
-// What a member says of itself, by a heartbeat or by a join of the classic protocol, and what follows:
-//
-//   1. the member is made or changed, and with its subscription the group's epoch;
-//   2. the target assignment is brought up to the group's epoch;
-//   3. the member is taken one step towards its target.
-
 type Advance = {
-  /** As it was; or a new one. */
+  /** The member before this request, or a new one. */
   readonly member: Member;
-  /** The static member whose place it takes. */
+  /** The static member that it replaces. */
   readonly replaces?: Member;
-  /** As it says it is; the same object if that is nothing new. */
+  /** The member as the request describes it. The same object as `member` if nothing changed. */
   readonly described: Member;
-  /** What it says it owns; null: it does not say. */
+  /** Partitions that the member reports as owned, or null if the request has none. */
   readonly owned: ListedPartitions | null;
 };
 
-/** The member after its step. */
+/** Returns the updated member. */
 export function advance(
   change: Change,
   { member, replaces, described, owned }: Advance,
@@ -59,8 +58,8 @@ export function advance(
 }
 
 /**
- * A static member comes back as another process: it has the old one's target and partitions, and
- * begins at the first epoch (`GroupMetadataManager.replaceMember`).
+ * A restarted static member inherits the old member's target and partitions, and starts at epoch 0
+ * (`GroupMetadataManager.replaceMember`).
  */
 function replaceMember(change: Change, old: Member, next: Member): void {
   const target = change.group.targets.get(old.memberId) ?? new Map();
@@ -71,7 +70,7 @@ function replaceMember(change: Change, old: Member, next: Member): void {
   change.group.clearDeadlines(old.memberId);
 }
 
-/** Writes what is new of the member; why the group needs a new epoch, if it does. */
+/** Writes the member's changed metadata. Returns a reason if the group needs a new epoch. */
 function writeMember(
   change: Change,
   before: Member,
@@ -86,7 +85,7 @@ function writeMember(
   if (isPatternNew) {
     switchPattern(change, before.subscribedTopicRegex, described.subscribedTopicRegex, context);
   }
-  // Of who joins by the classic protocol it is not known which topics it may see.
+  // For a classic member, we don't know which topics the client is authorized to describe.
   const isRefreshed = described.classic === null && refreshPatterns(change, context);
   if (isNew && (isPatternNew || !hasSameNames(before, described))) {
     return { cause: "member joined", member: described };
@@ -97,7 +96,7 @@ function writeMember(
   return isRefreshed ? { cause: "topics changed", member: undefined } : undefined;
 }
 
-/** Reconciles the member; whatever has changed of its assignment is written. */
+/** Reconciles the member and writes its assignment if that changed. */
 function writeStep(
   change: Change,
   memberId: string,
@@ -107,7 +106,8 @@ function writeStep(
 ): Member {
   const { group } = change;
   const member = group.members.get(memberId)!;
-  // A target that has to wait is older than the subscription, and so may what is owned be.
+  // While the target assignment is delayed, the member may own topics that it no longer subscribes
+  // to.
   const enforcesSubscription = hasSubscriptionChanged || group.groupEpoch > group.assignmentEpoch;
   if (!enforcesSubscription && isReconciled(member, group.assignmentEpoch)) return member;
   const subscribedTopicIds = topicIdsOf(group.subscribedTopics(member), context.topics);
@@ -119,7 +119,7 @@ function writeStep(
   return after;
 }
 
-/** A step that leads nowhere: it waits for the same partitions as before. */
+/** Returns true if the step changed nothing, for example because the member is still waiting. */
 function isSameStep(a: Member, b: Member): boolean {
   return (
     a.state === b.state &&
@@ -147,10 +147,11 @@ export function hasSameNames(a: Member, b: Member): boolean {
   return names.length === others.length && names.every((name, i) => name === others[i]);
 }
 
-// The target assignment: what each member is meant to own in the group's newest epoch, by a
-// server-side assignor (KIP-848, `TargetAssignmentBuilder`).
+// ------------------------------------------------------------ the target assignment
+//
+// The partitions that each member should own in the latest group epoch (`TargetAssignmentBuilder`).
 
-/** The assignor that most members ask for; the configured one where nobody asks. */
+/** Returns the assignor that most members request, or the first configured one. */
 export function assignorOf(group: ConsumerGroup, configured: readonly string[]): string {
   const votes = new Map<string, number>();
   for (const { serverAssignor } of group.members.values()) {
@@ -164,8 +165,8 @@ export function assignorOf(group: ConsumerGroup, configured: readonly string[]):
 }
 
 /**
- * Brings the target up to the group's epoch; not before the interval since the last one is over, so
- * that many members that come at once cause one assignment and not as many as they are.
+ * Computes the target assignment for the current group epoch, at most once per assignment interval.
+ * Many members that join at once then cause only one computation.
  */
 export function updateTarget(change: Change, context: GroupContext): void {
   const { group } = change;
@@ -179,10 +180,10 @@ export function updateTarget(change: Change, context: GroupContext): void {
   change.write(targetEpochRecord(group.groupEpoch, context.wallMs));
 }
 
-/** By the wall clock. */
+/** Returns the earliest wall-clock time for the next computation. */
 function nextAssignmentMs(group: ConsumerGroup, { settings, wallMs }: GroupContext): number {
   if (group.assignmentTimestampMs === 0 || settings.assignmentIntervalMs === 0) return 0;
-  // A clock that has been set back would keep everybody waiting for as long as that.
+  // If the clock was set back, don't make the group wait for it to catch up.
   if (group.assignmentTimestampMs > wallMs) return 0;
   return group.assignmentTimestampMs + settings.assignmentIntervalMs;
 }
@@ -195,7 +196,7 @@ function computeTargets(
   const partitionCounts = new Map(
     subscribedCatalogTopics(group, topics).map((topic) => [topic.topicId, topic.partitionCount]),
   );
-  // Members with the same subscription share one set, which the assignors notice.
+  // Members with the same subscription share one set, so the assignors can compare by identity.
   const topicIds = new Map<string, ReadonlySet<string>>();
   const members = [...group.members.values()].map((member) => {
     const names = group.subscribedTopics(member);
@@ -220,27 +221,27 @@ function isSame(a: Assignment, b: Assignment): boolean {
   return true;
 }
 
-// One step of a member from what it owns towards what it is meant to own (KIP-848,
-// `CurrentAssignmentBuilder`). Revocation comes before assignment: a member that has to give
-// something up stays in its epoch until it has said that it did, and gets nothing before; a
-// partition goes to its next owner only when nobody has it.
+// ------------------------------------------------------------ one reconciliation step
 //
-//   STABLE                  at the target, or on its way to a newer one
-//   UNREVOKED_PARTITIONS    has been told to give partitions up -> the next step once it has
-//   UNRELEASED_PARTITIONS   waits in the target's epoch for what others have not given up
+// Revocation comes before assignment (`CurrentAssignmentBuilder`). A member stays in its epoch and
+// gets no new partitions until it confirms the revocation. A partition moves only once it has no
+// owner.
+//
+//   STABLE                  at its target, or about to start on a newer one
+//   UNREVOKED_PARTITIONS    was asked to revoke partitions and hasn't confirmed yet
+//   UNRELEASED_PARTITIONS   in the target epoch, waiting for other members to revoke
 
 type ReconcileInput = {
   readonly group: ConsumerGroup;
   readonly member: Member;
-  /** What the member says it owns; null: it did not say. */
+  /** Partitions that the member reports as owned, or null if the request has none. */
   readonly owned: ListedPartitions | null;
-  /** The topics it subscribes to now. */
   readonly subscribedTopicIds: ReadonlySet<string>;
-  /** The target may be older than the subscription: what is no longer subscribed to must go now. */
+  /** Revoke unsubscribed topics now, because the target may be older than the subscription. */
   readonly enforcesSubscription: boolean;
 };
 
-/** The member itself when there is nothing to do. */
+/** Returns the same object if there's nothing to do. */
 export function reconcile(input: ReconcileInput): Member {
   const { group, member } = input;
   switch (member.state) {
@@ -248,7 +249,7 @@ export function reconcile(input: ReconcileInput): Member {
       if (member.memberEpoch !== group.assignmentEpoch) return step(input);
       return input.enforcesSubscription ? dropUnsubscribed(input) : member;
     case MemberState.UNREVOKED_PARTITIONS:
-    // Somebody newer has written a state that means nothing here; what waits to be given up does.
+    // A newer version wrote a state that we don't know. Its pending revocations still apply.
     case MemberState.UNKNOWN:
       if (!stillOwns(input.owned, member.pendingRevocation)) return step(input);
       return input.enforcesSubscription ? dropUnsubscribed(input) : member;
@@ -292,7 +293,7 @@ function step(input: ReconcileInput): Member {
   };
 }
 
-/** What it has, and all of the target that nobody else has. */
+/** Adds all target partitions that no other member owns. */
 function takeFree(
   { group, member }: ReconcileInput,
   wanted: ReadonlyMap<string, ReadonlySet<number>>,
@@ -305,7 +306,7 @@ function takeFree(
     for (const partition of partitions) {
       if (epochs.has(partition)) continue;
       const owner = group.ownerOf(topicId, partition);
-      // Its own is what it has just given up, and may have again.
+      // The member may get back a partition that it has just revoked.
       if (owner === undefined || owner === member.memberId) {
         epochs.set(partition, group.assignmentEpoch);
       } else {
@@ -317,7 +318,7 @@ function takeFree(
   return { assigned, isWaiting };
 }
 
-/** Within its epoch: only what it has lost by its own subscription goes. */
+/** Revokes the topics that the member no longer subscribes to, without changing its epoch. */
 function dropUnsubscribed({ member, owned, subscribedTopicIds }: ReconcileInput): Member {
   const assigned = filterOwned(member.assigned, (topicId) => subscribedTopicIds.has(topicId));
   const dropped = filterOwned(member.assigned, (topicId) => !subscribedTopicIds.has(topicId));
@@ -329,7 +330,7 @@ function dropUnsubscribed({ member, owned, subscribedTopicIds }: ReconcileInput)
   return { ...member, state, previousMemberEpoch, assigned, pendingRevocation };
 }
 
-/** Who does not say what it owns may own all of it. */
+/** A member that doesn't report its partitions is assumed to still own them. */
 function stillOwns(owned: ListedPartitions | null, pending: Owned): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => {

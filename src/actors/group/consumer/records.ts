@@ -1,5 +1,5 @@
-// The records of a consumer group in the offsets topic, in Kafka's formats: the type of a record is
-// the version of its key (`CoordinatorRecordType`).
+// Encodes and decodes consumer group records in `__consumer_offsets`, in Kafka's formats. The key's
+// version field holds the record type (`CoordinatorRecordType`).
 
 import {
   ConsumerGroupMetadataKey,
@@ -29,10 +29,10 @@ import {
 import { Reader, WireError, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 
-/** A value of null is a tombstone. */
+/** A null value is a tombstone. */
 export type ConsumerGroupRecord =
   | { readonly kind: "group"; readonly value: ConsumerGroupMetadataValue | null }
-  /** Kafka wrote the partitions of subscribed topics until 4.0; only ever deleted. */
+  /** Partition metadata that Kafka wrote up to 4.0. Gofka only writes its tombstone. */
   | { readonly kind: "partitions"; readonly value: null }
   | {
       readonly kind: "member";
@@ -69,7 +69,6 @@ const types = {
   pattern: 16,
 } as const satisfies Record<ConsumerGroupRecord["kind"], number>;
 
-/** Of all values. */
 const VALUE_VERSION = 0;
 
 export function encodeConsumerGroupRecord(
@@ -142,7 +141,7 @@ function writeValue(writer: Writer, record: ConsumerGroupRecord): void {
 
 export type DecodedRecord = { readonly groupId: string; readonly record: ConsumerGroupRecord };
 
-/** Undefined for a record of another kind. Raises a WireError for bytes that make no sense. */
+/** Returns undefined for other record types. Throws a WireError if the record is malformed. */
 export function decodeConsumerGroupRecord({
   key,
   value,

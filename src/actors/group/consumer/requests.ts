@@ -1,5 +1,5 @@
-// The consumer protocol as the group actor serves it: the machine beside it decides, and what it has
-// decided is answered when it is in the log (../../coordinator/pending-changes.ts).
+// Request handlers for a consumer group. Each builds a `Change`, stores it, and replies once it's
+// durable (see ../../coordinator/pending-changes.ts).
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { joinGroup } from "../classic/requests.ts";
@@ -32,8 +32,9 @@ export function serveHeartbeat(
 }
 
 /**
- * A pattern matches what its client may see (`TopicRegexResolver` of Kafka). The front door knows that: it is told what
- * is matched, and asks again.
+ * A pattern may only match topics that the client can describe (Kafka's `TopicRegexResolver`). Only
+ * the front door can check that, so the group returns the matched topics and the front door retries
+ * with the result.
  */
 function topicsToAuthorize(
   g: GroupState,
@@ -70,7 +71,7 @@ function applyHeartbeat(
   return { result, change };
 }
 
-/** A group that is not there, or is a classic one, begins with the first member that joins. */
+/** A joining member creates the consumer group, or upgrades a classic one. */
 function createOrUpgrade(
   g: GroupState,
   { memberEpoch }: Args<"consumerHeartbeat">,
@@ -85,8 +86,9 @@ function noConsumerGroup(g: GroupState): string {
   return `Group ${g.groupId} ${g.isUnknown ? "not found" : "is not a consumer group"}.`;
 }
 
-// The classic protocol as a consumer group serves it, for members that have not changed over yet. An
-// empty consumer group is a classic one as soon as somebody joins it so.
+// ------------------------------------------------------------ classic members
+//
+// An empty consumer group turns into a classic group as soon as a classic member joins.
 
 export function serveClassicJoin(
   g: GroupState,
@@ -97,7 +99,7 @@ export function serveClassicJoin(
   if (group.members.size === 0) {
     const created = resetToClassic(g, group);
     storeChange(g, created, null);
-    // There is no way into the log.
+    // The journal rejected the write.
     if (created.isRolledBack) return g.refuse<"joinGroup">(replyTo, created.refusedWith);
     return joinGroup(g, args, replyTo);
   }
@@ -144,8 +146,6 @@ export function serveClassicLeave(
   storeChange(g, change, null);
   replyWhenStored<"leaveGroup">(g, change, replyTo, { members: left });
 }
-
-// What ConsumerGroupDescribe tells of a consumer group.
 
 // ------------------------------------------------------------ ConsumerGroupDescribe
 
@@ -196,8 +196,9 @@ function listed(owned: Owned): AssignedTopic[] {
 // ------------------------------------------------------------ storing changes
 
 /**
- * Answers when the change, and all before it, is durable. Also who is fenced, or unknown, by a change
- * that is not must not hear of it before. `isAwaited`: asked then; false: it has been answered.
+ * Replies once the change and all earlier ones are durable. This includes errors: a member must not
+ * be fenced by a change that may still be rolled back. If `isAwaited` returns false at that point,
+ * the request has already been answered.
  */
 function replyWhenStored<K extends keyof GroupRequests>(
   g: GroupState,
@@ -214,7 +215,9 @@ function replyWhenStored<K extends keyof GroupRequests>(
   });
 }
 
-/** Sends a change on its way, and looks after deadlines: of the one member, or of all. */
+/**
+ * Stores the change, and sets the session timer for one member, or for all if `memberId` is null.
+ */
 function storeChange(g: GroupState, change: Change, memberId: string | null): void {
   const { group } = change;
   if (change.hasRemovedMember && mayDowngrade(g, group)) downgrade(g, change, g.context());
@@ -236,7 +239,7 @@ function storeChange(g: GroupState, change: Change, memberId: string | null): vo
   });
 }
 
-/** Members whose time is up are out. */
+/** Removes the members that missed a deadline. */
 export function expireConsumers(g: GroupState, group: ConsumerGroup): void {
   const change = expireMembers(group, g.context());
   if (change === undefined) g.watchSession(group.nextDeadlineMs());

@@ -1,5 +1,5 @@
-// What the members of a group subscribe to, and what the catalog of topics has of it: any difference
-// makes a new group epoch, and that a new target assignment.
+// Resolves the members' subscriptions against the topic catalog. Any change in the subscribed
+// topics bumps the group epoch, which leads to a new target assignment.
 
 import { fnv1a32 } from "../../../../protocol/src/base/hash.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -10,7 +10,7 @@ import type { Change, EpochReason, Refusal } from "./change.ts";
 import { patternRecord, refusal } from "./change.ts";
 import type { ConsumerGroup, GroupContext, ResolvedPattern } from "./consumer-group.ts";
 
-/** As in Kafka (`METADATA_REFRESH_INTERVAL_MS`). */
+/** Same as Kafka's `METADATA_REFRESH_INTERVAL_MS`. */
 const METADATA_REFRESH_INTERVAL_MS = 3 * 60_000;
 
 export function topicIdsOf(names: readonly string[], topics: TopicCatalog): ReadonlySet<string> {
@@ -22,13 +22,13 @@ export function topicIdsOf(names: readonly string[], topics: TopicCatalog): Read
   return topicIds;
 }
 
-/** Sorted by name; those that do not exist, or not yet, left out. */
+/** Returns the subscribed topics that exist, sorted by name. */
 export function subscribedCatalogTopics(
   group: ConsumerGroup,
   topics: TopicCatalog,
 ): readonly CatalogTopic[] {
   const names = new Set<string>();
-  // Most members subscribe to the very same topics; each list is looked at once.
+  // Most members have the same subscription, so process each distinct one only once.
   const seen = new Set<string>();
   for (const member of group.members.values()) {
     const list = `${member.subscribedTopicNames.join(",")}/${member.subscribedTopicRegex}`;
@@ -41,8 +41,8 @@ export function subscribedCatalogTopics(
 }
 
 /**
- * Changes with every change of a subscribed topic. Kafka takes another hash, so a group that it has
- * left behind gets one new epoch here.
+ * Detects changes in the subscribed topics. Kafka uses a different hash, so a group migrated from
+ * Kafka gets one extra epoch bump.
  */
 export function hashOf(topics: readonly CatalogTopic[]): bigint {
   if (topics.length === 0) return 0n;
@@ -54,7 +54,7 @@ export function hashOf(topics: readonly CatalogTopic[]): bigint {
   return BigInt.asIntN(64, (high << 32n) | low);
 }
 
-/** Cheap unless something may have changed: the subscribed topics are hashed then. */
+/** Hashes the subscribed topics only if there's a reason or a metadata refresh is due. */
 export function bumpEpochIfNeeded(
   change: Change,
   reason: EpochReason | undefined,
@@ -68,18 +68,20 @@ export function bumpEpochIfNeeded(
   change.bumpEpoch(hash, reason ?? { cause: "topics changed", member: undefined });
 }
 
-// Subscriptions by pattern (KIP-848): the coordinator matches them against the names of all topics
-// and keeps what they matched, for all members that have the same pattern.
+// ------------------------------------------------------------ patterns
+//
+// The coordinator matches each pattern against all topic names and stores the result, which all
+// members with that pattern share.
 
-/** New topics are looked at this often at most (`REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`). */
+/** Minimum time between refreshes (Kafka's `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`). */
 const REFRESH_INTERVAL_MIN_MS = 10_000;
 
-/** A pattern that the group has already was found good then. */
+/** Patterns that the group already has were validated when they were added. */
 export function checkPattern(group: ConsumerGroup, pattern: string): Refusal | undefined {
   if (pattern === "" || group.patterns.has(pattern)) return undefined;
   const compiled = NamePattern.compile(pattern);
   if (compiled instanceof NamePattern) return undefined;
-  // Without the place that it is at, as Kafka tells it.
+  // Drop the position, to match Kafka's message.
   const [problem] = compiled.problem.split(": `");
   return refusal(
     ErrorCode.INVALID_REGULAR_EXPRESSION,
@@ -87,7 +89,7 @@ export function checkPattern(group: ConsumerGroup, pattern: string): Refusal | u
   );
 }
 
-/** Called when a member has changed its pattern, after that was written. */
+/** Call after writing a member whose pattern has changed. */
 export function switchPattern(
   change: Change,
   oldPattern: string,
@@ -106,8 +108,8 @@ export function dropIfUnused(change: Change, pattern: string): void {
 }
 
 /**
- * Matches all patterns anew when topics were added, or after a long time; all at once, so that they
- * cause one rebalance. Whether any of them matches other topics now.
+ * Resolves all patterns again if the catalog changed or the refresh interval has passed. Doing them
+ * together causes a single rebalance. Returns true if any result changed.
  */
 export function refreshPatterns(change: Change, context: GroupContext): boolean {
   const { group } = change;
@@ -126,16 +128,19 @@ function isRefreshDue(group: ConsumerGroup, { settings, topics, wallMs }: GroupC
   let version = Infinity;
   for (const resolved of group.patterns.values()) {
     lastMs = Math.max(lastMs, resolved.timestampMs);
-    // One that came later has been matched against more topics than the others.
+    // Use the oldest version, since patterns added later were matched against a newer catalog.
     version = Math.min(version, resolved.version);
   }
-  // A clock that has been set back would hide new topics for as long as that.
+  // If the clock was set back, new topics would stay hidden until it caught up.
   if (lastMs > wallMs) return true;
   if (wallMs <= lastMs + REFRESH_INTERVAL_MIN_MS) return false;
   return version < topics.version || wallMs > lastMs + settings.patternRefreshIntervalMs;
 }
 
-/** Topics that a heartbeat will match by pattern, if any are to be matched: the new pattern's, or those of all. */
+/**
+ * Returns the topics that this heartbeat would match: for a new pattern, and for all if a refresh
+ * is due.
+ */
 export function topicsToMatch(
   group: ConsumerGroup | undefined,
   newPattern: string | null,
@@ -151,7 +156,7 @@ function resolve(pattern: string, { topics, hidden, wallMs }: GroupContext): Res
   const compiled = NamePattern.compile(pattern);
   const matched: string[] = [];
   const isHidden = new Set(hidden);
-  // A pattern out of Kafka's log may be one that is too large here; it matches nothing.
+  // A pattern from a log that Kafka wrote may be too large to compile here. It matches nothing.
   if (compiled instanceof NamePattern) {
     for (const name of topics.names()) {
       if (!isHidden.has(name) && compiled.matches(name)) matched.push(name);

@@ -1,7 +1,7 @@
-// OffsetCommit: who may commit (`ClassicGroup.validateOffsetCommit`), and the offsets as records. They
-// are answered, and seen by others, when they are durable.
+// Request handlers for OffsetCommit, TxnOffsetCommit and OffsetFetch. A commit is acknowledged and
+// becomes visible once it's durable. Validation follows `ClassicGroup.validateOffsetCommit`.
 //
-// Hot.
+// OffsetCommit is a hot path.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
@@ -54,7 +54,7 @@ function classicCommitError(g: GroupState, args: CommitArgs): ErrorCode {
   const { classic } = g;
   const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = args;
   if (generationId < 0 && classic.state === "Empty") {
-    // From an admin client, or a consumer that was assigned its partitions by its own program.
+    // The caller is an admin client or a consumer with manually assigned partitions.
     return ErrorCode.NONE;
   }
   if (g.isUnknown) {
@@ -68,11 +68,11 @@ function classicCommitError(g: GroupState, args: CommitArgs): ErrorCode {
   const error = classic.memberError(memberId, groupInstanceId);
   if (error !== ErrorCode.NONE) return error;
   if (generationId !== classic.generationId) return ErrorCode.ILLEGAL_GENERATION;
-  // The member knows of the generation and has still to hear what it is to read in it.
+  // The member has joined this generation but doesn't have its assignment yet.
   return classic.state === "CompletingRebalance" ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE;
 }
 
-/** What is to be stored; a code for every partition of the request goes to `errorCodes`. */
+/** Returns the offsets to store, and appends one code per requested partition to `errorCodes`. */
 function stage(g: GroupState, args: CommitArgs, errorCodes: ErrorCode[]): OffsetOfPartition[] {
   const commitTimestampMs = g.environment.wallMs();
   const expireTimestampMs =
@@ -96,9 +96,10 @@ function stage(g: GroupState, args: CommitArgs, errorCodes: ErrorCode[]): Offset
   return staged;
 }
 
-// TxnOffsetCommit: offsets that count when the producer's transaction commits. Who may put them
-// (`ClassicGroup` and `ConsumerGroup.validateOffsetCommit`, KIP-447) is decided here, who the producer is by
-// the coordinator's partition.
+// ------------------------------------------------------------ TxnOffsetCommit
+//
+// The offsets take effect when the producer's transaction commits. The group validates the member
+// (KIP-447), and the coordinator's partition validates the producer.
 
 type PendingCommit = {
   readonly producerId: number;
@@ -107,7 +108,7 @@ type PendingCommit = {
   readonly replyTo: Reply<"commitInTransaction">;
 };
 
-/** Mix into the group's protocol. */
+/** Part of the group actor's protocol. */
 export type TransactionalCommitCasts = {
   committedInTransaction: Cast<{
     outcome: Outcome<{ errorCode: ErrorCode; baseOffset: number }>;
@@ -160,10 +161,10 @@ export function committedInTransaction(
 function transactionalCommitError(g: GroupState, args: TransactionalCommitArgs): ErrorCode {
   const { classic, consumer } = g;
   const { generationIdOrMemberEpoch: generationId, memberId, groupInstanceId } = args;
-  // Producers did not say on whose behalf before KIP-447, and need not.
+  // Producers didn't identify the member before KIP-447, and it's still optional.
   if (generationId < 0 && memberId === "" && groupInstanceId === null) return ErrorCode.NONE;
   if (consumer !== undefined) {
-    // In all versions it is the epoch that such a member gives.
+    // Every TxnOffsetCommit version carries the member epoch.
     const error = consumerCommitError(consumer, { ...args, apiVersion: EPOCH_FROM_VERSION });
     return error === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
   }
@@ -174,9 +175,11 @@ function transactionalCommitError(g: GroupState, args: TransactionalCommitArgs):
   return generationId === classic.generationId ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;
 }
 
-// OffsetFetch: what the group has committed. What it has not is told as offset -1, which is no error,
-// and so is a group that nobody knows (`OffsetMetadataManager.fetchOffsets`). Who asks for stable offsets is
-// told to come again for partitions that a transaction has an offset for.
+// ------------------------------------------------------------ OffsetFetch
+//
+// A missing offset or an unknown group returns offset -1, without an error
+// (`OffsetMetadataManager.fetchOffsets`). With `requireStable`, partitions that have a pending
+// transactional offset return UNSTABLE_OFFSET_COMMIT.
 
 export function fetchOffsets(
   offsets: OffsetStore,
@@ -197,7 +200,7 @@ export function fetchOffsets(
   };
 }
 
-/** A topic of the same name that is gone may have been another one. */
+/** Ignores an offset that belongs to a deleted topic with the same name. */
 function ofSameTopic(stored: StoredOffset | undefined, topicId: string): StoredOffset | undefined {
   if (stored === undefined || topicId === ZERO_UUID || stored.topicId === ZERO_UUID) return stored;
   return stored.topicId === topicId ? stored : undefined;
@@ -229,10 +232,11 @@ function fetched(partitionIndex: number, stored: StoredOffset | undefined): Fetc
   };
 }
 
-// Whether a member of a consumer group may commit and fetch offsets
-// (`ConsumerGroup.validateOffset{Commit,Fetch}`).
+// ------------------------------------------------------------ validating consumer group members
+//
+// See `ConsumerGroup.validateOffset{Commit,Fetch}`.
 
-/** Before it, what stood for the epoch could only be a generation. */
+/** First OffsetCommit version that can carry a member epoch instead of a generation. */
 const EPOCH_FROM_VERSION = 9;
 
 function consumerCommitError(
@@ -240,7 +244,7 @@ function consumerCommitError(
   args: Omit<CommitArgs, "retentionTimeMs">,
 ): ErrorCode {
   const { generationIdOrMemberEpoch: epoch, memberId, apiVersion, topics } = args;
-  // From an admin client, or a consumer that was assigned its partitions by its own program.
+  // The caller is an admin client or a consumer with manually assigned partitions.
   if (epoch < 0 && group.members.size === 0) return ErrorCode.NONE;
   const member = group.members.get(memberId);
   if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID;
@@ -248,8 +252,8 @@ function consumerCommitError(
     return ErrorCode.UNSUPPORTED_VERSION;
   }
   if (epoch === member.memberEpoch) return ErrorCode.NONE;
-  // A member may not know yet that it is in a later epoch. What it has had all along is still its own
-  // (KIP-1251).
+  // The member may not have seen its new epoch yet. It can still commit partitions that it has
+  // owned since the epoch it sent (KIP-1251).
   const ownsAll =
     epoch < member.memberEpoch &&
     topics.every(({ topicId, partitions }) =>

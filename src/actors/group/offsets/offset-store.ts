@@ -1,17 +1,16 @@
-// The offsets that a group has committed, as they are known to be durable, and those that wait for the end
-// of a transaction.
+// A group's durable committed offsets, and the offsets that are pending in open transactions.
 
 export type StoredOffset = {
   readonly offset: bigint;
-  /** -1: not told. */
+  /** -1 if the client didn't send one. */
   readonly leaderEpoch: number;
   readonly metadata: string;
   readonly commitTimestampMs: number;
-  /** -1: when the broker's retention says so. */
+  /** -1 to use the broker's retention. */
   readonly expireTimestampMs: number;
-  /** The zero id: not known when it was committed. */
+  /** The zero UUID if the topic ID wasn't known at commit time. */
   readonly topicId: string;
-  /** Where in the coordinator's partition; of two for a partition the later one is right. Set when it is durable. */
+  /** Position in `__consumer_offsets`, or -1 until durable. The later of two commits wins. */
   readonly recordOffset: number;
 };
 
@@ -24,7 +23,7 @@ export class OffsetStore {
   readonly #topics = new Map<string, Map<number, StoredOffset>>();
   readonly transactions = new OpenTransactions();
 
-  /** Nothing is committed, nor about to be. */
+  /** True if there are no committed or pending offsets. */
   get isEmpty(): boolean {
     return this.#topics.size === 0 && this.transactions.isEmpty;
   }
@@ -62,7 +61,7 @@ export class OffsetStore {
     if (partitions?.size === 0) this.#topics.delete(topic);
   }
 
-  /** What it has put counts from now on, or is forgotten. */
+  /** Applies the transaction's offsets on commit, or drops them on abort. */
   endTransaction(producerId: number, isCommit: boolean): void {
     const offsets = this.transactions.end(producerId);
     if (!isCommit) return;
@@ -73,12 +72,14 @@ export class OffsetStore {
   }
 }
 
-// Offsets that transactions have put and that do not count yet. From the moment a commit is taken, before it
-// is written, its partitions have no stable offset: whoever is assigned them next waits for the transaction
-// to end, and does not begin behind what it is about to commit (KIP-447).
+// ------------------------------------------------------------ offsets in open transactions
 //
-// Answers may come in another order than the log has. So what is written is compared by offset, as when the
-// log is read anew (`OffsetMetadataManager.replay`).
+// A partition has no stable offset from the moment a transactional commit is accepted, even before
+// it's written. Its next owner waits for the transaction to end, so it doesn't start before an
+// offset that is about to be committed (KIP-447).
+//
+// Write results can arrive out of log order, so conflicts are resolved by record offset, just as
+// during replay (`OffsetMetadataManager.replay`).
 
 export type OffsetOfPartition = {
   readonly topic: string;
@@ -88,10 +89,10 @@ export type OffsetOfPartition = {
 
 class OpenTransactions {
   readonly #written = new Map<number, Map<string, OffsetOfPartition>>();
-  /** How many transactions, and commits that are being written, have an offset for a partition. */
+  /** Number of transactions and in-flight commits that have an offset for each partition. */
   readonly #counts = new Map<string, number>();
   #commitsInFlight = 0;
-  /** Where tombstones lie that were written beside those commits. */
+  /** Record offsets of the tombstones that were written while commits were in flight. */
   readonly #tombstones = new Map<string, number>();
 
   get isEmpty(): boolean {
@@ -106,7 +107,7 @@ class OpenTransactions {
     for (const offsets of this.#written.values()) yield* offsets.values();
   }
 
-  /** These are about to be written. Either `written` or `failed` follows. */
+  /** Call before writing the offsets, and then call either `written` or `failed`. */
   begin(offsets: readonly OffsetOfPartition[]): void {
     this.#commitsInFlight += 1;
     for (const { topic, partition } of offsets) this.#count(keyOf(topic, partition), 1);
@@ -132,7 +133,7 @@ class OpenTransactions {
     if (this.#commitsInFlight === 0) this.#tombstones.clear();
   }
 
-  /** It is in the log. */
+  /** Adds an offset that is already in the log. */
   put(producerId: number, offset: OffsetOfPartition): void {
     const key = keyOf(offset.topic, offset.partition);
     let offsets = this.#written.get(producerId);
@@ -144,7 +145,7 @@ class OpenTransactions {
     offsets.set(key, offset);
   }
 
-  /** There is a tombstone for it at `recordOffset`. */
+  /** Applies the tombstone at `recordOffset`. */
   remove(topic: string, partition: number, recordOffset: number): void {
     if (this.#counts.size === 0) return;
     const key = keyOf(topic, partition);
@@ -158,7 +159,7 @@ class OpenTransactions {
     }
   }
 
-  /** What the transaction had put. */
+  /** Removes and returns the transaction's offsets. */
   end(producerId: number): readonly OffsetOfPartition[] {
     const offsets = this.#written.get(producerId);
     if (offsets === undefined) return [];

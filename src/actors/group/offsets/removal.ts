@@ -1,6 +1,6 @@
-// Offsets that go: because somebody asks (OffsetDelete), with their topic, with their group
-// (DeleteGroups), or because they are too old. Each is a tombstone in the log. What is to go is worked
-// out when everything before it is settled, so that no commit on its way is overlooked.
+// Removes offsets: on request (OffsetDelete), with their topic, with their group (DeleteGroups), or
+// when they expire. Each removal writes a tombstone. The offsets to remove are chosen only after
+// all earlier writes have finished, so in-flight commits aren't missed.
 
 import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -13,15 +13,13 @@ import { groupMetadataTombstone, offsetTombstone } from "../records.ts";
 import type { GroupState, Reply } from "../state.ts";
 import type { OffsetOfPartition, StoredOffset } from "./offset-store.ts";
 
-/** Far below every sensible `max.message.bytes`. What there is more of goes with the next batch. */
+/** Well below any reasonable `max.message.bytes`. Remaining tombstones go in the next batch. */
 const BATCH_BYTES = 128 * 1024;
 
 type TopicPartition = { readonly topic: string; readonly partition: number };
-/** Tombstones of one batch. */
 type TombstoneBatch = {
   readonly removed: readonly TopicPartition[];
   readonly records: readonly CoordinatorRecord[];
-  /** Nothing is left for another. */
   readonly isLast: boolean;
 };
 const emptyBatch: TombstoneBatch = { removed: [], records: [], isLast: true };
@@ -58,7 +56,6 @@ export function deleteOffsets(
   });
 }
 
-/** The topics are gone, so their offsets mean nothing. */
 export function removeOffsetsOfTopics(g: GroupState, topics: readonly DeletedTopic[]): void {
   const ofTopics = (): TopicPartition[] =>
     topics.flatMap(({ name, topicId }) =>
@@ -72,8 +69,8 @@ export function removeOffsetsOfTopics(g: GroupState, topics: readonly DeletedTop
 }
 
 /**
- * Topics that went while nobody coordinated the group, such as in the moment when another node took over. A
- * consumer of the next topic of that name would begin in the middle of it.
+ * Handles topics that were deleted while the group had no coordinator, such as during a failover.
+ * Otherwise a consumer of a new topic with the same name would start in the middle of it.
  */
 export function removeOffsetsOfMissingTopics(g: GroupState, topics: TopicList): void {
   if (topics.version < 0) return;
@@ -93,7 +90,7 @@ export function removeOffsetsOfMissingTopics(g: GroupState, topics: TopicList): 
   );
 }
 
-/** Offsets that nobody needs by Kafka's rule (KIP-211), and the group when nothing is left of it. */
+/** Removes expired offsets (KIP-211), and then the group itself if nothing is left. */
 export function expireOffsets(g: GroupState): void {
   remove(
     g,
@@ -112,7 +109,7 @@ function expiredOffsets(g: GroupState): TopicPartition[] {
   for (const [topic, partitions] of g.offsets.topics) {
     if (read?.has(topic) === true) continue;
     for (const [partition, stored] of partitions) {
-      // One that a transaction is about to replace stays until that has ended.
+      // Keep an offset that an open transaction is about to replace.
       if (g.offsets.transactions.has(topic, partition)) continue;
       if (isExpired(g, topic, stored, nowMs)) removed.push({ topic, partition });
     }
@@ -120,13 +117,13 @@ function expiredOffsets(g: GroupState): TopicPartition[] {
   return removed;
 }
 
-/** Of a topic that no member of a consumer group reads. */
+/** For a consumer group, the caller has already skipped subscribed topics. */
 function isExpired(g: GroupState, topic: string, stored: StoredOffset, nowMs: number): boolean {
   const { classic, consumer } = g;
   let sinceMs = stored.commitTimestampMs;
   if (consumer === undefined && classic.protocolType !== null) {
     if (classic.state === "Empty") {
-      // Its consumers may be back any time; it counts from when the last of them left.
+      // Retention starts when the last member left, since the consumers may come back.
       if (classic.stateSinceMs >= 0) sinceMs = classic.stateSinceMs;
     } else if (classic.state !== "Stable" || classic.isSubscribedTo(topic)) return false;
     else if (!classic.usesConsumerProtocol || classic.subscribedTopics === undefined) return false;
@@ -137,7 +134,7 @@ function isExpired(g: GroupState, topic: string, stored: StoredOffset, nowMs: nu
 
 function removeGroupIfEmpty(g: GroupState): void {
   if (!isEmpty(g) || !g.offsets.isEmpty || g.isUnknown) return;
-  // Somebody is about to come in.
+  // A member is about to join.
   if (g.classic.pendingJoins.size > 0) return;
   removeGroup(g, (errorCode) => logFailure(g, "cannot remove an empty group", errorCode));
 }
@@ -153,13 +150,13 @@ function isEmpty({ classic, consumer }: GroupState): boolean {
   return classic.state === "Empty" && (consumer === undefined || consumer.members.size === 0);
 }
 
-/** Everything of the group in the log is made void. Nobody may come in meanwhile. */
+/** Writes tombstones for all of the group's records. Requests are rejected in the meantime. */
 function removeGroup(g: GroupState, settle: (errorCode: ErrorCode) => void): void {
   g.startDeleting();
   let isStillEmpty = false;
   let batch = emptyBatch;
   const records = (): readonly CoordinatorRecord[] => {
-    // That its last member has left may have been taken back.
+    // The last member's departure may have been rolled back.
     isStillEmpty = isEmpty(g);
     if (!isStillEmpty) return [];
     batch = nextBatch(g, offsetsOf(g));
@@ -182,7 +179,7 @@ function removeGroup(g: GroupState, settle: (errorCode: ErrorCode) => void): voi
   });
 }
 
-/** `find` is asked anew for each batch: who has committed again meanwhile keeps that. */
+/** Calls `find` again for each batch, so an offset that was committed in the meantime survives. */
 function remove(
   g: GroupState,
   find: () => readonly TopicPartition[],
@@ -221,7 +218,7 @@ function applyTombstones(
   for (const { topic, partition } of removed) g.offsets.remove(topic, partition, recordOffset);
 }
 
-/** What it has for these topics, in transactions as well; all without. A partition may be in it twice. */
+/** Returns committed and pending offsets for `topics`, or for all. A partition can appear twice. */
 function offsetsOf({ offsets }: GroupState, topics?: readonly string[]): OffsetOfPartition[] {
   const committed = (topics ?? [...offsets.topics.keys()]).flatMap((topic) =>
     [...(offsets.topics.get(topic) ?? [])].map(([partition, stored]) => ({

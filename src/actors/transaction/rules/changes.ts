@@ -1,4 +1,4 @@
-// How a transaction goes from one state to the next, whoever has it do so.
+// State transitions that the rules share.
 
 import { bumpsEpoch, EPOCH_MAX, isExhausted, withPartitions } from "../state.ts";
 import type { TransactionState } from "../messages.ts";
@@ -22,7 +22,7 @@ export function withAdded(state: TransactionState, { partitions, ...request }: A
   return { does: "change", to };
 }
 
-/** -> PrepareCommit or PrepareAbort. A producer whose epochs are used up gets another id with the end. */
+/** -> PrepareCommit or PrepareAbort. A producer that has run out of epochs also gets a new ID. */
 export function ended(state: TransactionState, request: End): Decision {
   const { isCommit, transactionVersion, freshProducerId, nowMs } = request;
   const bumps = bumpsEpoch(transactionVersion);
@@ -47,7 +47,7 @@ function prepared(
     nextProducerId: -1,
     producerEpoch: bumps ? Math.min(producerEpoch + 1, EPOCH_MAX) : producerEpoch,
     lastProducerEpoch: bumps ? producerEpoch : lastProducerEpoch,
-    // An abort may come where there is no transaction.
+    // A producer can abort without an ongoing transaction.
     startedMs: state.status === "Ongoing" ? startedMs : nowMs,
     updatedMs: nowMs,
     transactionVersion,
@@ -55,8 +55,8 @@ function prepared(
 }
 
 /**
- * Ongoing -> PrepareEpochFence -> PrepareAbort, in one: the producer has not ended its transaction in time, or another
- * has come in its place. In the second protocol the end itself brings the epoch that shuts it out.
+ * Ongoing -> PrepareEpochFence -> PrepareAbort in one step, after a timeout or when another
+ * producer takes over. In transaction version 2, the abort's own epoch bump fences the producer.
  */
 export function fenced(
   state: TransactionState,

@@ -1,4 +1,4 @@
-// A transaction has ended, and no other has begun.
+// Rules for CompleteCommit and CompleteAbort: a transaction has ended, and the next hasn't started.
 
 import { bumpsEpoch, EPOCH_MAX } from "../state.ts";
 import type { TransactionState } from "../messages.ts";
@@ -17,14 +17,15 @@ export const complete: Rules = {
     const retry = isSame ? ({ does: "answer" } as const) : invalidState;
     if (!bumpsEpoch(transactionVersion)) return identityError(state, request) ?? retry;
     if (missedEndResponse(state, request)) {
-      // Only a timeout aborts what its producer commits. Clients recover from this error, as in Kafka 4.3.2.
+      // Only a timeout can abort a transaction that its producer commits. Clients recover from this
+      // error, which matches Kafka 4.3.2.
       return isCommit && !isSame ? fenced : retry;
     }
     return identityError(state, request) ?? (isCommit ? invalidState : ended(state, request));
   },
 };
 
-/** The producer still has the epoch, or the id, that it ended its transaction with. */
+/** Returns true if the producer still uses the epoch or ID that it ended the transaction with. */
 function missedEndResponse(
   { producerId, producerEpoch, previousProducerId }: TransactionState,
   request: End,

@@ -1,4 +1,4 @@
-// A producer has its id, and no transaction yet.
+// Rules for Empty: the producer has an ID but no transaction yet.
 
 import { bumpsEpoch } from "../state.ts";
 import { ended } from "./changes.ts";
@@ -10,7 +10,10 @@ export const empty: Rules = {
   initProducerId: reinitialize,
   addPartitions: addFirstPartitions,
 
-  /** The first batch may never have arrived; then the abort is all that comes of the transaction (KIP-890). */
+  /**
+   * The first batch may never have arrived, so an abort can be a transaction's only request
+   * (KIP-890).
+   */
   endTransaction: (state, request) => {
     const mistaken = identityError(state, request);
     if (mistaken !== undefined) return mistaken;

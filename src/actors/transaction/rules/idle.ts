@@ -1,4 +1,4 @@
-// No transaction is under way: what Empty, CompleteCommit and CompleteAbort have in common.
+// Rules shared by the states without a transaction: Empty, CompleteCommit and CompleteAbort.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { TransactionState } from "../messages.ts";
@@ -11,7 +11,10 @@ export function addFirstPartitions(state: TransactionState, request: Add): Decis
   return identityError(state, request) ?? withAdded(state, request);
 }
 
-/** The next epoch, or the next producer id (`prepareIncrementProducerEpoch`, `prepareProducerIdRotation`). */
+/**
+ * Bumps the epoch or rotates the producer ID (`prepareIncrementProducerEpoch`,
+ * `prepareProducerIdRotation`).
+ */
 export function reinitialize(state: TransactionState, request: Init): Decision {
   const { producerId, producerEpoch, lastProducerEpoch } = state;
   const isNamed = request.producerId !== -1;
@@ -23,7 +26,7 @@ export function reinitialize(state: TransactionState, request: Init): Decision {
     return initialized(state, request, request.freshProducerId, 0, lastEpoch);
   }
   if (isCurrent) return initialized(state, request, producerId, producerEpoch + 1, lastEpoch);
-  // It has not heard the answer, and nobody has come since: it is told the same again.
+  // The producer missed the response and no other has taken over, so return the same epoch again.
   return isLast
     ? initialized(state, request, producerId, producerEpoch, lastProducerEpoch)
     : refuse(ErrorCode.PRODUCER_FENCED);

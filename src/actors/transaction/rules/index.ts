@@ -1,4 +1,4 @@
-// Which rules hold in which state, and what holds in all of them.
+// Selects the rules for the current state, and applies the checks that all states share.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type {
@@ -15,7 +15,7 @@ import { prepared } from "./prepared.ts";
 import type { Add, Decision, End, Init, Rules } from "./rule.ts";
 import { identityError, refuse } from "./rule.ts";
 
-/** Dead ids are their coordinator's affair, and a fence is over as soon as it is there (changes.ts). */
+/** The coordinator handles Dead, and PrepareEpochFence is never stored (see changes.ts). */
 const byStatus: Readonly<Record<Exclude<Status, "Dead" | "PrepareEpochFence">, Rules>> = {
   Empty: empty,
   Ongoing: ongoing,
@@ -29,7 +29,7 @@ function rulesOf({ status }: TransactionState): Rules {
   return status === "Dead" || status === "PrepareEpochFence" ? prepared : byStatus[status];
 }
 
-/** Undefined: nobody has heard of the transactional id. */
+/** Undefined for an unknown transactional ID. */
 export type MaybeState = TransactionState | undefined;
 
 const unknownId = refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
@@ -41,14 +41,14 @@ export function decideInit(state: MaybeState, request: Init): Decision {
     producerId === -1 ||
     isPrepared(state) ||
     producerId === state.producerId ||
-    // It was given another id, and has not heard of it.
+    // The producer's ID was rotated, but it missed the response.
     (producerId === state.previousProducerId && isExhausted(producerEpoch));
   return isItself
     ? rulesOf(state).initProducerId(state, request)
     : refuse(ErrorCode.PRODUCER_FENCED);
 }
 
-/** Whatever the producer says that it has been. */
+/** Initializes a new transactional ID. Ignores the producer ID and epoch in the request. */
 function first({ freshProducerId, timeoutMs, nowMs }: Init): Decision {
   if (freshProducerId === -1) return { does: "needProducerId" };
   const to: TransactionState = {
@@ -75,7 +75,7 @@ export function decideEnd(state: MaybeState, request: End): Decision {
   return state === undefined ? unknownId : rulesOf(state).endTransaction(state, request);
 }
 
-/** Whether partitions are part of the transaction: a code for each. */
+/** Checks that the partitions are in the transaction. Returns one error code for each. */
 export function verify(
   state: MaybeState,
   request: ProducerIdentity & { readonly partitions: readonly PartitionOfTransaction[] },

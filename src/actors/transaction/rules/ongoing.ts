@@ -1,4 +1,4 @@
-// A transaction has partitions, and may get more.
+// Rules for Ongoing: the transaction has partitions, and more can be added.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { ended, fenced, withAdded } from "./changes.ts";
@@ -6,7 +6,7 @@ import type { Rules } from "./rule.ts";
 import { identityError } from "./rule.ts";
 
 export const ongoing: Rules = {
-  /** Another producer takes over: the transaction is aborted first, and it has to come again. */
+  /** Another producer is taking over. Abort the transaction first, and have that producer retry. */
   initProducerId: (state, { clusterVersion, nowMs }) => ({
     does: "change",
     to: fenced(state, clusterVersion, nowMs),

@@ -1,5 +1,5 @@
-// How a transaction ends is decided and durable; its partitions are being told. Whoever comes meanwhile is looked at
-// when that is over (`pendingTransitionInProgress` in Kafka).
+// Rules for PrepareCommit and PrepareAbort: the outcome is durable and the markers are being
+// written. Requests must wait or retry until that's done (`pendingTransitionInProgress` in Kafka).
 
 import { bumpsEpoch } from "../state.ts";
 import type { Rules } from "./rule.ts";
@@ -8,7 +8,7 @@ import { concurrent, identityError } from "./rule.ts";
 export const prepared: Rules = {
   initProducerId: () => concurrent,
 
-  /** The producer may have been answered already, and begins its next one. */
+  /** The producer may already have its EndTxn response and be starting the next transaction. */
   addPartitions: () => ({ does: "wait" }),
 
   endTransaction: (state, request) => {

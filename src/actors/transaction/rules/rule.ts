@@ -1,28 +1,28 @@
-// What a request does to a transaction, by the state that this one is in: one file for each, with Kafka's codes
-// (`TransactionCoordinator`, `TransactionMetadata`). Nothing here changes or writes anything.
+// Types for the transaction rules. Each state has a file that decides what a request does, with
+// Kafka's error codes (`TransactionCoordinator`, `TransactionMetadata`). Rules are pure functions.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { PartitionOfTransaction, ProducerIdentity, TransactionState } from "../messages.ts";
 
 export type Decision =
   | { readonly does: "refuse"; readonly errorCode: ErrorCode }
-  /** There is nothing to be changed: the producer is told who it is. */
+  /** Reply with the current state, without changing it. */
   | { readonly does: "answer" }
-  /** `errorCode`: the change is made, and the producer has to come again. */
+  /** If `errorCode` is set, the change is made but the producer must retry. */
   | {
       readonly does: "change";
       readonly to: TransactionState;
       readonly errorCode?: ErrorCode;
     }
-  /** The transaction before is being ended, and then it can be decided. */
+  /** Decide again once the previous transaction has ended. */
   | { readonly does: "wait" }
-  /** To be asked again with a fresh one. */
+  /** The caller must retry with a fresh producer ID. */
   | { readonly does: "needProducerId" };
 
 export type Init = ProducerIdentity & {
   readonly timeoutMs: number;
   readonly freshProducerId: number;
-  /** `transaction.version` of the cluster: by what a producer is fenced. */
+  /** The cluster's `transaction.version`, which determines how a producer is fenced. */
   readonly clusterVersion: number;
   readonly nowMs: number;
 };
@@ -55,7 +55,7 @@ export const concurrent = refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
 const unknownProducer = refuse(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 export const fenced = refuse(ErrorCode.PRODUCER_FENCED);
 
-/** Undefined: it is the producer that the transactional id belongs to. */
+/** Returns undefined if the request comes from the producer that owns the transactional ID. */
 export function identityError(
   { producerId, producerEpoch }: ProducerIdentity,
   request: ProducerIdentity,

@@ -1,5 +1,5 @@
-// The protocols that all members of a classic group know are kept in mind while members come; whatever
-// members do, they must be those that one would find by asking everybody.
+// A classic group caches the protocols that all members support. After any membership change, the
+// cache must match a full scan.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -27,7 +27,7 @@ const deed = fc.record({
   known,
 });
 
-test("what all members know is what everybody would name", () => {
+test("the cached common protocols match a scan of all members", () => {
   fc.assert(
     fc.property(fc.array(deed, { maxLength: 30 }), (deeds) => {
       const group = new ClassicGroup();

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { GroupStage } from "../stage.ts";
 
-test("a member of which nothing is heard is out when its session is over", () => {
+test("removes a silent member when its session expires", () => {
   const stage = new GroupStage();
   const [leader, silent] = stage.stable(2);
   stage.advance(6_000);
@@ -17,7 +17,7 @@ test("a member of which nothing is heard is out when its session is over", () =>
   assert.equal(alone.value.members.length, 1);
 });
 
-test("heartbeats, syncs and commits keep a member in; another's do not", () => {
+test("heartbeats, syncs and commits extend only the sender's session", () => {
   for (const alive of ["heartbeat", "sync", "commit"] as const) {
     const stage = new GroupStage();
     const [, member] = stage.stable(2);
@@ -35,10 +35,10 @@ test("heartbeats, syncs and commits keep a member in; another's do not", () => {
   }
 });
 
-test("a member whose join or sync is parked does not expire", () => {
+test("a member with a parked join or sync doesn't expire", () => {
   const stage = new GroupStage();
   const [leader, follower] = stage.stable(2, { sessionTimeoutMs: 60_000 });
-  // It cannot send heartbeats meanwhile.
+  // The member can't send heartbeats while its join is parked.
   const parked = stage.join({ memberId: leader!.memberId, sessionTimeoutMs: 6_000 });
   stage.advance(20_000);
   assert.ok(!parked.answered);
@@ -46,7 +46,7 @@ test("a member whose join or sync is parked does not expire", () => {
   assert.equal(parked.value.members.length, 2);
 });
 
-test("a new member whose join is parked for five minutes is told to come again", () => {
+test("returns UNKNOWN_MEMBER_ID to a new member whose join is parked for five minutes", () => {
   const stage = new GroupStage();
   const slow = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_000_000 };
   stage.stable(2, slow);
@@ -57,11 +57,11 @@ test("a new member whose join is parked for five minutes is told to come again",
   assert.equal(joining.value.errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-test("the last member's end leaves an empty group, in the log as well", () => {
+test("stores the group as empty when its last member expires", () => {
   const stage = new GroupStage();
   const [only] = stage.stable(1);
   stage.advance(10_000);
-  // Nobody is left to be waited for.
+  // There are no members left to wait for.
   assert.equal(stage.state, "Empty");
   assert.equal(stage.restart().state, "Empty");
   assert.equal(stage.heartbeat(only!), ErrorCode.UNKNOWN_MEMBER_ID);
@@ -69,7 +69,7 @@ test("the last member's end leaves an empty group, in the log as well", () => {
   assert.equal(again.generationId, 3, "generations go on");
 });
 
-test("heartbeats of strangers, of other generations, and during a rebalance", () => {
+test("rejects heartbeats from unknown members and other generations, but accepts one before the sync", () => {
   const stage = new GroupStage();
   assert.equal(stage.heartbeat({ memberId: "m", generationId: 1 }), ErrorCode.UNKNOWN_MEMBER_ID);
   const first = stage.join().value;
@@ -77,7 +77,7 @@ test("heartbeats of strangers, of other generations, and during a rebalance", ()
   assert.equal(stage.heartbeat({ ...first, generationId: 2 }), ErrorCode.ILLEGAL_GENERATION);
 });
 
-test("members that leave together cause one rebalance; each hears of its own error", () => {
+test("members that leave together cause one rebalance and get individual error codes", () => {
   const stage = new GroupStage();
   const [leader, second] = stage.stable(3);
   const errors = stage.leave(
@@ -94,7 +94,7 @@ test("members that leave together cause one rebalance; each hears of its own err
   assert.equal(before!.cause, "member joined");
 });
 
-test("a static member is named by its instance id alone", () => {
+test("a static member can leave with only its instance ID", () => {
   const stage = new GroupStage();
   stage.stable(1, { groupInstanceId: "i" });
   assert.deepEqual(stage.leave({ groupInstanceId: "j" }), [ErrorCode.UNKNOWN_MEMBER_ID]);
@@ -103,7 +103,7 @@ test("a static member is named by its instance id alone", () => {
   assert.equal(stage.state, "Empty");
 });
 
-test("what a member that leaves was waiting for is answered", () => {
+test("answers the parked requests of a member that leaves", () => {
   const stage = new GroupStage();
   const [leader] = stage.stable(2);
   const parked = stage.join({ memberId: leader!.memberId });
@@ -111,7 +111,7 @@ test("what a member that leaves was waiting for is answered", () => {
   assert.equal(parked.value.errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-test("one that has its id and has not used it may leave, and is not waited for any more", () => {
+test("stops waiting for a pending member that leaves before using its ID", () => {
   const stage = new GroupStage();
   const [leader] = stage.stable(1);
   const { memberId } = stage.join({ requiresKnownMemberId: true }).value;
@@ -121,7 +121,7 @@ test("one that has its id and has not used it may leave, and is not waited for a
   assert.equal(joining.value.generationId, 2);
 });
 
-test("a node that goes down leaves nobody waiting", () => {
+test("draining fails parked and new requests with NOT_COORDINATOR", () => {
   const stage = new GroupStage();
   const [leader] = stage.stable(2);
   const parked = stage.join({ memberId: leader!.memberId });

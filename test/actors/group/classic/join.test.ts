@@ -4,7 +4,7 @@ import { PENDING_JOINS_MAX } from "../../../../src/actors/group/classic/requests
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { bytes, GroupStage, subscription, text } from "../stage.ts";
 
-test("a new member is told its id and is in the group when it comes again with it", () => {
+test("a new member gets MEMBER_ID_REQUIRED and joins when it retries with the ID", () => {
   const stage = new GroupStage();
   const told = stage.join({ requiresKnownMemberId: true }).value;
   assert.equal(told.errorCode, ErrorCode.MEMBER_ID_REQUIRED);
@@ -22,12 +22,12 @@ test("a new member is told its id and is in the group when it comes again with i
   );
 });
 
-test("who would be given an id longer than any that can be told is refused, and leaves nothing", () => {
+test("rejects a join whose member ID would be too long to encode, without creating the group", () => {
   const longest = "c".repeat(32_767 - 37);
   const tooLong = [
     { clientId: `${longest}c`, requiresKnownMemberId: true },
     { clientId: `${longest}c`, requiresKnownMemberId: false },
-    // Bytes count, not characters.
+    // The limit is in bytes, not characters.
     { clientId: "ä".repeat(16_366), requiresKnownMemberId: true },
     { groupInstanceId: "i".repeat(32_767) },
   ];
@@ -41,7 +41,7 @@ test("who would be given an id longer than any that can be told is refused, and 
   assert.deepEqual([told.errorCode, told.memberId.length], [ErrorCode.MEMBER_ID_REQUIRED, 32_767]);
 });
 
-test("an id that is not used within the session timeout is forgotten", () => {
+test("drops a member ID that isn't used within the session timeout", () => {
   const stage = new GroupStage();
   const { memberId } = stage.join({ requiresKnownMemberId: true }).value;
   stage.advance(10_000);
@@ -50,7 +50,7 @@ test("an id that is not used within the session timeout is forgotten", () => {
   assert.ok(stage.harness.take("groupIdle").length > 0);
 });
 
-test("ids that wait for their owners are bounded", () => {
+test("limits the number of pending member IDs", () => {
   const stage = new GroupStage();
   for (let i = 0; i < PENDING_JOINS_MAX; i++) stage.join({ requiresKnownMemberId: true });
   const refused = stage.join({ requiresKnownMemberId: true }).value;
@@ -62,7 +62,7 @@ test("ids that wait for their owners are bounded", () => {
   );
 });
 
-test("a member id that nobody has given out is unknown, whatever it offers", () => {
+test("returns UNKNOWN_MEMBER_ID for an ID that was never issued, regardless of its protocols", () => {
   const stage = new GroupStage();
   for (const protocols of [{ range: subscription("t") }, {}]) {
     const { errorCode, memberId } = stage.join({ memberId: "made-up", protocols }).value;
@@ -72,7 +72,7 @@ test("a member id that nobody has given out is unknown, whatever it offers", () 
   assert.equal(stage.join({ memberId: "made-up" }).value.errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-test("protocols: none, no type, another type, none in common", () => {
+test("returns INCONSISTENT_GROUP_PROTOCOL for missing or incompatible protocols", () => {
   const stage = new GroupStage();
   const error = (options: Parameters<GroupStage["join"]>[0]) => stage.join(options).value.errorCode;
   const { INCONSISTENT_GROUP_PROTOCOL } = ErrorCode;
@@ -83,7 +83,7 @@ test("protocols: none, no type, another type, none in common", () => {
   assert.equal(error({ protocols: { sticky: bytes("") } }), INCONSISTENT_GROUP_PROTOCOL);
 });
 
-test("a member whose protocols no longer fit is told so under its own id", () => {
+test("returns the member's own ID with the error when its protocols no longer match", () => {
   const stage = new GroupStage();
   const { memberId } = stage.stable(1)[0]!;
   const refused = stage.join({ memberId, protocolType: "connect" }).value;
@@ -93,7 +93,7 @@ test("a member whose protocols no longer fit is told so under its own id", () =>
   );
 });
 
-test("a group of nobody does not wait for an id to be used", () => {
+test("a group without members doesn't wait for a pending member ID", () => {
   const stage = new GroupStage();
   const [member] = stage.stable(1);
   stage.join({ requiresKnownMemberId: true });
@@ -101,7 +101,7 @@ test("a group of nobody does not wait for an id to be used", () => {
   assert.equal(stage.state, "Empty");
 });
 
-test("between two assignments the last one is told", () => {
+test("DescribeGroups reports the previous assignment until there is a new one", () => {
   const stage = new GroupStage();
   const [member] = stage.stable(1);
   stage.join({ memberId: member!.memberId });
@@ -112,7 +112,7 @@ test("between two assignments the last one is told", () => {
   assert.equal(text(assignment), "0");
 });
 
-test("the protocol is what most members like best of those that all know", () => {
+test("selects the common protocol that most members prefer", () => {
   const stage = new GroupStage({ config: { initialRebalanceDelayMs: 3_000 } });
   const offers = [
     ["a", "b", "c"],
@@ -124,7 +124,7 @@ test("the protocol is what most members like best of those that all know", () =>
   );
   stage.advance(30_000);
   const replies = joining.map((asked) => asked.value);
-  // c is not known to all, so the third votes for b as well.
+  // Not every member supports c, so the third also votes for b.
   assert.deepEqual(
     replies.map(({ protocolName, errorCode }) => [protocolName, errorCode]),
     [
@@ -141,7 +141,7 @@ test("the protocol is what most members like best of those that all know", () =>
   assert.ok(replies.every((reply) => reply === leader || reply.members.length === 0));
 });
 
-test("the first rebalance waits for more members, longer when some come, up to a bound", () => {
+test("extends the initial rebalance delay as members join, up to the rebalance timeout", () => {
   const stage = new GroupStage({ config: { initialRebalanceDelayMs: 3_000 } });
   const first = stage.join({ rebalanceTimeoutMs: 7_000 });
   stage.advance(2_500);
@@ -152,12 +152,12 @@ test("the first rebalance waits for more members, longer when some come, up to a
   const third = stage.join({ rebalanceTimeoutMs: 7_000 });
   stage.advance(1_000);
   assert.ok(!third.answered);
-  // 3 + 3 + 1: no more than the rebalance timeout.
+  // 3 + 3 + 1 seconds, capped by the rebalance timeout.
   stage.advance(1_000);
   for (const asked of [first, second, third]) assert.equal(asked.value.generationId, 1);
 });
 
-test("who has been given an id is waited for a moment, so that all are one generation", () => {
+test("waits briefly for a member that was just given its ID, so that all share a generation", () => {
   for (const comes of [true, false]) {
     const stage = new GroupStage();
     const [first, second] = [0, 1].map(() => stage.joinAtOnce({ requiresKnownMemberId: true }));
@@ -171,7 +171,7 @@ test("who has been given an id is waited for a moment, so that all are one gener
   }
 });
 
-test("a follower that joins again as it was hears of the generation; others cause a rebalance", () => {
+test("an unchanged follower rejoins the current generation; other rejoins start a rebalance", () => {
   const stage = new GroupStage();
   const [leader, follower] = stage.stable(2);
   const again = stage.join({ memberId: follower!.memberId }).value;
@@ -188,7 +188,7 @@ test("a follower that joins again as it was hears of the generation; others caus
   stage.join({ memberId: leader!.memberId });
   assert.equal(changed.value.generationId, 3);
 
-  // Its answer may have been lost: before it is stable, whoever asks the same hears the same.
+  // The response may have been lost. Until the group is stable, a repeated join gets the same one.
   const lost = stage.join({ memberId: leader!.memberId }).value;
   assert.deepEqual([lost.generationId, lost.members.length], [3, 2]);
   stage.sync(changed.value);
@@ -198,7 +198,7 @@ test("a follower that joins again as it was hears of the generation; others caus
   assert.equal(stage.state, "PreparingRebalance", "a leader that joins has its reason");
 });
 
-test("a second join of one member takes the place of the first", () => {
+test("a member's second join replaces its first", () => {
   const stage = new GroupStage();
   const [leader, follower] = stage.stable(2);
   const first = stage.join({ memberId: leader!.memberId });
@@ -208,14 +208,14 @@ test("a second join of one member takes the place of the first", () => {
   assert.equal(second.value.errorCode, ErrorCode.NONE);
 });
 
-test("a group has no more members than group.max.size", () => {
+test("enforces group.max.size", () => {
   const stage = new GroupStage({ config: { membersMax: 2 } });
   const [leader, follower] = stage.stable(2);
   const refused = stage.join().value;
   assert.deepEqual([refused.errorCode, refused.memberId], [ErrorCode.GROUP_MAX_SIZE_REACHED, ""]);
   assert.equal(stage.state, "Stable");
 
-  // Lowered below what is there: after a restart the first to join stay, the others are out.
+  // After a restart with a lower limit, the first members to rejoin stay and the rest are rejected.
   const lowered = stage.restart({ config: { membersMax: 1 } });
   assert.equal(lowered.state, "PreparingRebalance");
   const stays = lowered.join({ memberId: follower!.memberId });
@@ -226,7 +226,7 @@ test("a group has no more members than group.max.size", () => {
   assert.equal(lowered.rebalances()[0]!.cause, "too many members");
 });
 
-test("a subscription that lies about its lengths is kept, and only means that nobody can tell", () => {
+test("treats a member with a malformed subscription as subscribed to every topic", () => {
   const stage = new GroupStage();
   const lying = subscription("t");
   new DataView(lying.buffer, lying.byteOffset).setInt32(2, 0x7fff_ffff);
@@ -236,7 +236,7 @@ test("a subscription that lies about its lengths is kept, and only means that no
   assert.deepEqual(errorCodes, [ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC]);
 });
 
-test("without a delay, those who come at the same moment are one generation", () => {
+test("with no initial delay, simultaneous joins share a generation", () => {
   const stage = new GroupStage();
   const joining = Array.from({ length: 5 }, () => stage.joinAtOnce());
   assert.ok(joining.every((asked) => !asked.answered));
@@ -247,7 +247,7 @@ test("without a delay, those who come at the same moment are one generation", ()
   );
 });
 
-test("without a delay, the last of those who were given an id ends the wait at once", () => {
+test("with no initial delay, the last pending member completes the join immediately", () => {
   const stage = new GroupStage();
   const given = [0, 1, 2].map(() => stage.joinAtOnce({ requiresKnownMemberId: true }).value);
   const joining = given.map(({ memberId }, at) => {
@@ -261,7 +261,7 @@ test("without a delay, the last of those who were given an id ends the wait at o
   );
 });
 
-test("without a delay, many wait for those who may be behind them", () => {
+test("with no initial delay, a large burst of joins waits for stragglers", () => {
   const stage = new GroupStage();
   const given = Array.from({ length: 20 }, () => {
     return stage.joinAtOnce({ requiresKnownMemberId: true }).value.memberId;
@@ -274,7 +274,7 @@ test("without a delay, many wait for those who may be behind them", () => {
   assert.deepEqual(new Set(joining.map(({ value }) => value.generationId)), new Set([1]));
 });
 
-test("with a delay, it is waited out whoever has joined", () => {
+test("waits for the full initial delay even if all members have joined", () => {
   const stage = new GroupStage({ config: { initialRebalanceDelayMs: 3_000 } });
   const { memberId } = stage.joinAtOnce({ requiresKnownMemberId: true }).value;
   const asked = stage.joinAtOnce({ memberId });

@@ -4,7 +4,7 @@ import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import type { Logged } from "../../../support/actor-harness.ts";
 import { group, GROUP_ID, GroupStage, text } from "../stage.ts";
 
-test("all wait for the leader's assignment, which is in force when it is stored", () => {
+test("members wait for the leader's assignment, which takes effect once it's stored", () => {
   const stage = new GroupStage();
   stage.isHeld = true;
   const first = stage.join().value;
@@ -17,7 +17,7 @@ test("all wait for the leader's assignment, which is in force when it is stored"
   assert.equal(stage.state, "Stable");
 });
 
-test("whom the leader has forgotten is assigned nothing", () => {
+test("a member that the leader leaves out gets an empty assignment", () => {
   const stage = new GroupStage();
   const [leader] = stage.stable(1);
   const joining = stage.join();
@@ -28,7 +28,7 @@ test("whom the leader has forgotten is assigned nothing", () => {
   assert.deepEqual([follower.value.errorCode, follower.value.assignment.length], [0, 0]);
 });
 
-test("a sync of another generation, another protocol, or at the wrong time", () => {
+test("rejects a sync with the wrong generation or protocol, or during a rebalance", () => {
   const stage = new GroupStage();
   assert.equal(
     stage.sync({ memberId: "m", generationId: 1 }).value.errorCode,
@@ -45,7 +45,7 @@ test("a sync of another generation, another protocol, or at the wrong time", () 
   assert.equal(error(follower!), ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-test("an assignment that is not stored makes all share anew", () => {
+test("rebalances again if the assignment can't be stored", () => {
   const stage = new GroupStage();
   stage.isHeld = true;
   const first = stage.join().value;
@@ -57,7 +57,7 @@ test("an assignment that is not stored makes all share anew", () => {
   assert.equal(stage.heartbeat(first), ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-test("members do not wait for a log that replicas out of reach hold up", () => {
+test("fails a sync after offsets.commit.timeout.ms if the write is stuck", () => {
   const stage = new GroupStage({ config: { offsetsCommitTimeoutMs: 5_000 } });
   stage.isHeld = true;
   const first = stage.join().value;
@@ -67,12 +67,12 @@ test("members do not wait for a log that replicas out of reach hold up", () => {
   stage.advance(1);
   assert.equal(syncing.value.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE);
   assert.equal(stage.state, "PreparingRebalance");
-  // It is stored after all, and of no use.
+  // The write succeeds late, and is ignored.
   stage.settle();
   assert.equal(stage.state, "PreparingRebalance");
 });
 
-test("an assignment that comes to be stored after a new rebalance has begun is of no use", () => {
+test("ignores an assignment that is stored after a new rebalance has started", () => {
   const stage = new GroupStage();
   stage.isHeld = true;
   const first = stage.join().value;
@@ -85,7 +85,7 @@ test("an assignment that comes to be stored after a new rebalance has begun is o
   assert.equal(joining.value.generationId, 2);
 });
 
-test("who does not join again within the rebalance timeout is left behind", () => {
+test("removes a member that doesn't rejoin within the rebalance timeout", () => {
   const stage = new GroupStage();
   const [leader, slow] = stage.stable(2, { sessionTimeoutMs: 60_000 });
   const joining = stage.join({ sessionTimeoutMs: 60_000 });
@@ -97,7 +97,7 @@ test("who does not join again within the rebalance timeout is left behind", () =
   assert.equal(stage.heartbeat(slow!), ErrorCode.UNKNOWN_MEMBER_ID);
 });
 
-test("a leader that is left behind is followed by one that has joined", () => {
+test("replaces a leader that doesn't rejoin with a member that did", () => {
   const stage = new GroupStage();
   const [leader, follower] = stage.stable(2, { sessionTimeoutMs: 60_000 });
   const joining = stage.join({ sessionTimeoutMs: 60_000 });
@@ -110,7 +110,7 @@ test("a leader that is left behind is followed by one that has joined", () => {
   assert.equal(leads[0]!.memberId, leads[0]!.leader);
 });
 
-test("who does not ask for its assignment within the rebalance timeout is out", () => {
+test("removes a member that doesn't sync within the rebalance timeout", () => {
   const stage = new GroupStage();
   const [leader] = stage.stable(1, { sessionTimeoutMs: 60_000 });
   const joining = stage.join({ sessionTimeoutMs: 60_000 });
@@ -129,7 +129,7 @@ test("who does not ask for its assignment within the rebalance timeout is out", 
   assert.equal(stage.heartbeat(rejoined), ErrorCode.REBALANCE_IN_PROGRESS);
 });
 
-test("each rebalance is remembered with its cause, the newest first, so many of them", () => {
+test("keeps a limited list of rebalances with their causes, newest first", () => {
   const stage = new GroupStage();
   const [only] = stage.stable(1, { reason: "r".repeat(1_000) });
   assert.deepEqual(
@@ -158,7 +158,7 @@ test("each rebalance is remembered with its cause, the newest first, so many of 
   assert.deepEqual([kept[0]!.cause, kept[0]!.generationId], ["leader rejoined", 40]);
 });
 
-test("a leader that joins again because a topic has got more partitions", () => {
+test("reports a topic change when the leader rejoins because of new partitions", () => {
   const stage = new GroupStage();
   const topics = (version: number, partitionCount: number) => ({
     version,

@@ -5,7 +5,7 @@ import { GroupStage, subscription, text } from "../stage.ts";
 
 const groupInstanceId = "instance";
 
-test("a static member that comes back has its assignment, and the others notice nothing", () => {
+test("a returning static member keeps its assignment, without a rebalance", () => {
   const stage = new GroupStage();
   const [old] = stage.stable(1, { groupInstanceId });
   const back = stage.join({ groupInstanceId }).value;
@@ -17,12 +17,12 @@ test("a static member that comes back has its assignment, and the others notice 
   );
   assert.equal(stage.state, "Stable");
   assert.equal(text(stage.sync(back, {}, { groupInstanceId }).value.assignment), "0");
-  // It is stored: after a restart it is the new one that is known.
+  // The replacement is stored, so the new member ID survives a restart.
   assert.equal(stage.restart().heartbeat(back, groupInstanceId), ErrorCode.NONE);
   assert.equal(stage.restart().heartbeat(old!, groupInstanceId), ErrorCode.FENCED_INSTANCE_ID);
 });
 
-test("who cannot be told to skip the assignment is not told that it leads", () => {
+test("a returning leader that can't skip the assignment isn't reported as the leader", () => {
   const stage = new GroupStage();
   const [old] = stage.stable(1, { groupInstanceId });
   const back = stage.join({ groupInstanceId, supportsSkippingAssignment: false }).value;
@@ -32,7 +32,7 @@ test("who cannot be told to skip the assignment is not told that it leads", () =
   );
 });
 
-test("the old owner of an instance id is fenced everywhere", () => {
+test("fences the previous owner of an instance ID in every request", () => {
   const stage = new GroupStage();
   const [old] = stage.stable(1, { groupInstanceId });
   const back = stage.join({ groupInstanceId }).value;
@@ -49,7 +49,7 @@ test("the old owner of an instance id is fenced everywhere", () => {
   assert.equal(stage.heartbeat(back, "another"), UNKNOWN_MEMBER_ID);
 });
 
-test("a parked join or sync of the old owner is answered when it is fenced", () => {
+test("answers the previous owner's parked join or sync when it's fenced", () => {
   const stage = new GroupStage();
   const members = stage.stable(2);
   const joining = stage.join({ groupInstanceId });
@@ -60,7 +60,7 @@ test("a parked join or sync of the old owner is answered when it is fenced", () 
   const { memberId, generationId, errorCode } = again.value;
   assert.equal(errorCode, ErrorCode.NONE);
 
-  // In the middle of a sync a new owner means that all share anew.
+  // A new owner during the sync phase starts another rebalance.
   const syncing = stage.sync({ memberId, generationId }, {}, { groupInstanceId });
   const third = stage.join({ groupInstanceId });
   assert.equal(syncing.value.errorCode, ErrorCode.FENCED_INSTANCE_ID);
@@ -68,7 +68,7 @@ test("a parked join or sync of the old owner is answered when it is fenced", () 
   assert.equal(stage.state, "PreparingRebalance");
 });
 
-test("a static member that comes back with other protocols makes all share anew", () => {
+test("rebalances when a static member returns with different protocols", () => {
   const stage = new GroupStage();
   const protocols = { range: subscription("t"), sticky: subscription("t") };
   stage.stable(1, { groupInstanceId, protocols });
@@ -77,7 +77,7 @@ test("a static member that comes back with other protocols makes all share anew"
   assert.equal(stage.rebalances()[0]!.cause, "static member returned");
 });
 
-test("a static member that is away keeps its place in a rebalance, until assignments are due", () => {
+test("an absent static member stays in the group until the sync deadline", () => {
   const stage = new GroupStage();
   const options = { rebalanceTimeoutMs: 6_000, sessionTimeoutMs: 10_000 };
   const [leader] = stage.stable(1, options);
@@ -86,7 +86,7 @@ test("a static member that is away keeps its place in a rebalance, until assignm
   const second = stage.join({ ...options, memberId }).value;
   stage.sync(second);
   stage.sync(joining.value, {}, { groupInstanceId });
-  // The other shares anew without waiting for it beyond the rebalance timeout.
+  // The other member waits for it only until the rebalance timeout.
   const third = stage.join({ ...options, memberId });
   stage.advance(6_000);
   assert.deepEqual(
@@ -101,7 +101,7 @@ test("a static member that is away keeps its place in a rebalance, until assignm
   assert.equal(fourth.value.members.length, 1);
 });
 
-test("when the new owner cannot be stored, the old one has its place back", () => {
+test("restores the previous owner if the new one can't be stored", () => {
   const stage = new GroupStage();
   const [old] = stage.stable(1, { groupInstanceId });
   stage.isHeld = true;
@@ -111,7 +111,7 @@ test("when the new owner cannot be stored, the old one has its place back", () =
   assert.equal(stage.heartbeat(old!, groupInstanceId), ErrorCode.NONE);
 });
 
-test("one that comes back does not wait for a log that replicas out of reach hold up", () => {
+test("fails a static member's join after offsets.commit.timeout.ms if the write is stuck", () => {
   const stage = new GroupStage({ config: { offsetsCommitTimeoutMs: 5_000 } });
   stage.stable(1, { groupInstanceId, sessionTimeoutMs: 30_000 });
   stage.isHeld = true;
@@ -120,7 +120,7 @@ test("one that comes back does not wait for a log that replicas out of reach hol
   assert.ok(!back.answered);
   stage.advance(1);
   assert.equal(back.value.errorCode, ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  // It comes again, as it can be stored by now.
+  // The member retries once writes succeed again.
   stage.settle();
   stage.isHeld = false;
   const again = stage.join({ groupInstanceId, sessionTimeoutMs: 30_000 }).value;

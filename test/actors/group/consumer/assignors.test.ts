@@ -23,7 +23,7 @@ function group(
     partitionCounts: new Map(Object.entries(topics)),
     members: Object.entries(members).map(([memberId, topicIds]) => ({
       memberId,
-      // "b@1": member b, which is static under the id 1.
+      // "b@1" is a static member with instance ID 1.
       instanceId: memberId.split("@")[1] ?? null,
       topicIds: new Set(topicIds),
       assigned: new Map(Object.entries(assigned[memberId] ?? {})),
@@ -41,7 +41,7 @@ function sizeOf(assigned: Assignment): number {
   return [...assigned.values()].reduce((sum, partitions) => sum + partitions.length, 0);
 }
 
-/** How many partitions are where they were. */
+/** Counts the partitions that kept their owner. */
 function stayed(before: readonly AssignorMember[], after: ReadonlyMap<string, Assignment>): number {
   let count = 0;
   for (const { memberId, assigned } of before) {
@@ -90,7 +90,7 @@ const groups = fc
 const equalGroups = fc
   .tuple(counts, equal)
   .map(([partitionCounts, all]) => ({ partitionCounts, members: all }));
-/** A group that has been assigned, and then some members left, others came, partitions were added. */
+/** Generates assigned groups that have since lost members, gained members or gained partitions. */
 const changedGroups = (from: fc.Arbitrary<GroupToAssign>): fc.Arbitrary<GroupToAssign> =>
   fc
     .tuple(from, fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: 2 }), fc.nat({ max: 3 }))
@@ -110,7 +110,7 @@ const changedGroups = (from: fc.Arbitrary<GroupToAssign>): fc.Arbitrary<GroupToA
     });
 
 for (const [name, assign] of assignors) {
-  describe(`the assignor ${name}`, () => {
+  describe(`the ${name} assignor`, () => {
     test("gives every partition of every subscribed topic to one subscriber", () => {
       fc.assert(
         fc.property(fc.oneof(groups, changedGroups(groups)), (given) => {
@@ -141,7 +141,7 @@ for (const [name, assign] of assignors) {
       );
     });
 
-    test("the order in which members are listed does not matter", () => {
+    test("doesn't depend on the order of the members", () => {
       fc.assert(
         fc.property(changedGroups(groups), (given) => {
           const turned = { ...given, members: given.members.toReversed() };
@@ -150,7 +150,7 @@ for (const [name, assign] of assignors) {
       );
     });
 
-    test("what is balanced stays as it is", () => {
+    test("leaves a balanced assignment unchanged", () => {
       fc.assert(
         fc.property(groups, (given) => {
           const once = assign(given);
@@ -162,7 +162,7 @@ for (const [name, assign] of assignors) {
 }
 
 describe("the uniform assignor", () => {
-  test("equal subscriptions differ by one partition at most", () => {
+  test("balances equal subscriptions to within one partition", () => {
     fc.assert(
       fc.property(changedGroups(equalGroups), (given) => {
         const sizes = [...assignUniform(given).values()].map(sizeOf);
@@ -171,13 +171,13 @@ describe("the uniform assignor", () => {
     );
   });
 
-  test("with equal subscriptions no partition moves that could have stayed", () => {
+  test("moves as few partitions as possible for equal subscriptions", () => {
     fc.assert(
       fc.property(changedGroups(equalGroups), (given) => {
         const result = assignUniform(given);
         const total = [...result.values()].reduce((sum, assigned) => sum + sizeOf(assigned), 0);
         const least = Math.floor(total / given.members.length);
-        // The most that can stay: everyone its quota, and the remainder to those who have more.
+        // At best, each member keeps its quota, and the remainder stays with members that had more.
         const owned = given.members.map(({ assigned }) => sizeOf(assigned));
         const extras = Math.min(
           total % given.members.length,
@@ -189,7 +189,7 @@ describe("the uniform assignor", () => {
     );
   });
 
-  test("with mixed subscriptions no single move makes it more even", () => {
+  test("leaves no single move that would improve the balance of mixed subscriptions", () => {
     fc.assert(
       fc.property(fc.oneof(groups, changedGroups(groups)), (given) => {
         const result = assignUniform(given);
@@ -206,21 +206,21 @@ describe("the uniform assignor", () => {
     );
   });
 
-  test("a member that comes takes its share and nothing else moves", () => {
+  test("moves only a new member's share when it joins", () => {
     const before = { a: { t: [0, 1, 2] }, b: { t: [3, 4, 5] } };
     const given = group({ t: 6 }, { a: ["t"], b: ["t"], c: ["t"] }, before);
     const expected = { a: { t: [0, 1] }, b: { t: [3, 4] }, c: { t: [2, 5] } };
     assert.deepEqual(plain(assignUniform(given)), expected);
   });
 
-  test("who alone wants a topic has it, and less of the others", () => {
+  test("gives a topic's only subscriber all of it, and less of the other topics", () => {
     const given = group({ all: 4, mine: 2 }, { a: ["all", "mine"], b: ["all"] });
     const result = plain(assignUniform(given));
     assert.deepEqual(result["a"]!["mine"], [0, 1]);
     assert.equal(result["b"]!["all"]!.length, 3);
   });
 
-  test("a thousand members and ten thousand partitions take no time to speak of", () => {
+  test("handles 1,000 members and 10,000 partitions", () => {
     const names = Array.from({ length: 1000 }, (_, i) => `m${i}`);
     const wide = Object.fromEntries(names.map((name) => [name, ["t", "u"]]));
     const odd = { ...wide, m0: ["t"] };
@@ -232,25 +232,25 @@ describe("the uniform assignor", () => {
 });
 
 describe("the range assignor", () => {
-  test("topics with as many partitions are shared out alike", () => {
+  test("assigns topics with equal partition counts the same way", () => {
     const given = group({ t: 3, u: 3 }, { a: ["t", "u"], b: ["t", "u"] });
     const expected = { a: { t: [0, 1], u: [0, 1] }, b: { t: [2], u: [2] } };
     assert.deepEqual(plain(assignRange(given)), expected);
   });
 
-  test("of each topic its own subscribers have a range", () => {
+  test("splits each topic among its own subscribers", () => {
     const given = group({ t: 3, u: 2 }, { a: ["t"], b: ["t", "u"], c: ["u"] });
     const expected = { a: { t: [0, 1] }, b: { t: [2], u: [0] }, c: { u: [1] } };
     assert.deepEqual(plain(assignRange(given)), expected);
   });
 
-  test("static members come first, by instance id, whatever their member ids", () => {
+  test("orders static members first, by instance ID instead of member ID", () => {
     const given = group({ t: 3 }, { a: ["t"], "z@1": ["t"], "b@2": ["t"] });
     const expected = { "z@1": { t: [0] }, "b@2": { t: [1] }, a: { t: [2] } };
     assert.deepEqual(plain(assignRange(given)), expected);
   });
 
-  test("members beyond the number of partitions own nothing", () => {
+  test("assigns nothing to members beyond the partition count", () => {
     const given = group({ t: 1 }, { a: ["t"], b: ["t"] });
     assert.deepEqual(plain(assignRange(given)), { a: { t: [0] }, b: {} });
   });

@@ -1,5 +1,5 @@
-// Members of both protocols in one group, coming and going: whichever kind of group it is at the moment,
-// a partition has one owner, a new start finds it as it was, and it settles.
+// Members of both protocols join and leave one group at random. Whichever type the group has, each
+// partition has one owner, a restart restores the same state, and the group eventually settles.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -21,10 +21,10 @@ type Reply<K extends keyof GroupRequests> = Asked<GroupRequests[K]["reply"]>;
 interface Player {
   isIn: boolean;
   readonly held: readonly string[];
-  /** One heartbeat, or whatever else it has to do next. */
+  /** Sends a heartbeat, or the next request that the member owes. */
   act(): void;
   leave(): void;
-  /** The node has started anew. */
+  /** Reconnects after the node has restarted. */
   moveTo(stage: GroupStage): void;
 }
 
@@ -105,7 +105,7 @@ class ClassicPlayer implements Player {
   }
 
   moveTo(stage: GroupStage): void {
-    // What it waited for has no answer; it joins again, as after a timeout.
+    // The pending request is never answered, so the client rejoins as it would after a timeout.
     const waited = this.#join !== undefined || this.#sync !== undefined;
     this.#join = undefined;
     this.#sync = undefined;
@@ -200,7 +200,7 @@ class Play {
     assert.equal(new Set(owned).size, owned.length, owned.join());
   }
 
-  /** Those who are in stay in and do what is to be done. */
+  /** Lets the current members run until the group is stable. */
   settle(): void {
     const players = this.players.filter(({ isIn, held }) => isIn || held.length > 0);
     if (players.length === 0) return;
@@ -218,7 +218,7 @@ class Play {
   }
 }
 
-it("a group of both protocols keeps its promises", () => {
+it("a group with both protocols keeps its invariants under random operations", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const play = new Play();

@@ -1,4 +1,5 @@
-// What a consumer group tells is in the log: answers wait for it, and what is refused has never been.
+// A consumer group replies only once a change is in the log, and rolls back changes that can't be
+// stored.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -13,8 +14,8 @@ function stageAndMember() {
   return { stage, a, b };
 }
 
-describe("an answer of a consumer group", () => {
-  it("waits until its change is durable", () => {
+describe("a consumer group", () => {
+  it("replies once the change is durable", () => {
     const { stage, a } = stageAndMember();
     stage.stores = false;
     const join = stage.ask("consumerHeartbeat", a.joinArgs());
@@ -25,7 +26,7 @@ describe("an answer of a consumer group", () => {
     assert.equal(stage.state, "Stable");
   });
 
-  it("waits for what it rests on, even when it changes nothing", () => {
+  it("delays a read until the changes that it depends on are durable", () => {
     const { stage, a } = stageAndMember();
     stage.stores = false;
     const join = stage.ask("consumerHeartbeat", a.joinArgs());
@@ -40,7 +41,7 @@ describe("an answer of a consumer group", () => {
     assert.equal(stage.batches.length, 1);
   });
 
-  it("tells of a refusal to all whose change was built on it, and nothing is left of any", () => {
+  it("rolls back and fails all changes that were built on a rejected write", () => {
     const { stage, a, b } = stageAndMember();
     a.join();
     const before = stage.answer("describeConsumerGroup", { groupId: GROUP });
@@ -56,7 +57,7 @@ describe("an answer of a consumer group", () => {
     }
     assert.deepEqual(stage.answer("describeConsumerGroup", { groupId: GROUP }), before);
     assert.equal(stage.batches.length, 1);
-    // And the group goes on.
+    // The group still works afterward.
     b.join();
     a.beat();
     a.beat();
@@ -64,7 +65,7 @@ describe("an answer of a consumer group", () => {
     assert.deepEqual([a.owns("t"), b.owns("t")], [["t-0"], ["t-1"]]);
   });
 
-  it("names max.message.bytes to a member whose change is too large", () => {
+  it("mentions max.message.bytes to a member whose change is too large", () => {
     const { stage, a } = stageAndMember();
     stage.stores = false;
     const join = stage.ask("consumerHeartbeat", a.joinArgs());
@@ -75,7 +76,7 @@ describe("an answer of a consumer group", () => {
     assert.match(why ?? "", /larger than max\.message\.bytes; .* __consumer_offsets/);
   });
 
-  it("keeps what was durable before the refusal", () => {
+  it("keeps the changes that were durable before a rejected write", () => {
     const { stage, a, b } = stageAndMember();
     stage.stores = false;
     const first = stage.ask("consumerHeartbeat", a.joinArgs());
@@ -92,10 +93,11 @@ describe("an answer of a consumer group", () => {
     );
   });
 
-  it("is a refusal when what it says has no room in a record", () => {
+  it("rejects a change that can't be encoded in a record", () => {
     const { stage, a, b } = stageAndMember();
     a.join();
-    // No request can say this; ids that a coordinator makes out of a client's can be as long.
+    // No request can carry this ID, but one that the coordinator derives from a client ID can be
+    // this long.
     const long = { memberId: "m".repeat(40_000) };
     const refused = stage.ask("consumerHeartbeat", b.joinArgs(long));
     assert.deepEqual(refused.value, { refused: ErrorCode.UNKNOWN_SERVER_ERROR });
@@ -112,7 +114,7 @@ describe("an answer of a consumer group", () => {
     assert.equal(stage.answer("describeConsumerGroup", { groupId: GROUP }).members.length, 2);
   });
 
-  it("comes in time to a member of the classic protocol, which would wait for it as for others", () => {
+  it("fails a classic member's join after offsets.commit.timeout.ms if the write is stuck", () => {
     const config = { "offsets.commit.timeout.ms": "5000" };
     const stage = new GroupStage({ config, topics: { t: 2 } });
     new Member(stage, "a", { subscribedTopicNames: ["t"] }).join();
@@ -125,7 +127,7 @@ describe("an answer of a consumer group", () => {
     assert.deepEqual(join.value, { refused: ErrorCode.COORDINATOR_NOT_AVAILABLE });
     stage.stores = true;
     stage.advance(0);
-    // Nobody is told too soon for that.
+    // The earlier timeout must not cut a later join short.
     stage.advance(4_999);
     stage.stores = false;
     const second = new ClassicClient(stage, ["t"]);
@@ -136,7 +138,7 @@ describe("an answer of a consumer group", () => {
     assert.equal(second.joined(joining.value).errorCode, ErrorCode.NONE);
   });
 
-  it("is not needed for somebody to be out who is gone, also when the first attempt fails", () => {
+  it("removes an expired member even if the first write fails", () => {
     const { stage, a } = stageAndMember();
     a.join();
     stage.stores = false;
@@ -148,7 +150,7 @@ describe("an answer of a consumer group", () => {
     assert.equal(stage.state, "Empty");
   });
 
-  it("of a group that could not begin leaves none", () => {
+  it("doesn't exist if its first write fails", () => {
     const { stage, a } = stageAndMember();
     stage.stores = false;
     const join = stage.ask("consumerHeartbeat", a.joinArgs());

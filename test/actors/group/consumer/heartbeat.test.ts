@@ -1,4 +1,5 @@
-// Members of consumer groups through the group actor: joining, reconciliation, fencing, leaving.
+// Consumer group members, tested through the group actor: joining, reconciliation, fencing and
+// leaving.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -14,7 +15,7 @@ function member(stage: GroupStage, memberId: string, ...topics: readonly string[
   return new Member(stage, memberId, { subscribedTopicNames: topics });
 }
 
-/** Two members that share `t`, settled. */
+/** Returns two reconciled members that share topic `t`. */
 function pair(stage: GroupStage): { a: Member; b: Member } {
   const a = member(stage, "a", "t");
   const b = member(stage, "b", "t");
@@ -26,8 +27,8 @@ function pair(stage: GroupStage): { a: Member; b: Member } {
   return { a, b };
 }
 
-describe("a member of a consumer group", () => {
-  it("that joins an empty group has everything at once", () => {
+describe("a consumer group member", () => {
+  it("gets all partitions immediately when it joins an empty group", () => {
     const stage = stageWith({ t: 3 });
     const a = member(stage, "a", "t");
     const reply = a.join();
@@ -44,14 +45,14 @@ describe("a member of a consumer group", () => {
     });
   });
 
-  it("gets nothing that another has not given up", () => {
+  it("gets a partition only after its previous owner has revoked it", () => {
     const stage = stageWith({ t: 4 });
     const a = member(stage, "a", "t");
     const b = member(stage, "b", "t");
     a.join();
     assert.deepEqual(b.join().assignment, { topicPartitions: [] });
     assert.equal(b.epoch, 3);
-    // The first is told what to give up, and stays where it is until it has.
+    // The first member is asked to revoke, and keeps its epoch until it confirms.
     const told = a.send(a.args());
     assert.equal(told.memberEpoch, 2);
     assert.deepEqual(told.assignment?.topicPartitions, [
@@ -72,14 +73,14 @@ describe("a member of a consumer group", () => {
     assert.equal(stage.state, "Stable");
   });
 
-  it("of the first version is given its id", () => {
+  it("gets its ID from the coordinator in version 0", () => {
     const stage = stageWith({ t: 1 });
     const reply = member(stage, "", "t").join({ apiVersion: 0 });
     assert.equal(reply.errorCode, ErrorCode.NONE);
     assert.match(reply.memberId!, /^[\w-]{22}$/);
   });
 
-  it("without any topic belongs to the group all the same", () => {
+  it("belongs to the group even without any topics", () => {
     const stage = stageWith({ t: 1 });
     const a = member(stage, "a");
     assert.equal(a.join().memberEpoch, 1);
@@ -88,7 +89,7 @@ describe("a member of a consumer group", () => {
     assert.deepEqual(a.owns("t"), ["t-0"]);
   });
 
-  it("is told its assignment when that changes, when it joins and when it tells all", () => {
+  it("receives its assignment on a change, on joining and after a full request", () => {
     const stage = stageWith({ t: 1 });
     const a = member(stage, "a", "t");
     a.join();
@@ -103,7 +104,7 @@ describe("a member of a consumer group", () => {
     assert.equal(a.epoch, 2);
   });
 
-  it("gives up what it no longer subscribes to, and others that do have it", () => {
+  it("loses the topics it unsubscribes from to the members that still subscribe", () => {
     const stage = stageWith({ t: 2, u: 1 });
     const a = member(stage, "a", "t", "u");
     const b = member(stage, "b", "u");
@@ -116,7 +117,7 @@ describe("a member of a consumer group", () => {
     assert.deepEqual(b.owns("t", "u"), ["u-0"]);
   });
 
-  it("that leaves gives up everything", () => {
+  it("releases all its partitions when it leaves", () => {
     const stage = stageWith({ t: 4 });
     const { a, b } = pair(stage);
     const reply = b.leave();
@@ -129,7 +130,7 @@ describe("a member of a consumer group", () => {
     assert.equal(stage.state, "Empty");
   });
 
-  it("may choose an assignor, by majority", () => {
+  it("can vote for an assignor", () => {
     const stage = stageWith({ t: 3, u: 3 });
     const a = member(stage, "a", "t", "u");
     a.join({ serverAssignor: "range" });
@@ -144,7 +145,7 @@ describe("a member of a consumer group", () => {
     assert.deepEqual(b.owns("t", "u"), ["t-2", "u-2"]);
   });
 
-  it("waits for the next assignment until the interval is over", () => {
+  it("waits for the assignment interval before it gets a new target", () => {
     const stage = stageWith({ t: 2 }, { "group.consumer.assignment.interval.ms": "1000" });
     const a = member(stage, "a", "t");
     const b = member(stage, "b", "t");
@@ -159,7 +160,7 @@ describe("a member of a consumer group", () => {
     assert.deepEqual([a.owns("t"), b.owns("t")], [["t-0"], ["t-1"]]);
   });
 
-  it("does not wait longer because the clock was set back", () => {
+  it("doesn't wait longer when the clock is set back", () => {
     const stage = stageWith({ t: 2 }, { "group.consumer.assignment.interval.ms": "1000" });
     const a = member(stage, "a", "t");
     const b = member(stage, "b", "t");
@@ -173,7 +174,7 @@ describe("a member of a consumer group", () => {
     assert.deepEqual([a.owns("t"), b.owns("t")], [["t-0"], ["t-1"]]);
   });
 
-  it("is refused when the group is full", () => {
+  it("is rejected when the group is full", () => {
     const stage = stageWith({ t: 2 }, { "group.consumer.max.size": "1" });
     const a = member(stage, "a", "t");
     a.join();
@@ -182,8 +183,8 @@ describe("a member of a consumer group", () => {
   });
 });
 
-describe("epochs", () => {
-  it("that are not the member's fence it, and it may join again", () => {
+describe("a heartbeat's member epoch", () => {
+  it("fences the member if it's wrong, but the member can rejoin", () => {
     const stage = stageWith({ t: 1 });
     const a = member(stage, "a", "t");
     a.join();
@@ -202,11 +203,11 @@ describe("epochs", () => {
     assert.deepEqual(a.owns("t"), ["t-0"]);
   });
 
-  it("one before the member's is let through when the last answer may be lost", () => {
+  it("may be the previous one if the last response could have been lost", () => {
     const stage = stageWith({ t: 2 });
     const { a, b } = pair(stage);
     b.leave();
-    // The answer that moves it on is lost.
+    // The response with the new epoch is lost.
     assert.equal(a.send(a.args({ topicPartitions: a.listed })).memberEpoch, 4);
     assert.equal(a.epoch, 3);
     assert.equal(a.beat().memberEpoch, 4);
@@ -215,7 +216,7 @@ describe("epochs", () => {
     assert.equal(more.errorCode, ErrorCode.FENCED_MEMBER_EPOCH);
   });
 
-  it("of who is no member, or of no group, are told apart", () => {
+  it("returns UNKNOWN_MEMBER_ID or GROUP_ID_NOT_FOUND if the member or the group doesn't exist", () => {
     const stage = stageWith({ t: 1 });
     const a = member(stage, "a", "t");
     assert.equal(a.send(a.args({ memberEpoch: 3 })).errorCode, ErrorCode.GROUP_ID_NOT_FOUND);
@@ -226,8 +227,8 @@ describe("epochs", () => {
   });
 });
 
-describe("time", () => {
-  it("removes a member that is silent for a session", () => {
+describe("a consumer group's deadlines", () => {
+  it("remove a member whose session expires", () => {
     const stage = stageWith({ t: 4 });
     const { a, b } = pair(stage);
     for (let i = 0; i < 4; i++) {
@@ -241,13 +242,13 @@ describe("time", () => {
     assert.equal(b.beat().errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it("removes a member that does not give up in its rebalance timeout", () => {
+  it("remove a member that doesn't revoke within its rebalance timeout", () => {
     const stage = stageWith({ t: 4 });
     const a = member(stage, "a", "t");
     const b = member(stage, "b", "t");
     a.join({ rebalanceTimeoutMs: 20_000 });
     b.join();
-    // It is alive, and goes on reading.
+    // The member keeps sending heartbeats but never revokes.
     for (let i = 0; i < 3; i++) {
       assert.equal(a.send(a.args()).errorCode, ErrorCode.NONE);
       b.beat();
@@ -258,7 +259,7 @@ describe("time", () => {
     assert.equal(b.owns("t").length, 4);
   });
 
-  it("leaves everyone a whole session after a new start", () => {
+  it("give every member a full session after a restart", () => {
     const stage = stageWith({ t: 2 });
     pair(stage);
     const again = new GroupStage({ topics: { t: 2 }, records: stage.records() });
@@ -269,8 +270,8 @@ describe("time", () => {
   });
 });
 
-describe("topics", () => {
-  it("that come, grow and go make the group share anew", () => {
+describe("topic changes", () => {
+  it("cause a rebalance when a subscribed topic is created, grows or is deleted", () => {
     const stage = stageWith({});
     const a = member(stage, "a", "t");
     a.join();
@@ -288,7 +289,7 @@ describe("topics", () => {
     assert.equal(stage.state, "Stable");
   });
 
-  it("that nobody subscribes to concern nobody", () => {
+  it("are ignored for topics without subscribers", () => {
     const stage = stageWith({ t: 1 });
     const a = member(stage, "a", "t");
     a.join();
@@ -299,7 +300,7 @@ describe("topics", () => {
   });
 });
 
-describe("requests that make no sense", () => {
+describe("an invalid heartbeat", () => {
   const cases: readonly (readonly [string, Partial<ConsumerHeartbeatArgs>, ErrorCode])[] = [
     ["no member id", { memberId: "" }, ErrorCode.INVALID_REQUEST],
     ["no group id", { groupId: " " }, ErrorCode.INVALID_REQUEST],
@@ -314,12 +315,12 @@ describe("requests that make no sense", () => {
     ["a bad pattern", { subscribedTopicRegex: "(" }, ErrorCode.INVALID_REGULAR_EXPRESSION],
   ];
   for (const [what, more, errorCode] of cases) {
-    it(`are refused: ${what}`, () => {
+    it(`is rejected: ${what}`, () => {
       const stage = stageWith({ t: 1 });
       const reply = member(stage, "a", "t").join(more);
       assert.equal(reply.errorCode, errorCode, reply.errorMessage ?? "");
       assert.notEqual(reply.errorMessage, null);
-      // Nothing is left of a group that nobody came into.
+      // A rejected join writes nothing.
       assert.deepEqual(stage.batches, []);
     });
   }

@@ -1,4 +1,5 @@
-// Patterns of clients that may not see all topics: the group tells what matches, and hears what of it is hidden.
+// Pattern subscriptions with ACLs: the group returns the matching topics, and the front door
+// reports which are hidden.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -11,7 +12,10 @@ import type {
 import { isRefused } from "../../../../src/actors/group/messages.ts";
 import { ClassicClient, GroupStage, Member } from "./stage.ts";
 
-/** Asks as a front door does whose client may not see `hidden`; how often it had to say so. */
+/**
+ * Sends a heartbeat like a front door whose client can't see `hidden`. Returns the number of
+ * retries.
+ */
 function beat(member: Member, args: ConsumerHeartbeatArgs, hidden: readonly string[]): number {
   let judged: ConsumerHeartbeatArgs["judged"] = { names: [], hidden: [] };
   for (let verdicts = 0; ; verdicts++) {
@@ -31,8 +35,8 @@ function beat(member: Member, args: ConsumerHeartbeatArgs, hidden: readonly stri
   }
 }
 
-describe("a pattern of a client that may not see all topics", () => {
-  it("matches those that it may", () => {
+describe("a pattern from a client that can't see all topics", () => {
+  it("matches only the authorized topics", () => {
     const stage = new GroupStage({ topics: { a1: 1, a2: 1, b: 1 } });
     const subscribedTopicRegex = "a.";
     const member = new Member(stage, "m", { subscribedTopicNames: null, subscribedTopicRegex });
@@ -41,14 +45,14 @@ describe("a pattern of a client that may not see all topics", () => {
     assert.equal(beat(member, member.args(), ["a2"]), 0, "nothing is to be matched");
   });
 
-  it("matches new topics that it may see, whoever comes first", () => {
+  it("matches only authorized new topics, even if a classic member's request comes first", () => {
     const stage = new GroupStage({ topics: { a1: 1 } });
     const subscribedTopicRegex = "a.";
     const member = new Member(stage, "m", { subscribedTopicNames: null, subscribedTopicRegex });
     beat(member, member.joinArgs(), []);
     stage.haveTopics({ a1: 1, a2: 1, a3: 1 });
     stage.advance(10_001);
-    // It says nothing of what it may see.
+    // A classic join carries no authorization result.
     new ClassicClient(stage, []).join();
     assert.equal(beat(member, member.args({ topicPartitions: member.listed }), ["a2"]), 1);
     assert.deepEqual(member.owns("a1", "a2", "a3"), ["a1-0", "a3-0"]);

@@ -1,5 +1,6 @@
-// Whatever members, topics, disks and clocks do: a partition has one owner, a new start finds the group
-// as it was told of, and the group settles soon after it is left in peace.
+// Random changes to members, topics, disks and clocks. Each partition must have one owner, a
+// restart must restore what was acknowledged, and the group must settle soon after the changes
+// stop.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -13,8 +14,8 @@ const NAMES = ["t", "u", "v"] as const;
 const MEMBERS = 4;
 const HEARTBEAT_MS = 5_000;
 /**
- * Heartbeats until everybody is where it is meant to be. A static member whose first answer was lost is
- * let in again when its session is over, as with Kafka: that is nine of them.
+ * Heartbeat rounds allowed for settling. As in Kafka, a static member whose first response was lost
+ * can only rejoin after its session expires, which takes nine rounds.
  */
 const ROUNDS_MAX = 9 + 8;
 
@@ -83,17 +84,17 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant("start anew" as const) }) },
 );
 
-/** A client that may be late with what it is told. Every other one is static. */
+/** A client that may be slow to apply its assignment. Every second one is static. */
 class Client {
   readonly member: Member;
-  /** It is to say all it wants with its next heartbeat. */
+  /** The next heartbeat is a join. */
   joins = true;
   isStalled = false;
-  /** Its last heartbeat had no answer: the next one says all again. */
+  /** The last heartbeat got no response, so the next one is a full request. */
   saysAll = false;
   names: readonly string[] = [];
   pattern = "";
-  /** What it reads from; it gives up and takes over when it is told to, or a heartbeat later. */
+  /** Partitions being consumed. They change with the assignment, or one heartbeat later. */
   held = new Set<string>();
   #next: ReadonlySet<string> | undefined;
 
@@ -126,7 +127,7 @@ class Client {
     else this.held = next;
   }
 
-  /** Nothing of it is left, and it has to begin anew. */
+  /** Drops all state, so that the client has to rejoin. */
   lose(): void {
     this.held.clear();
     this.#next = undefined;
@@ -215,7 +216,7 @@ class Play {
     assert.deepEqual(this.described(), before);
   }
 
-  /** Undefined: there is no such group. */
+  /** Returns undefined if the group doesn't exist. */
   described(): DescribedConsumerGroup | undefined {
     const reply = this.stage.ask("describeConsumerGroup", { groupId: GROUP }).value;
     if (isRefused(reply)) return undefined;
@@ -223,7 +224,7 @@ class Play {
     return { ...reply, members };
   }
 
-  /** Of those whom the coordinator takes for members. */
+  /** Checks that no two current members own the same partition. */
   checkOwners(): void {
     const group = this.described();
     const told = new Map<string, string>();
@@ -243,11 +244,11 @@ class Play {
     }
   }
 
-  /** Everybody does what a client does by itself. */
+  /** Lets all clients run normally until the group is stable. */
   settle(): void {
     for (const client of this.clients) client.isStalled = false;
     for (let round = 0; round < ROUNDS_MAX; round++) {
-      // Later than new topics are looked at (patterns).
+      // The first round is longer than the minimum refresh interval for patterns.
       this.stage.advance(round === 0 ? 2 * HEARTBEAT_MS + 1 : HEARTBEAT_MS);
       for (const client of this.clients) {
         this.#beat(client, { do: "beat", who: 0, slowly: false });
@@ -271,7 +272,7 @@ class Play {
   }
 }
 
-it("a consumer group keeps its promises", () => {
+it("a consumer group keeps its invariants under random operations", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const play = new Play();

@@ -1,4 +1,4 @@
-// Groups that change from the classic to the consumer protocol and back while members are in them.
+// Online migration of groups from the classic protocol to the consumer protocol, and back.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -12,7 +12,7 @@ function stageWith(topics: Readonly<Record<string, number>>, config: Config = {}
   return new GroupStage({ topics, config: { ...noDelay, ...config } });
 }
 
-/** A stable classic group of one, which has all four partitions. */
+/** Creates a stable classic group whose only member owns all four partitions. */
 function classicGroup(stage: GroupStage): ClassicClient {
   const classic = new ClassicClient(stage, ["t"]);
   classic.join();
@@ -22,14 +22,14 @@ function classicGroup(stage: GroupStage): ClassicClient {
 }
 
 describe("a classic group", () => {
-  it("takes its members along when a consumer joins", () => {
+  it("upgrades and keeps its members when a consumer protocol member joins", () => {
     const stage = stageWith({ t: 4 });
     const classic = classicGroup(stage);
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"] });
     assert.equal(consumer.join().errorCode, ErrorCode.NONE);
     assert.deepEqual(consumer.owns("t"), []);
     assert.equal(consumer.epoch, 2);
-    // The classic member is told to come again, gives up what it must, and comes once more.
+    // The classic member is asked to rejoin, revokes its partitions, and rejoins once more.
     assert.equal(classic.heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS);
     classic.join();
     assert.equal(classic.sync(), ErrorCode.NONE);
@@ -44,7 +44,7 @@ describe("a classic group", () => {
     assert.equal(stage.groupType, "consumer");
   });
 
-  it("goes on as it was when a consumer is refused, or cannot be stored", () => {
+  it("is unaffected when the joining consumer is rejected or can't be stored", () => {
     const stage = new GroupStage({ topics: { t: 4 } });
     const joining = new ClassicClient(stage, ["t"]).askToJoin();
     stage.advance(2_000);
@@ -66,7 +66,7 @@ describe("a classic group", () => {
     assert.equal(classic.joined(second.value).errorCode, ErrorCode.NONE);
   });
 
-  it("is a consumer group after a new start, with the same members", () => {
+  it("is still upgraded after a restart, with the same members", () => {
     const stage = stageWith({ t: 4 });
     const classic = classicGroup(stage);
     new Member(stage, "c", { subscribedTopicNames: ["t"] }).join();
@@ -82,7 +82,7 @@ describe("a classic group", () => {
     );
   });
 
-  it("misses a member that is silent after the change, within its own session", () => {
+  it("expires a silent classic member after the upgrade, using its own session timeout", () => {
     const stage = stageWith({ t: 4 });
     const classic = classicGroup(stage);
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"] });
@@ -93,7 +93,7 @@ describe("a classic group", () => {
     assert.equal(classic.heartbeat(), ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it("answers who waits for its rebalance, and asks them to come again", () => {
+  it("asks members with parked joins to rejoin when it upgrades", () => {
     const stage = stageWith({ t: 4 });
     classicGroup(stage);
     const second = new ClassicClient(stage, ["t"]);
@@ -105,7 +105,7 @@ describe("a classic group", () => {
   });
 
   for (const policy of ["disabled", "DOWNGRADE"]) {
-    it(`stays what it is when the policy is ${policy}`, () => {
+    it(`doesn't upgrade when the policy is ${policy}`, () => {
       const stage = stageWith({ t: 4 }, { "group.consumer.migration.policy": policy });
       const classic = classicGroup(stage);
       const reply = new Member(stage, "c", { subscribedTopicNames: ["t"] }).join();
@@ -115,7 +115,7 @@ describe("a classic group", () => {
     });
   }
 
-  it("of another protocol type stays what it is", () => {
+  it("doesn't upgrade if its protocol type isn't consumer", () => {
     const stage = stageWith({ t: 4 });
     const connect = new ClassicClient(stage, ["t"]);
     connect.joined(connect.askToJoin({ protocolType: "connect" }).value);
@@ -123,7 +123,7 @@ describe("a classic group", () => {
     assert.equal(reply.errorCode, ErrorCode.GROUP_ID_NOT_FOUND);
   });
 
-  it("that is empty gives way whatever the policy, and keeps its offsets", () => {
+  it("upgrades under any policy when it's empty, and keeps its offsets", () => {
     const stage = stageWith({ t: 4 }, { "group.consumer.migration.policy": "disabled" });
     const classic = classicGroup(stage);
     const partitions = [{ partitionIndex: 0, offset: 7n, leaderEpoch: -1, metadata: "" }];
@@ -145,7 +145,7 @@ describe("a classic group", () => {
     assert.equal(fetched.topics[0]!.partitions[0]!.offset, 7n);
   });
 
-  it("is what it was when the change could not be stored", () => {
+  it("is restored if the upgrade can't be stored", () => {
     const stage = stageWith({ t: 4 });
     const classic = classicGroup(stage);
     stage.stores = false;
@@ -160,7 +160,7 @@ describe("a classic group", () => {
 });
 
 describe("a consumer group", () => {
-  /** A classic member and one of the consumer protocol, both settled. */
+  /** Returns one classic member and one consumer protocol member. */
   function mixed(stage: GroupStage, instanceId: string | null = null) {
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"], instanceId });
     consumer.join();
@@ -172,7 +172,7 @@ describe("a consumer group", () => {
     return { consumer, classic };
   }
 
-  it("takes a classic member in", () => {
+  it("accepts a classic member", () => {
     const stage = stageWith({ t: 4 });
     const { consumer, classic } = mixed(stage);
     assert.deepEqual(consumer.owns("t"), ["t-0", "t-1"]);
@@ -183,7 +183,7 @@ describe("a consumer group", () => {
     assert.equal(classic.heartbeat(), ErrorCode.NONE);
   });
 
-  it("is a classic one again when its last consumer leaves", () => {
+  it("downgrades when its last consumer protocol member leaves", () => {
     const stage = stageWith({ t: 4 });
     const { consumer, classic } = mixed(stage);
     assert.equal(consumer.leave().errorCode, ErrorCode.NONE);
@@ -199,7 +199,7 @@ describe("a consumer group", () => {
     assert.equal(again.answer("describeGroup", { groupId: "g" }).members.length, 1);
   });
 
-  it("is a classic one again though a member's second protocol says nothing", () => {
+  it("downgrades even if one of a member's protocols has empty metadata", () => {
     const stage = stageWith({ t: 4 });
     const { consumer, classic } = mixed(stage);
     const metadata = classic.metadata;
@@ -225,7 +225,7 @@ describe("a consumer group", () => {
     assert.equal(stage.groupType, "classic");
   });
 
-  it("is a classic one again when its last consumer is silent for too long", () => {
+  it("downgrades when its last consumer protocol member expires", () => {
     const stage = stageWith({ t: 4 });
     const { classic } = mixed(stage);
     for (let waited = 0; waited < 45_000; waited += 5_000) {
@@ -238,7 +238,7 @@ describe("a consumer group", () => {
     assert.equal(stage.groupType, "classic");
   });
 
-  it("stays what it is when the policy says so", () => {
+  it("doesn't downgrade when the policy forbids it", () => {
     const stage = stageWith({ t: 4 }, { "group.consumer.migration.policy": "upgrade" });
     const { consumer, classic } = mixed(stage);
     consumer.leave();
@@ -249,7 +249,7 @@ describe("a consumer group", () => {
     assert.deepEqual(classic.owns, ["t-0", "t-1", "t-2", "t-3"]);
   });
 
-  it("that is empty begins anew as a classic one", () => {
+  it("becomes a new classic group when it's empty and a classic member joins", () => {
     const stage = stageWith({ t: 4 });
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"] });
     consumer.join();
@@ -260,7 +260,7 @@ describe("a consumer group", () => {
     assert.equal(again.answer("describeGroup", { groupId: "g" }).state, "Stable");
   });
 
-  it("lets a static classic member take the place of a consumer that is away", () => {
+  it("lets a static classic member replace a consumer that left temporarily", () => {
     const stage = stageWith({ t: 4 });
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"], instanceId: "i" });
     const other = new Member(stage, "d", { subscribedTopicNames: ["t"] });
@@ -277,7 +277,7 @@ describe("a consumer group", () => {
     );
   });
 
-  it("removes a classic member that does not come again in time", () => {
+  it("removes a classic member that doesn't rejoin in time", () => {
     const stage = stageWith({ t: 4 });
     const { consumer, classic } = mixed(stage);
     assert.equal(classic.heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS);
@@ -289,7 +289,7 @@ describe("a consumer group", () => {
     assert.equal(classic.heartbeat(), ErrorCode.UNKNOWN_MEMBER_ID);
   });
 
-  it("does not ask its classic members to come again before there is something to come for", () => {
+  it("doesn't ask classic members to rejoin until there is a new assignment", () => {
     const interval = { "group.consumer.assignment.interval.ms": "1000" };
     const stage = stageWith({ t: 4 }, interval);
     const consumer = new Member(stage, "c", { subscribedTopicNames: ["t"] });
@@ -304,7 +304,7 @@ describe("a consumer group", () => {
     assert.equal(stage.state, "Reconciling");
   });
 
-  it("does not let its consumers speak the classic protocol, unless an administrator removes them", () => {
+  it("rejects classic requests for its consumer protocol members, except an admin's LeaveGroup", () => {
     const stage = stageWith({ t: 4 });
     const { consumer } = mixed(stage);
     const me = { groupId: "g", memberId: "c", generationId: consumer.epoch, groupInstanceId: null };

@@ -1,4 +1,4 @@
-// Offsets of consumer groups: who may commit and fetch them, and when they and their group go.
+// Offsets in consumer groups: validation of commits and fetches, deletion and expiration.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -15,7 +15,7 @@ type Commit = {
   readonly memberId: string;
   readonly epoch: number;
   readonly partition?: number;
-  /** Of partitions, that one and those after it. */
+  /** Number of consecutive partitions, starting at `partition`. */
   readonly count?: number;
   readonly topic?: string;
   readonly apiVersion?: number;
@@ -61,7 +61,7 @@ function joined(stage: GroupStage, memberId = "a"): Member {
 }
 
 describe("offsets of a consumer group", () => {
-  it("are committed and fetched by members in their epoch", () => {
+  it("can be committed and fetched with the current member epoch", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     joined(stage);
     assert.equal(commit(stage, { memberId: "a", epoch: 2 }), ErrorCode.NONE);
@@ -76,12 +76,12 @@ describe("offsets of a consumer group", () => {
     assert.equal(commit(stage, old), ErrorCode.UNSUPPORTED_VERSION);
   });
 
-  it("may be committed in an older epoch for what the member has had since then", () => {
+  it("can be committed with an older epoch for partitions owned since then", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = joined(stage);
     const b = joined(stage, "b");
     a.beat();
-    // Told to give t-1 up, and it has not yet.
+    // The member was asked to revoke t-1 but hasn't confirmed yet.
     assert.equal(commit(stage, { memberId: "a", epoch: 2, partition: 1 }), ErrorCode.NONE);
     a.beat();
     b.beat();
@@ -93,13 +93,13 @@ describe("offsets of a consumer group", () => {
     assert.equal(tooEarly, ErrorCode.STALE_MEMBER_EPOCH);
   });
 
-  it("may be committed by anybody when the group is empty", () => {
+  it("can be committed by any client when the group is empty", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     joined(stage).leave();
     assert.equal(commit(stage, { memberId: "", epoch: -1 }), ErrorCode.NONE);
   });
 
-  it("are deleted of topics that nobody reads", () => {
+  it("can only be deleted for topics without subscribers", () => {
     const stage = new GroupStage({ topics: { t: 2, u: 1 } });
     const a = joined(stage);
     commit(stage, { memberId: "a", epoch: 2 });
@@ -110,7 +110,7 @@ describe("offsets of a consumer group", () => {
     assert.equal(deleteOffsets(stage, "t"), ErrorCode.NONE);
   });
 
-  it("go with their group, when nobody is in it", () => {
+  it("are deleted with their group once it's empty", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = joined(stage);
     commit(stage, { memberId: "a", epoch: 2 });
@@ -122,7 +122,7 @@ describe("offsets of a consumer group", () => {
     assert.equal(stage.answer("deleteGroup", whole).errorCode, ErrorCode.GROUP_ID_NOT_FOUND);
   });
 
-  it("expire after their retention, and with the last of them the empty group", () => {
+  it("expire after the retention time, and the empty group expires with the last one", () => {
     const stage = new GroupStage({
       topics: { t: 2 },
       config: { "offsets.retention.minutes": "1" },
@@ -143,7 +143,7 @@ describe("offsets of a consumer group", () => {
 });
 
 describe("a consumer group", () => {
-  it("is dead to who asks for classic groups, and the other way round", () => {
+  it("isn't found by DescribeGroups, and a classic group isn't found by ConsumerGroupDescribe", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     joined(stage);
     assert.deepEqual(stage.ask("describeGroup", { groupId: GROUP }).value, {
@@ -158,7 +158,7 @@ describe("a consumer group", () => {
     });
   });
 
-  it("remembers why it rebalanced", () => {
+  it("records the causes of its rebalances", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = joined(stage);
     const b = joined(stage, "b");
@@ -177,7 +177,7 @@ describe("a consumer group", () => {
     );
   });
 
-  it("are looked through in no time, however many members read however many topics", () => {
+  it("checks offsets for expiration quickly, even with many members and topics", () => {
     const subscribedTopicNames = Array.from({ length: 200 }, (_, at) => `topic-${at}`);
     const records = Array.from({ length: 1_000 }, (_, offset): StoredRecord => {
       const member = { ...newMember(`m${offset}`), subscribedTopicNames };
@@ -194,7 +194,7 @@ describe("a consumer group", () => {
     stage.harness.clock.jumpWall(8 * 86_400_000);
     const begun = performance.now();
     stage.tell("expireOffsets", {});
-    // Each offset was compared with all that each member reads: ten seconds on a quiet machine.
+    // Comparing each offset with every member's subscription takes ten seconds on an idle machine.
     assert.ok(performance.now() - begun < 5_000);
     const args = { groupId: GROUP, memberId: null, memberEpoch: -1, requireStable: false };
     const { topics } = stage.answer("fetchOffsets", { ...args, topics: null });

@@ -1,4 +1,4 @@
-// Subscriptions of consumer groups by pattern, matched by the coordinator.
+// Pattern subscriptions in consumer groups, which the coordinator resolves.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -9,8 +9,8 @@ function byPattern(stage: GroupStage, memberId: string, subscribedTopicRegex: st
   return new Member(stage, memberId, { subscribedTopicNames: null, subscribedTopicRegex });
 }
 
-describe("a subscription by pattern", () => {
-  it("has all topics that match as a whole", () => {
+describe("a pattern subscription", () => {
+  it("matches whole topic names", () => {
     const stage = new GroupStage({ topics: { "a-1": 1, "a-2": 1, b: 1, "x-a-1": 1 } });
     const member = byPattern(stage, "m", "a-\\d");
     member.join();
@@ -19,7 +19,7 @@ describe("a subscription by pattern", () => {
     assert.equal(members[0]!.subscribedTopicRegex, "a-\\d");
   });
 
-  it("has new topics ten seconds after the last look at the earliest", () => {
+  it("picks up new topics at most every ten seconds", () => {
     const stage = new GroupStage({ topics: { a: 1 } });
     const member = byPattern(stage, "m", "a.*");
     member.join();
@@ -32,7 +32,7 @@ describe("a subscription by pattern", () => {
     assert.deepEqual(member.owns("a", "ab"), ["a-0", "ab-0"]);
   });
 
-  it("has new topics also when somebody has come with another pattern since", () => {
+  it("picks up new topics even after another member has added a different pattern", () => {
     const stage = new GroupStage({ topics: { a: 1, c: 1 } });
     const member = byPattern(stage, "m", "a.*");
     member.join();
@@ -44,7 +44,7 @@ describe("a subscription by pattern", () => {
     assert.deepEqual(member.owns("a", "ab", "c"), ["a-0", "ab-0"]);
   });
 
-  it("has new topics also when the clock has been set back", () => {
+  it("picks up new topics after the clock is set back", () => {
     const stage = new GroupStage({ topics: { a: 1 } });
     const member = byPattern(stage, "m", "a.*");
     member.join();
@@ -55,7 +55,7 @@ describe("a subscription by pattern", () => {
     assert.deepEqual(member.owns("a", "ab"), ["a-0", "ab-0"]);
   });
 
-  it("may stand beside names, and be exchanged", () => {
+  it("can be combined with topic names, and replaced", () => {
     const stage = new GroupStage({ topics: { a: 1, b: 1, c: 1 } });
     const member = byPattern(stage, "m", "a");
     member.join({ subscribedTopicNames: ["b"] });
@@ -68,7 +68,7 @@ describe("a subscription by pattern", () => {
     assert.deepEqual(member.owns("a", "b", "c"), ["b-0"]);
   });
 
-  it("is shared by all who have it, also after a new start", () => {
+  it("is shared by members with the same pattern, including after a restart", () => {
     const stage = new GroupStage({ topics: { a1: 1, a2: 1 } });
     const m = byPattern(stage, "m", "a.");
     const n = byPattern(stage, "n", "a.");
@@ -89,12 +89,12 @@ describe("a subscription by pattern", () => {
     assert.deepEqual(rest.owns("a1", "a2"), ["a1-0", "a2-0"]);
   });
 
-  it("that other engines would never end takes no time", () => {
+  it("is fast for a pattern that causes catastrophic backtracking in other engines", () => {
     const stage = new GroupStage({ topics: { ["a".repeat(200)]: 1 } });
     const begun = performance.now();
     const reply = byPattern(stage, "m", "(a*)*b").join();
     assert.equal(reply.errorCode, ErrorCode.NONE);
-    // Backtracking would take longer than the universe has been there.
+    // A backtracking engine would never finish.
     assert.ok(performance.now() - begun < 30_000);
   });
 });

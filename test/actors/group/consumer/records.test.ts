@@ -1,4 +1,4 @@
-// Records of consumer groups: Kafka's bytes, and everything comes back.
+// Consumer group records use Kafka's formats and survive a round trip.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -52,9 +52,9 @@ const records: readonly ConsumerGroupRecord[] = [
   { kind: "pattern", pattern: "x.*", value: { topics: ["x1"], version: 9, timestamp: 5 } },
 ];
 
-describe("a record of a consumer group", () => {
+describe("a consumer group record", () => {
   for (const record of records) {
-    it(`comes back as it was: ${record.kind}`, () => {
+    it(`survives a round trip: ${record.kind}`, () => {
       const encoded = encodeConsumerGroupRecord("g", record);
       assert.deepEqual(decodeConsumerGroupRecord(encoded), { groupId: "g", record });
       const tombstone = { ...record, value: null } as ConsumerGroupRecord;
@@ -66,15 +66,15 @@ describe("a record of a consumer group", () => {
       });
     });
 
-    it(`that is cut short is not readable: ${record.kind}`, () => {
+    it(`is unreadable when it's incomplete: ${record.kind}`, () => {
       const { key, value } = encodeConsumerGroupRecord("g", record);
       const read = readRecord({ key, offset: 0, value: value!.subarray(0, value!.byteLength - 1) });
       assert.equal(read.ok, false);
     });
   }
 
-  it("numbers states as Kafka does", () => {
-    // `MemberState` of Kafka 4.3.1.
+  it("uses Kafka's numbers for member states", () => {
+    // From `MemberState` in Kafka 4.3.1.
     assert.deepEqual(MemberState, {
       STABLE: 0,
       UNREVOKED_PARTITIONS: 1,

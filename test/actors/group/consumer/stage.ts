@@ -1,5 +1,5 @@
-// A group actor on a worker of its own. The offsets topic is played: what the group writes is kept, and
-// answered at once or when the test says so, so that a group can be started anew from it.
+// Runs a group actor against a fake offsets topic. Writes are acknowledged immediately or when the
+// test says so, and are kept so that the group can be restarted from them.
 
 import { strict as assert } from "node:assert";
 import { inspect } from "node:util";
@@ -50,7 +50,7 @@ export function groupSettingsOf(config: Config = {}): GroupSettings {
   return resolved.settings.group;
 }
 
-/** Of a name always the same. */
+/** Derives a stable topic ID from the name. */
 export function topicIdOf(name: string): string {
   const bytes = new Uint8Array(16);
   new DataView(bytes.buffer).setUint32(0, fnv1a32(name));
@@ -72,7 +72,7 @@ export type StageOptions = {
   readonly seed?: number;
 };
 
-/** An offset of the metadata log: it does not go back when a coordinator starts anew. */
+/** Acts as the metadata log offset, so it keeps increasing across coordinator restarts. */
 let topicVersion = 0;
 
 type GroupCasts = Omit<GroupProtocol, keyof GroupRequests>;
@@ -80,9 +80,8 @@ type GroupCasts = Omit<GroupProtocol, keyof GroupRequests>;
 export class GroupStage {
   readonly harness: ActorHarness;
   readonly ref = groupRef(COORDINATOR, GROUP);
-  /** Whether what the group writes is durable at once. */
+  /** If true, writes are durable immediately. */
   stores = true;
-  /** The batches that were stored. */
   readonly batches: Uint8Array[] = [];
 
   constructor({ config, topics = {}, records = [], seed = 1 }: StageOptions = {}) {
@@ -100,7 +99,7 @@ export class GroupStage {
     this.haveTopics(topics);
   }
 
-  /** These and no others exist from now on. */
+  /** Replaces the list of existing topics. */
   haveTopics(counts: Readonly<Record<string, number>>): void {
     topicVersion += 1;
     const topics = { version: topicVersion, topics: topicsOf(counts) };
@@ -116,7 +115,7 @@ export class GroupStage {
     return asked;
   }
 
-  /** What is asked is answered at once. */
+  /** Sends a request and expects an immediate, successful reply. */
   answer<K extends keyof GroupRequests>(
     kind: K,
     args: GroupRequests[K]["args"],
@@ -138,11 +137,11 @@ export class GroupStage {
 
   #storeAll(): void {
     while (this.stores && this.store()) {
-      // Whatever waited for it may write next.
+      // Each completed write may trigger the next one.
     }
   }
 
-  /** Makes the oldest batch durable; false: there is none. */
+  /** Makes the oldest pending batch durable. Returns false if there's none. */
   store(): boolean {
     const [call] = this.harness.unanswered("produce");
     if (call === undefined) return false;
@@ -158,7 +157,7 @@ export class GroupStage {
     this.#storeAll();
   }
 
-  /** Everything that waits, and what comes of that. */
+  /** Rejects all pending writes, and any that follow from them. */
   refuseAll(): void {
     while (this.harness.unanswered("produce").length > 0) {
       this.#answer(ErrorCode.NOT_ENOUGH_REPLICAS);
@@ -176,7 +175,7 @@ export class GroupStage {
     return newest === undefined ? 0 : nextOffsetOf(newest);
   }
 
-  /** The newest record of every key, as a coordinator finds them. */
+  /** Returns the latest record for each key, as a coordinator would load them. */
   records(): readonly StoredRecord[] {
     const replay = new Replay(idAfterType);
     for (const batch of this.batches) replay.add(batch, 0);
@@ -184,7 +183,7 @@ export class GroupStage {
     return [];
   }
 
-  /** What the coordinator was last told of the group. */
+  /** The last summary that the group sent to its coordinator. */
   get summary(): ListedGroup | undefined {
     const told = this.harness.heard.findLast(({ message }) => message === "groupChanged");
     return told?.args as ListedGroup | undefined;
@@ -199,7 +198,7 @@ export class GroupStage {
   }
 }
 
-/** A member that says what a real one would, and takes what it is given. */
+/** A well-behaved consumer protocol client that accepts every assignment. */
 export class Member {
   stage: GroupStage;
   readonly memberId: string;
@@ -254,7 +253,7 @@ export class Member {
     return this.take(this.send(this.joinArgs(more)));
   }
 
-  /** Tells all that it owns, as clients do when that has changed. */
+  /** Sends a heartbeat with all owned partitions, as clients do after a change. */
   beat(more: Partial<ConsumerHeartbeatArgs> = {}): ConsumerHeartbeatReply {
     return this.take(this.send(this.args({ topicPartitions: this.listed, ...more })));
   }
@@ -278,7 +277,7 @@ export class Member {
     return reply;
   }
 
-  /** `topic-partition`, sorted. */
+  /** Returns the owned partitions as sorted `topic-partition` strings. */
   owns(...topics: readonly string[]): string[] {
     return topics.flatMap((topic) =>
       (this.owned.get(topicIdOf(topic)) ?? []).map((partition) => `${topic}-${partition}`),
@@ -286,7 +285,9 @@ export class Member {
   }
 }
 
-/** A member of the classic protocol whose leader shares nothing out: the coordinator does. */
+/**
+ * A classic protocol client for use in consumer groups, where the coordinator assigns partitions.
+ */
 export class ClassicClient {
   readonly stage: GroupStage;
   memberId = "";
@@ -301,7 +302,7 @@ export class ClassicClient {
     this.instanceId = instanceId;
   }
 
-  /** What it subscribes to, as a cooperative client says it. */
+  /** The subscription, encoded as a cooperative client would. */
   get metadata(): Uint8Array {
     const writer = new Writer();
     writer.int16(1);
@@ -332,12 +333,12 @@ export class ClassicClient {
 
   askToJoin(more: Partial<JoinArgs> = {}): Asked<GroupRequests["joinGroup"]["reply"]> {
     const asked = this.stage.ask("joinGroup", this.joinArgs(more));
-    // The first rebalance waits for those who come at the same moment.
+    // The initial rebalance waits for simultaneous joins.
     this.stage.harness.advance(0);
     return asked;
   }
 
-  /** Takes over what it was told. */
+  /** Applies a JoinGroup reply. */
   joined(reply: GroupRequests["joinGroup"]["reply"]): JoinReply {
     assert.ok(!isRefused(reply));
     this.memberId = reply.memberId;
@@ -354,7 +355,7 @@ export class ClassicClient {
     return { groupId: GROUP, memberId, generationId, groupInstanceId };
   }
 
-  /** As a leader with these assignments; as anyone else without. */
+  /** Sends SyncGroup. Only a leader passes `assignments`. */
   sync(assignments: SyncArgs["assignments"] = []): ErrorCode {
     const args = { ...this.inGeneration, protocolType: "consumer", assignments };
     const reply = this.stage.answer("syncGroup", { ...args, protocolName: "cooperative-sticky" });

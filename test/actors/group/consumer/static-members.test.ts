@@ -1,5 +1,5 @@
-// Static members of consumer groups (KIP-345 in KIP-848): they may go for a while and come back as
-// another process.
+// Static members of consumer groups (KIP-345, KIP-848) can leave temporarily and return as a new
+// process.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -11,7 +11,7 @@ function staticMember(stage: GroupStage, memberId: string, instanceId: string): 
 }
 
 describe("a static member", () => {
-  it("that is away for a while keeps its place for its next process", () => {
+  it("keeps its assignment across a temporary leave", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = staticMember(stage, "a", "one");
     a.join();
@@ -27,14 +27,14 @@ describe("a static member", () => {
     assert.equal(a.beat().errorCode, ErrorCode.FENCED_INSTANCE_ID);
   });
 
-  it("is not pushed out while it is there", () => {
+  it("can't be replaced while it's active", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     staticMember(stage, "a", "one").join();
     const reply = staticMember(stage, "b", "one").join();
     assert.equal(reply.errorCode, ErrorCode.UNRELEASED_INSTANCE_ID);
   });
 
-  it("comes back under its own id as well", () => {
+  it("can return with the same member ID", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = staticMember(stage, "a", "one");
     a.join();
@@ -43,7 +43,7 @@ describe("a static member", () => {
     assert.deepEqual(a.owns("t"), ["t-0", "t-1"]);
   });
 
-  it("loses its place when it is away for longer than a session", () => {
+  it("loses its assignment if it stays away for longer than its session", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = staticMember(stage, "a", "one");
     const b = staticMember(stage, "b", "two");
@@ -60,7 +60,7 @@ describe("a static member", () => {
     assert.equal(b.owns("t").length, 2);
   });
 
-  it("leaves for good with epoch -1", () => {
+  it("leaves permanently with epoch -1", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = staticMember(stage, "a", "one");
     a.join();
@@ -68,7 +68,7 @@ describe("a static member", () => {
     assert.deepEqual(stage.answer("describeConsumerGroup", { groupId: GROUP }).members, []);
   });
 
-  it("is told from one that has never been", () => {
+  it("gets UNKNOWN_MEMBER_ID for an unknown instance ID, and FENCED_INSTANCE_ID for another member's", () => {
     const stage = new GroupStage({ topics: { t: 2 } });
     const a = staticMember(stage, "a", "one");
     a.join();

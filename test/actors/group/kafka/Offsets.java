@@ -1,5 +1,5 @@
-// Has a group's offsets committed in transactions: one that is committed, one that is aborted, one that races with a
-// plain commit, and one that is left open.
+// Commits a group's offsets in four transactions: one committed, one aborted, one that races with a
+// plain commit, and one left open.
 //   java -cp 'bench/peer/lib/*' test/actors/group/kafka/Offsets.java HOST:PORT
 
 import java.util.Map;
@@ -37,7 +37,7 @@ public class Offsets {
       producer.commitTransaction();
       begin(2, 70);
     }
-    // The last transaction stays as it is.
+    // Exit without ending the last transaction.
     Runtime.getRuntime().halt(0);
   }
 }

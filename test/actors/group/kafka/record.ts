@@ -1,5 +1,5 @@
-// Has real Kafka 4.3.1 write a group's offsets in transactions (Offsets.java), and keeps the log of its coordinator:
-// offsets.bin. Needs Java.
+// Runs Offsets.java against Kafka 4.3.1 and saves the coordinator's log as offsets.bin. Requires
+// Java.
 //
 //   node test/actors/group/kafka/record.ts
 
