@@ -1,5 +1,6 @@
-// Rejects misspelt and mistyped options, which JavaScript callers get no type errors for. A store that silently got a
-// generated name would lose its state when the topology changes.
+// Validates options and durations, because JavaScript callers get no type errors. With a misspelled
+// `store`, for example, a store would get a generated name and lose its state when the topology
+// changes.
 
 import type { TimeUnit } from "../../../protocol/src/base/time-units.ts";
 import { unitsMs } from "../../../protocol/src/base/time-units.ts";
@@ -18,13 +19,13 @@ import {
 } from "../../node/src/api/given-options.ts";
 
 const aSerde: Rule = {
-  wanted: "what writes and reads it, such as text or json()",
+  wanted: "a serde, such as text or json()",
   fits: (value) =>
     typeof value === "object" && value !== null && "serialize" in value && "deserialize" in value,
 };
 
 const aStore: Rule = {
-  wanted: "what keyValueStore() and the like return",
+  wanted: "a store definition, such as keyValueStore() returns",
   fits: (value) => typeof value === "object" && value !== null && "open" in value,
 };
 
@@ -70,7 +71,10 @@ const rules = {
 
 type OptionName = keyof typeof rules;
 
-/** `where`: which call took them. A pair of `key` and `value` is often passed where one of them would do. */
+/**
+ * `where` names the call for error messages. `key` and `value` are always allowed, since callers
+ * often pass both where one would do.
+ */
 export function checkOptions(where: string, options: unknown, names: readonly OptionName[]): void {
   const all: OptionName[] = ["name", "key", "value", ...names];
   if (names.includes("store")) all.push("isMaterialized");
@@ -78,8 +82,8 @@ export function checkOptions(where: string, options: unknown, names: readonly Op
 }
 
 /**
- * Checks types, and refuses an unknown name only if it's nearly a known one: programs pass one object of options to
- * several of these calls. Returns `options`.
+ * Checks types, and rejects an unknown name only if it resembles a known one: programs pass one
+ * options object to several calls. Returns `options`.
  */
 export function checked<T>(where: string, options: T, names: readonly OptionName[] = []): T {
   const all: OptionName[] = ["name", "key", "value", ...names];
@@ -87,7 +91,7 @@ export function checked<T>(where: string, options: T, names: readonly OptionName
   return options;
 }
 
-/** For serdes that can't be left out. */
+/** Checks required serdes. */
 export function checkSerdes(where: string, serdes: Readonly<Record<string, unknown>>): void {
   for (const [name, serde] of Object.entries(serdes)) {
     if (!aSerde.fits(serde)) throw new TypeError(`${where}: ${name} has to be ${aSerde.wanted}`);
@@ -99,13 +103,13 @@ export function checkStore(
   name: unknown,
   options: { readonly key: unknown; readonly value: unknown },
 ): void {
-  if (typeof name !== "string") throw new TypeError(`${kind} takes a name, and then options`);
+  if (typeof name !== "string") throw new TypeError(`${kind} takes a name followed by options`);
   const where = `${kind}("${name}")`;
   const { key, value } = checked(where, options, ["hasChangelog"]);
   checkSerdes(where, { key, value });
 }
 
-/** For those who read a topic: without these nothing can be read. */
+/** Checks the options of a source, which needs both serdes. */
 export function checkSource(
   where: string,
   options: { readonly key: unknown; readonly value: unknown },
@@ -114,15 +118,17 @@ export function checkSource(
   checkOptions(where, options, ["timestampOf", "offsetReset", ...names]);
   for (const what of ["key", "value"] as const) {
     if (options[what] !== undefined) continue;
-    throw new TypeError(`${where} has to read ${what}s: say how, as { ${what}: text }`);
+    throw new TypeError(`${where} needs a serde to read ${what}s, such as { ${what}: text }`);
   }
 }
 
-// Lengths of time as people write them: `"5m"`, `"30s"`, or a number of milliseconds.
-
+/**
+ * A length of time: a number of milliseconds, or a string such as `"500ms"`, `"30s"`, `"5m"`,
+ * `"1h"` or `"7d"`.
+ */
 export type Duration = number | string;
 
-/** `what` is named by the error: `the size of a window`. */
+/** `what` names the value in error messages: "the size of a window". */
 export function millisecondsOf(duration: Duration, what: string, leastMs = 0): number {
   const ms = typeof duration === "number" ? duration : parsed(duration);
   if (ms === undefined || !Number.isSafeInteger(ms)) {
@@ -131,7 +137,7 @@ export function millisecondsOf(duration: Duration, what: string, leastMs = 0): n
     );
   }
   if (ms >= leastMs) return ms;
-  throw new RangeError(`${what} is ${duration}, and has to be at least ${leastMs} ms`);
+  throw new RangeError(`${what} is ${duration} but must be at least ${leastMs} ms`);
 }
 
 function parsed(text: string): number | undefined {

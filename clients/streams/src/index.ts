@@ -1,4 +1,4 @@
-// `gofka/streams`: stream processing with the semantics of Kafka Streams.
+// Entry point of `gofka/streams`: stream processing with the semantics of Kafka Streams.
 
 import * as comlink from "comlink";
 import { tcpDialer } from "../../../protocol/src/adapters/tcp.ts";
@@ -33,15 +33,23 @@ const ports: StreamsPorts = {
       : openStateDirectory(path, applicationId, { ...options, kernelAt: bootIdAt }),
 };
 
-/** An application that runs a topology, beside others of the same `applicationId` that share its work. */
+/**
+ * Runs a topology against a cluster. Instances with the same `applicationId` share the work.
+ *
+ *     const app = new Streams(topology, { applicationId: "counts", brokers: ["localhost:9092"] });
+ *     await app.start();
+ */
 export class Streams extends StreamsBase {
-  /** Throws for options that cannot be meant; connects to nobody. */
+  /**
+   * Validates the options and throws if one is invalid. Doesn't connect until `start()`. `identity`
+   * is for the threads of `ThreadedStreams`; leave it out.
+   */
   constructor(topology: Topology, options: StreamsOptions, identity?: StreamsPorts["identity"]) {
     super(topology, options, identity === undefined ? ports : portsOfThread(identity));
   }
 }
 
-/** The directory is its process's already. */
+/** Ports for a worker thread, whose process has already locked the state directory. */
 function portsOfThread(identity: NonNullable<StreamsPorts["identity"]>): StreamsPorts {
   const openStates: StreamsPorts["openStates"] = ({ path, warn: warned }) =>
     path === undefined
@@ -54,8 +62,15 @@ function portsOfThread(identity: NonNullable<StreamsPorts["identity"]>): Streams
   return { ...ports, identity, openStates };
 }
 
-/** The same on several threads, each of which imports the module with the topology. */
+/**
+ * Runs a topology on several worker threads. Each thread imports the topology's module and joins
+ * the application's group as a separate member.
+ */
 export class ThreadedStreams extends StreamThreads {
+  /**
+   * `module` exports the topology as its default. Functions can't be sent to a thread, so the
+   * module also exports `options` that are functions, and the `questions` that `ask()` calls.
+   */
   constructor(module: URL, options: ThreadedOptions) {
     super(module, options, {
       entry: new URL(siblingUrl(import.meta.url, "streams-thread-main")),
@@ -71,7 +86,10 @@ export class ThreadedStreams extends StreamThreads {
 
 const numberOf = interning((text) => new JsonNumber(text));
 
-/** JSON in UTF-8; numbers keep their digits. Nothing checks that what other programs have written is a `T`. */
+/**
+ * Serde for UTF-8 JSON that preserves the digits of numbers. It doesn't validate that the data is a
+ * `T`.
+ */
 export function json<T>(options: JsonOptions = {}): JsonSerde<T> {
   return jsonSerde(options, numberOf);
 }

@@ -1,7 +1,8 @@
-// Keeps the digits of numbers between reading JSON and writing it again, without changing what programs compute with.
+// Preserves the digits of numbers between reading and writing JSON, without changing the values
+// that programs compute with.
 //
-//   1.10, 1e3           a plain number; its text is remembered beside the object that holds it
-//   9007199254740993    a JsonNumber, because the nearest plain number is another id
+//   1.10, 1e3           a plain number; its text is stored next to the object that holds it
+//   9007199254740993    a JsonNumber, because the nearest plain number is a different id
 
 import type { RawNumber } from "../../../protocol/src/base/exact-json.ts";
 import { parseExactJson, rawNumber } from "../../../protocol/src/base/exact-json.ts";

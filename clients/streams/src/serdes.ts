@@ -1,37 +1,42 @@
-// How keys and values become bytes and back. Whatever has these two functions is a serde; `null` never reaches them.
+// Serdes: the interface and the built-in ones.
 
 import { checkGiven, oneOf } from "../../node/src/api/given-options.ts";
 import type { NumberOf } from "./json-numbers.ts";
 import { readJson, writeJson } from "./json-numbers.ts";
 
+/** Converts keys or values to bytes and back. Neither function is ever called with `null`. */
 export interface Serde<T> {
+  /** Returns the bytes for a value. */
   serialize(value: T): Uint8Array;
-  /** Throws for bytes that are no such value. */
+  /** Returns the value for these bytes. Throws if they're invalid. */
   deserialize(bytes: Uint8Array): T;
   /**
-   * True: the value cannot change, no other one has its bytes, and to serialize it cannot fail. A store may then write
-   * it later. Left out: no value is like that.
+   * Returns true if the value is immutable, no other value has the same bytes, and serializing it
+   * can't fail. Stores may then cache it and serialize it later. Default: false for all values.
    */
   isPlain?(value: T): boolean;
-  /** What decides the partition, where that is not all of the key. */
+  /** Returns the bytes that determine a key's partition. Default: the serialized key. */
   partitionBytes?(value: T): Uint8Array;
 }
 
 /** Not a property of the serde: a program's `{ ...json(), serialize }` would inherit it, and lose its own function. */
 const canonicalSerdes = new WeakMap<object, Serde<unknown>>();
 
-/** For keys of stores and repartition topics, and for hashes: equal values need equal bytes there. */
+/**
+ * Returns the variant in which equal values have equal bytes, as needed for hashes and for keys of
+ * stores and repartition topics.
+ */
 export function canonicalSerde<T>(serde: Serde<T>): Serde<T> {
   return (canonicalSerdes.get(serde) as Serde<T> | undefined) ?? serde;
 }
 
-/** Bytes as they are. */
+/** Serde that passes raw bytes through. */
 export const bytes: Serde<Uint8Array> = {
   serialize: (value) => value,
   deserialize: (value) => value,
 };
 
-/** UTF-8. */
+/** Serde for UTF-8 strings. */
 export const text: Serde<string> = {
   serialize: (value) => Buffer.from(value),
   deserialize: textOf,
@@ -42,27 +47,29 @@ function textOf(read: Uint8Array): string {
   return Buffer.from(read.buffer, read.byteOffset, read.byteLength).toString();
 }
 
+/** The serde that `json()` returns. */
 export interface JsonSerde<T> extends Serde<T> {
-  /** Tells the compiler one type from another, and nothing else. */
+  /** For type checking only: makes serdes of different types incompatible. */
   readonly typed: (value: T) => T;
 }
 
-/** As `JsonSerde<unknown>`, and not the same to the compiler. */
+/** Like `JsonSerde<unknown>`, but a distinct type to the compiler. */
 export interface JsonOfAnything extends Serde<unknown> {
   readonly typed: (value: unknown) => unknown;
 }
 
 /**
- * For what a function makes: where nobody says of what type `json()` is, it is of that of the function's results, and they
- * do not become `unknown`.
+ * A serde for a function's results. Accepts `json()` without a type argument, and doesn't widen the
+ * results to `unknown`.
  */
 export type SerdeOf<T> = Serde<T> | JsonOfAnything;
 
-/** The types have been checked by then. */
+/** The cast is safe: the public signatures have checked the types. */
 export function serdeOf<T>(given: SerdeOf<T> | undefined): Serde<T> | undefined {
   return given as Serde<T> | undefined;
 }
 
+/** Options of `json()`. */
 export type JsonOptions = {
   /**
    * Which numbers are read as objects that keep their text. `plain`: only integers beyond 2^53 that would be rounded.
@@ -85,11 +92,11 @@ export function jsonSerde<T>(options: JsonOptions, numberOf: NumberOf): JsonSerd
   return serde;
 }
 
-/** Eight bytes, as Java's `Long`. Whole numbers up to 2^53. */
+/** Serde for 8-byte big-endian integers, like Java's `Long`. Throws outside ±(2^53 - 1). */
 export const int64: Serde<number> = {
   serialize(value) {
     if (!Number.isSafeInteger(value))
-      throw new RangeError(`${value} is no whole number below 2^53`);
+      throw new RangeError(`${value} isn't an integer below 2^53`);
     const written = Buffer.allocUnsafe(8);
     written.writeInt32BE(Math.floor(value / 2 ** 32), 0);
     written.writeUInt32BE(value >>> 0, 4);
@@ -104,7 +111,7 @@ export const int64: Serde<number> = {
   isPlain: (value) => Number.isSafeInteger(value),
 };
 
-/** Eight bytes, as Java's `Double`. */
+/** Serde for 8-byte big-endian floats, like Java's `Double`. */
 export const float64: Serde<number> = {
   serialize(value) {
     const written = Buffer.allocUnsafe(8);
@@ -112,7 +119,7 @@ export const float64: Serde<number> = {
     return written;
   },
   deserialize: (read) => viewOf(read, 8, "a float64").getFloat64(0),
-  // Two zeros are one to a map.
+  // A Map treats 0 and -0 as one key, but their bytes differ.
   isPlain: (value) => typeof value === "number" && value !== 0,
 };
 

@@ -1,6 +1,9 @@
-// Why an application of streams stopped, in a sentence that names the operator and the record.
+// The error type for failures at run time.
 
-/** Its `cause` is what a function of the application has thrown, if one has. */
+/**
+ * An error that stops an application. If one of your functions threw, the message names the
+ * operator and the record, and `cause` is the original error.
+ */
 export class StreamsError extends Error {
   override readonly name = "StreamsError";
 }

@@ -1,5 +1,6 @@
-// What a thread of an application begins with: it imports the module with the topology, and runs it as one more member
-// of the application's group. Its end is the thread's end, with the error that it ended by.
+// Entry point of a `ThreadedStreams` worker. It imports the topology's module and runs it as a
+// member of the application's group. When the application ends, the thread exits with its error, if
+// any.
 //
 // Runs on: worker threads of other programs.
 
@@ -25,7 +26,7 @@ async function begin(): Promise<void> {
   const module: TopologyModule = await import(task.module);
   const { default: topology, options, questions = {} } = module;
   if (typeof topology?.subtopologies !== "function") {
-    throw new TypeError(`${task.module} has to export its topology by default`);
+    throw new TypeError(`${task.module} must export its topology as the default export`);
   }
   const given = { ...task.options, ...options } as StreamsOptions;
   const app = new Streams(topology, given, { processId: task.processId, thread: task.thread });
@@ -40,14 +41,14 @@ async function begin(): Promise<void> {
       const question = questions[name];
       if (question !== undefined) return question(app, ...parameters);
       const names = Object.keys(questions).join(", ") || "none";
-      throw new RangeError(`${task.module} has no question ${name}, only ${names}`);
+      throw new RangeError(`${task.module} has no question ${name}; it has ${names}`);
     },
   };
   comlink.expose(thread, controlEndpoint(control));
   await app.finished();
-  // Whatever the module has left running ends with it.
+  // Exit even if the module has left timers or sockets open.
   process.exit();
 }
 
-// One that fails ends the thread, and tells the one that started it.
+// An unhandled rejection ends the thread and reaches the parent as an error event.
 void begin();

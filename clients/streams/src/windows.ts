@@ -1,4 +1,5 @@
-// Which windows there are. All times are those of the records, never the clock's.
+// Window definitions, and the serdes for windowed keys. Windows use record timestamps, never the
+// wall clock.
 
 import { anything, checkGiven } from "../../node/src/api/given-options.ts";
 import type { Duration } from "./check-options.ts";
@@ -7,11 +8,14 @@ import type { Serde } from "./serdes.ts";
 import { readTime, TIME_BYTES, writeTime } from "./state/encoding.ts";
 
 type GraceOption = {
-  /** For how long after its end a window still takes late records; left out: not at all. */
+  /** How long a window accepts late records after its end. Default: 0. */
   readonly grace?: Duration;
 };
 
-/** From each multiple of the advance, for a time that ends before `start + sizeMs`. */
+/**
+ * Tumbling, hopping or unlimited windows. One starts at every multiple of `advanceMs` and lasts
+ * `sizeMs`, excluding its end.
+ */
 export type TimeWindows = {
   readonly kind: "time";
   readonly sizeMs: number;
@@ -19,12 +23,14 @@ export type TimeWindows = {
   readonly graceMs: number;
 };
 
+/** Sliding windows, as returned by `sliding()`. */
 export type SlidingWindows = {
   readonly kind: "sliding";
   readonly differenceMs: number;
   readonly graceMs: number;
 };
 
+/** Session windows, as returned by `session()`. */
 export type SessionWindows = {
   readonly kind: "session";
   readonly gapMs: number;
@@ -33,13 +39,16 @@ export type SessionWindows = {
 
 export type Windows = TimeWindows | SlidingWindows | SessionWindows;
 
-/** One window after the other. */
+/** Consecutive windows of a fixed size that don't overlap: `tumbling("1m")`. */
 export function tumbling(size: Duration, options: GraceOption = {}): TimeWindows {
   const sizeMs = millisecondsOf(size, "the size of a tumbling window", 1);
   return { kind: "time", sizeMs, advanceMs: sizeMs, graceMs: graceOf("tumbling", options) };
 }
 
-/** A window begins every `advance`, so a record belongs to several. */
+/**
+ * Overlapping windows of a fixed size, with one starting every `advance`: `hopping("5m", { advance:
+ * "1m" })`.
+ */
 export function hopping(
   size: Duration,
   options: GraceOption & { readonly advance: Duration },
@@ -50,30 +59,30 @@ export function hopping(
   const advanceMs = millisecondsOf(advance, "the advance of a hopping window", 1);
   if (advanceMs > sizeMs) {
     throw new RangeError(
-      `hopping windows of ${size} that begin every ${advance} leave gaps: advance by the size at most`,
+      `hopping windows of ${size} that start every ${advance} leave gaps; advance can't exceed the size`,
     );
   }
   return { kind: "time", sizeMs, advanceMs, graceMs };
 }
 
-/** One window that never ends. */
+/** A single window that never closes. */
 export function unlimited(): TimeWindows {
   return { kind: "time", sizeMs: Infinity, advanceMs: Infinity, graceMs: 0 };
 }
 
-/** A window for each set of records that lie no further apart than this. */
+/** One window for each distinct set of records that are at most `difference` apart. */
 export function sliding(difference: Duration, options: GraceOption = {}): SlidingWindows {
   const differenceMs = millisecondsOf(difference, "the time difference of a sliding window");
   return { kind: "sliding", differenceMs, graceMs: graceOf("sliding", options) };
 }
 
-/** A window for each run of records without a longer gap. */
+/** One window for each run of records with no gap longer than `gap`. */
 export function session(gap: Duration, options: GraceOption = {}): SessionWindows {
   const gapMs = millisecondsOf(gap, "the gap between sessions", 1);
   return { kind: "session", gapMs, graceMs: graceOf("session", options) };
 }
 
-/** `more`: what other options there are. */
+/** Validates the options. `more` lists the other allowed names. */
 function graceOf(where: string, options: GraceOption, more: readonly string[] = []): number {
   checkGiven(
     where,
@@ -83,7 +92,7 @@ function graceOf(where: string, options: GraceOption, more: readonly string[] = 
   return millisecondsOf(options.grace ?? 0, "the grace of a window");
 }
 
-/** Who passes a duration is told what makes windows of it. */
+/** Catches a duration passed instead of a window definition. */
 export function checkWindows(windows: unknown): void {
   if (typeof windows === "object" && windows !== null && "kind" in windows) return;
   throw new TypeError(
@@ -91,13 +100,18 @@ export function checkWindows(windows: unknown): void {
   );
 }
 
-// Keys of windowed tables: a key and the window's times. Their bytes are Kafka Streams', so that its programs can read
-// them. The partition follows from the inner key alone.
+// ------------------------------------------------------------ windowed keys
 
-/** Milliseconds since 1970. The end belongs to sliding windows and sessions, not to tumbling and hopping windows. */
+/**
+ * The key of a windowed table, with times in milliseconds since 1970. `end` is inclusive for
+ * sliding windows and sessions, and exclusive otherwise.
+ */
 export type Windowed<K> = { readonly key: K; readonly start: number; readonly end: number };
 
-/** For windows of one size: the key, then the start. */
+/**
+ * Serde for keys of windows of one size, in the format of Kafka Streams: the key, then the start.
+ * Partitions by the inner key.
+ */
 export function timeWindowed<K>(key: Serde<K>, size: Duration): Serde<Windowed<K>> {
   checkSerdes("timeWindowed", { key });
   const sizeMs = size === Infinity ? size : millisecondsOf(size, "the size of a window");
@@ -117,7 +131,10 @@ export function timeWindowed<K>(key: Serde<K>, size: Duration): Serde<Windowed<K
   };
 }
 
-/** For sessions: the key, the end, then the start. */
+/**
+ * Serde for keys of sessions, in the format of Kafka Streams: the key, the end, then the start.
+ * Partitions by the inner key.
+ */
 export function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>> {
   checkSerdes("sessionWindowed", { key });
   return {
@@ -150,6 +167,6 @@ function withRoom(key: Uint8Array, tail: number): Uint8Array {
 function inner({ byteLength }: Uint8Array, tail: number): number {
   if (byteLength >= tail) return byteLength - tail;
   throw new RangeError(
-    `a windowed key ends in ${tail} bytes of times, and this one has ${byteLength}`,
+    `a windowed key needs at least ${tail} bytes for its times, but this one has ${byteLength}`,
   );
 }

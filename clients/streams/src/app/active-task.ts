@@ -1,5 +1,6 @@
-// A task that this process has been given: its stores are restored, then it runs, and it always knows how far it has come.
-// After a failure it begins anew from what was committed.
+// A task assigned to this process. It restores its stores, processes records, and tracks the
+// offsets to commit. After a failure it restarts from the last commit. The format of the offset
+// metadata is at the end of the file.
 
 import { readFetched } from "../../../node/src/fetched-records.ts";
 import type { HandedBatches } from "../../../node/src/group/assigned-reader.ts";
@@ -25,9 +26,9 @@ const SAVE_RETRY_MS = 1_000;
 
 type Input = TaskInput & {
   readonly queue: RecordQueue;
-  /** Behind everything that is or was in the queue. */
+  /** Offset after the last record that was added to the queue. */
   position: number | undefined;
-  /** Up to where there is something to read, as far as that is known. */
+  /** End offset of the partition, or Infinity until it's known. */
   endOffset: number;
   committed: number | undefined;
 };
@@ -39,9 +40,9 @@ export class ActiveTask {
   readonly #services: TaskServices;
   readonly #state: TaskState;
   readonly #inputs = new Map<string, Input>();
-  /** Where the log was first read; what the group goes back to where nothing was committed. */
+  /** First offset fetched from each partition. A rollback returns here if nothing was committed. */
   readonly #firstOffsets = new Map<string, number>();
-  /** Of the changelogs, behind what was written since the last commit. */
+  /** Next changelog offset of each store that was written to since the last commit. */
   readonly #changelogOffsets = new Map<string, number>();
   readonly #consumed = new Map<string, number>();
   readonly #listeners = new Map<string, DeliveryCallback>();
@@ -49,12 +50,12 @@ export class ActiveTask {
   readonly counts = new TaskMetrics();
   #task: Task | undefined;
   #silence: Silence | undefined;
-  /** Since the last commit time has gone on without records, and somebody was told of it. */
+  /** Set if stream time has advanced without records since the last commit. */
   #hasTimePassed = false;
   #saveAtMs = 0;
-  /** Since when one of its partitions has had nothing to read. */
+  /** Time at which the task started waiting for an empty input. */
   #idleSinceMs: number | undefined;
-  /** Something was done since the last commit. */
+  /** Set if there is work to commit. */
   #isDirty = false;
 
   constructor(plan: TaskPlan, services: TaskServices) {
@@ -74,17 +75,19 @@ export class ActiveTask {
 
   // ------------------------------------------------------------ restore
 
-  /** `committed`: how far the group has come, before the ends of the changelogs are asked for. */
+  /** Fetch `committed` first, so that the changelog end offsets are at least as recent. */
   restore(committed: CommittedOffsets, done: () => void, failed: (reason: unknown) => void): void {
     this.#updater.restore(committed, done, failed);
   }
 
-  /** How far the stores are in their changelogs: a sum of offsets. */
+  /** Sum of the stores' changelog offsets. */
   get stateSum(): number {
     return stateSumOf(this.plan, this.#state);
   }
 
-  /** Its stores have rows, and the group does not know what they were made of. */
+  /**
+   * True if the stores have rows but the group has no offsets for the inputs that produced them.
+   */
   hasLostOffsets(committed: CommittedOffsets): boolean {
     const { inputs, kept } = this.plan;
     if (inputs.some((input) => committed.has(keyOf(input)))) return false;
@@ -93,7 +96,7 @@ export class ActiveTask {
     );
   }
 
-  /** All is restored. */
+  /** Starts processing. The stores must be restored. */
   run(committed: CommittedOffsets): void {
     const before = this.plan.inputs.map((input) => committed.get(keyOf(input)));
     const timesMs = before.map((each) => partitionTimeOf(each?.metadata));
@@ -127,7 +130,7 @@ export class ActiveTask {
 
   // ------------------------------------------------------------ records
 
-  /** There is room for more records of this partition. */
+  /** True if the partition's queue has room for more records. */
   takes(key: string): boolean {
     const input = this.#inputs.get(key);
     return input !== undefined && input.queue.size < this.#services.bufferedRecordsMax;
@@ -135,7 +138,7 @@ export class ActiveTask {
 
   take({ parts, fetchOffset, nextOffset, endOffset, ...place }: HandedBatches): void {
     const key = keyOf(place);
-    // Also where the task has gone back since: then it is read again from there.
+    // Record it even if the task was rolled back in the meantime: reading restarts here.
     if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, fetchOffset);
     const input = this.#inputs.get(key);
     if (input === undefined) return;
@@ -143,7 +146,7 @@ export class ActiveTask {
       const read = readFetched(batches, fetchOffset, aborted, true);
       if (read.damaged) {
         throw new StreamsError(
-          `${key} cannot be read at ${read.nextOffset}: its bytes are no records`,
+          `can't read ${key} at offset ${read.nextOffset}: the batch is corrupt`,
         );
       }
       input.queue.add(read.records);
@@ -154,7 +157,7 @@ export class ActiveTask {
     input.endOffset = endOffset;
   }
 
-  /** There is nothing behind it at the moment. */
+  /** Sets the partition's end offset, unless a fetch has already reported it. */
   endsAt(key: string, endOffset: number): void {
     const input = this.#inputs.get(key);
     if (input?.endOffset === Infinity) input.endOffset = endOffset;
@@ -166,7 +169,7 @@ export class ActiveTask {
     return task.hasRecords && !task.isBlocked && !this.#waitsForOtherInputs();
   }
 
-  /** Functions that take their time have records of this task. */
+  /** True while async calls are in flight. */
   get waitsForCalls(): boolean {
     return (this.#task?.callsInFlight ?? 0) > 0;
   }
@@ -180,7 +183,7 @@ export class ActiveTask {
     this.#silence?.end();
   }
 
-  /** Up to so many records; returns how many. */
+  /** Processes at most `max` records and returns the count. */
   process(max: number): number {
     const task = this.#task;
     if (task === undefined || !this.#hasRoom()) return 0;
@@ -201,14 +204,14 @@ export class ActiveTask {
 
   // ------------------------------------------------------------ silence
 
-  /** What time it is, if no record has come for so long that time goes on without, and something is due by then. */
+  /** Stream time to advance to, if the input has been silent long enough and something is due. */
   get silentTimeMs(): number | undefined {
     const task = this.#task;
     if (task === undefined || task.hasRecords || this.waitsForCalls) return undefined;
     return this.#silence?.dueTimeMs;
   }
 
-  /** All records before this offset have been here. */
+  /** True if all records before `offset` have been fetched. */
   hasReached(key: string, offset: number): boolean {
     const input = this.#inputs.get(key);
     return input !== undefined && (this.#positionOf(input) ?? -1) >= offset;
@@ -224,7 +227,7 @@ export class ActiveTask {
     return input.position ?? this.#services.positionOf(input);
   }
 
-  /** The disk may have been full, and have room again. */
+  /** Retries saving the state, since a full disk may have space again. */
   #hasRoom(): boolean {
     if (this.#state.hasRoom) return true;
     const nowMs = this.#services.monotonicMs();
@@ -234,7 +237,10 @@ export class ActiveTask {
     return this.#state.hasRoom;
   }
 
-  /** Records are taken by their timestamps, so one that is still to be read may come before those that are there. */
+  /**
+   * Records are processed in timestamp order, so an unfetched record may be due before the buffered
+   * ones.
+   */
   #waitsForOtherInputs(): boolean {
     const { maxTaskIdleMs } = this.#services;
     if (this.#inputs.size < 2 || maxTaskIdleMs < 0) return false;
@@ -254,14 +260,14 @@ export class ActiveTask {
     return nowMs < this.#idleSinceMs + maxTaskIdleMs;
   }
 
-  /** What was read and not committed is read again from there; undefined: nobody has read anything. */
+  /** Offset to resume from, or undefined if the partition has never been read. */
   startOffsetOf(key: string, committed: CommittedOffsets): number | undefined {
     return committed.get(key)?.offset ?? this.#firstOffsets.get(key);
   }
 
   // ------------------------------------------------------------ commits
 
-  /** What waits in caches goes on, and to the changelogs. */
+  /** Flushes the caches downstream and to the changelogs. */
   flush(): void {
     this.#task?.flush();
     this.#state.flush();
@@ -278,7 +284,7 @@ export class ActiveTask {
     });
   }
 
-  /** The group knows how far it has come: what was written counts. */
+  /** Call after the offsets are committed. Makes the state changes final. */
   committed(): void {
     const { topology } = this.#services;
     for (const [store, source] of topology.sourceChangelogs) {
@@ -294,20 +300,19 @@ export class ActiveTask {
     this.#isDirty = false;
   }
 
-  /** What the group knows of this task. */
   get committedOffsets(): OffsetToCommit[] {
     return [...this.#inputs.values()].flatMap(({ topic, partition, committed: offset }) =>
       offset === undefined ? [] : [{ topic, partition, offset }],
     );
   }
 
-  /** What was done since the last commit never was. */
+  /** Discards all work since the last commit. */
   drop(): void {
     this.#updater.stop();
     try {
       this.#task?.close();
     } catch {
-      // What made it fail is known, or will come again.
+      // The error was either reported already or will occur again.
     }
     this.#task = undefined;
     this.#inputs.clear();
@@ -316,7 +321,7 @@ export class ActiveTask {
     this.#isDirty = false;
   }
 
-  /** After a commit, or after `drop`. */
+  /** Call after a commit or after `drop`. */
   close(): void {
     this.#updater.stop();
     const task = this.#task;
@@ -329,7 +334,7 @@ export class ActiveTask {
     }
   }
 
-  /** For those who ask from outside; undefined: the task has no such store, or does not run. */
+  /** Read-only view for queries. Undefined if the task isn't running or has no such store. */
   store<S>(definition: StoreDefinition<S>): S | undefined {
     const task = this.#task;
     if (task === undefined || !this.plan.stores.some(({ name }) => name === definition.name))
@@ -377,22 +382,25 @@ function otherThan(ownMs: number, nowMs: number): number {
   return nowMs === ownMs ? nowMs + 1 : nowMs;
 }
 
-/** Behind the last record that was processed; where nothing is left to do, behind what has no records, too. */
+/**
+ * Offset after the last processed record. With an empty queue, it also skips offsets without
+ * records, such as transaction markers.
+ */
 function offsetToCommit({ queue, position }: Input): number | undefined {
   return queue.size === 0 ? (position ?? queue.nextOffset) : queue.nextOffset;
 }
 
-// What is committed beside an offset: the latest timestamp of the partition, so that a task knows what time it is when it
-// goes on elsewhere, and the times that its operators keep. In Java's format: a version, an int64, and if there are any such
-// times their number, then for each its name and an int64; as base64.
+// Offset metadata holds the partition time and the times that operators keep, so a task can resume
+// its stream time on another instance. The format is Java's, in base64: a version byte and an
+// int64, then optionally a count followed by that many pairs of a name and an int64.
 
 type KeptTimes = ReadonlyMap<string, number>;
 
 const PLAIN = 1;
 const WITH_TIMES = 2;
-/** The version and the partition's time. */
+/** Size of the version and the partition time. */
 const BYTES_MIN = 9;
-/** More is refused by a broker whose `offset.metadata.max.bytes` nobody has raised. */
+/** Default of the broker's `offset.metadata.max.bytes`. Longer metadata is rejected. */
 const LENGTH_MAX = 4096;
 
 export function offsetMetadata(partitionTimeMs: number, kept: KeptTimes = new Map()): string {
@@ -410,7 +418,7 @@ function encodeMetadata(partitionTimeMs: number, kept: KeptTimes): string {
   return Buffer.from(writer.done()).toString("base64");
 }
 
-/** -1: nothing is known. Others may have written anything. */
+/** Returns -1 if unknown. Other clients may have committed any metadata. */
 export function partitionTimeOf(metadata: string | undefined): number {
   const read = Buffer.from(metadata ?? "", "base64");
   if (read.length < BYTES_MIN) return -1;
@@ -418,7 +426,7 @@ export function partitionTimeOf(metadata: string | undefined): number {
   return Number.isSafeInteger(timeMs) ? Math.max(-1, timeMs) : -1;
 }
 
-/** By what the operators call them: of several partitions the latest. */
+/** Returns the latest time across partitions for each name. */
 export function keptTimesOf(metadata: Iterable<string | undefined>): KeptTimes {
   const latest = new Map<string, number>();
   for (const each of metadata) {

@@ -1,5 +1,5 @@
-// An application of streams in one process: checks its topics, joins the group of all that run it, and works on its share.
-// Callbacks and no promises; streams.ts has the face for people.
+// One instance of a streams application: prepares its topics, joins the group, and runs its share
+// of the tasks. It uses callbacks only; streams.ts has the public API.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { GroupConsumer } from "../../../node/src/group/group-consumer.ts";
@@ -32,7 +32,7 @@ import { TaskAssignor } from "./task-assignor.ts";
 import type { TaskServices } from "./task-services.ts";
 import { checkRetention } from "./internal-topics.ts";
 
-/** For topics that were there, each after a longer pause. */
+/** Attempts, with backoff, to find topics that have disappeared. */
 const TOPIC_CHECKS_MAX = 6;
 /** As Java's `probing.rebalance.interval.ms`. */
 const PROBE_MS = 600_000;
@@ -40,9 +40,9 @@ const PROBE_MS = 600_000;
 export type ApplicationPorts = {
   readonly cluster: Cluster;
   readonly states: StateDirectory;
-  /** The same after a restart in the same directory, and of no other process. */
+  /** Unique to the process, and stable across restarts with the same state directory. */
   readonly processId: string;
-  /** One of the threads of the process, from 1 on. */
+  /** Thread number within the process, starting at 1. */
   readonly thread: number;
 };
 
@@ -50,12 +50,12 @@ export type ApplicationEvents = {
   running(isRunning: boolean): void;
   failed(reason: unknown): void;
   warn(message: string): void;
-  /** Its patterns match other topics now. It has to be closed, and replaced with a new one. */
+  /** The patterns match different topics now. Close this application and create a new one. */
   outdated?(): void;
 };
 
 export class Application {
-  /** Replaced once its topics are prepared. */
+  /** Replaced once the topics are prepared. */
   #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #ports: ApplicationPorts;
@@ -132,7 +132,7 @@ export class Application {
     }).run();
   }
 
-  /** Commits what is done and leaves the group. */
+  /** Commits finished work and leaves the group. */
   close(done: () => void): void {
     if (this.#hasEnded) return done();
     this.#whenEnded.push(done);
@@ -181,7 +181,7 @@ export class Application {
     const services = this.#services(consumer);
     const standbys = new StandbyTasks(plans, services, this.#followers, {
       warn,
-      warm: () => consumer.rejoin("the state of a task is where the task is to go"),
+      warm: () => consumer.rejoin("a warm-up task has caught up"),
     });
     this.#standbys = standbys;
     const parts = {
@@ -214,7 +214,8 @@ export class Application {
       plansFor: (counts) => this.#plansFor(counts, plans),
       states: () => this.#stateSums(),
       standbysAssigned: (tasks, warmups) => {
-        // Another member may have found a new topic. Tasks stall while members disagree on their inputs.
+        // Another member may have found a new topic. Tasks stall while members disagree on their
+        // inputs.
         this.#patterns?.check();
         this.#standbys?.want(tasks, warmups);
         if (warmups.length > 0 && !this.#isClosed) this.#scheduleProbe();
@@ -243,12 +244,15 @@ export class Application {
     );
   }
 
-  /** A copy that has caught up may have been behind again when that was looked at. */
+  /**
+   * Schedules another rebalance: a warm-up copy may have fallen behind again before the assignor
+   * saw it.
+   */
   #scheduleProbe(): void {
     const { clock } = this.#ports.cluster.ports;
     if (this.#probe !== undefined) clock.stopTimer(this.#probe);
     this.#probe = clock.startTimer(PROBE_MS, () => {
-      this.#member?.rejoin("tasks are still to move");
+      this.#member?.rejoin("probing for warm-up tasks that have caught up");
     });
   }
 
@@ -257,7 +261,7 @@ export class Application {
     return runs || this.#standbys?.follows(task) === true;
   }
 
-  /** What this process has of each task's state. */
+  /** Sum of changelog offsets for each task that has local state. */
   #stateSums(): ReadonlyMap<string, number> {
     const left = this.#ports.states.taskIds().map((id) => [id, 0] as const);
     const active = this.#member?.tasks ?? [];
@@ -268,14 +272,14 @@ export class Application {
     ]);
   }
 
-  // ------------------------------------------------------------ for those who ask and steer
+  // ------------------------------------------------------------ queries and control
 
   pause(isPaused: boolean): void {
     this.#isPaused = isPaused;
     this.#member?.setPaused(isPaused);
   }
 
-  /** One for each task here that has it; a global one is one. */
+  /** Returns one store per local task that has it, or the single global store. */
   stores<S>(requested: StoreDefinition<S>): S[] {
     const name = this.#topology.storeNameOf(requested.name);
     const definition = name === requested.name ? requested : { ...requested, name };
@@ -296,22 +300,22 @@ export class Application {
     ];
   }
 
-  /** For whoever shares the tasks out. Topics may have grown, or gone, since the application began. */
+  /** Task plans for the assignor. Topics may have grown or been deleted since the start. */
   #plansFor(counts: ReadonlyMap<string, number>, known: TaskPlans): TaskPlans {
     const subscribed = new Set(known.all.flatMap(({ inputs }) => inputs.map(({ topic }) => topic)));
     try {
-      // Those of global tables are no matter of the group.
+      // The group has no partition counts for the topics of global tables.
       return this.#plansOf((topic) =>
         subscribed.has(topic) ? counts.get(topic) : this.#countOf(topic),
       );
     } catch {
-      // A broker that has just started may not know them yet.
+      // A broker that has just started may not know the topics yet.
       this.#waitForTopics(1);
       return known;
     }
   }
 
-  /** They are there again, or the application cannot go on. */
+  /** Rejoins once the topics are back, or fails the application. */
   #waitForTopics(attempt: number): void {
     const { cluster } = this.#ports;
     cluster.backOff(attempt, () => {
@@ -323,7 +327,7 @@ export class Application {
           if (attempt >= TOPIC_CHECKS_MAX) return this.#events.failed(reason);
           return this.#waitForTopics(attempt + 1);
         }
-        if (outcome.ok) this.#member?.rejoin("topics are there again");
+        if (outcome.ok) this.#member?.rejoin("missing topics are back");
         else this.#waitForTopics(attempt);
       });
     });
@@ -333,7 +337,7 @@ export class Application {
     return this.#ports.cluster.topic(topic)?.partitions.size;
   }
 
-  /** `countOf`: by the names that brokers know. */
+  /** `countOf` takes full topic names. */
   #plansOf(countOf: (topic: string) => number | undefined): TaskPlans {
     const { applicationId } = this.#settings;
     const count = (name: string): number | undefined =>
@@ -342,7 +346,7 @@ export class Application {
     return new TaskPlans(this.#topology, applicationId, counts);
   }
 
-  // ------------------------------------------------------------ what tasks are given
+  // ------------------------------------------------------------ services for tasks
 
   #services(consumer: GroupConsumer): TaskServices {
     const { applicationId, bufferedRecordsMax, maxTaskIdleMs } = this.#settings;

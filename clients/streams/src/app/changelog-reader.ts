@@ -1,10 +1,12 @@
-// Reads logs that belong to no group: changelogs from where a store stands, topics of global tables. Each is read to the
-// end that it has when reading begins, and on from there until somebody says stop.
+// Reads partitions outside any consumer group: changelogs and the topics of global tables. Each is
+// read to the end offset that it had at the start, and followed until it's stopped.
 //
-// That end is the high watermark, also where only committed records are read: the last transaction may have been committed
-// and its marker still be on the way to this partition. Markers and aborted records count as read.
+// That end is the high watermark even under `read_committed`, because the last transaction may be
+// committed while its marker hasn't reached this partition yet. Markers and aborted records advance
+// the offset too.
 //
-// A new leader may lack records that were read, and have others in their place (KIP-320). Then the log is read anew.
+// A new leader may have truncated records that were already read (KIP-320). The partition is then
+// read again.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import { batchSizeAt } from "../../../../protocol/src/kafka/record-batch.ts";
@@ -24,30 +26,33 @@ import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import { StreamsError } from "../streams-error.ts";
 
 export type ChangelogEvents = {
-  /** Where the log begins and ends; answers where to read on. It may throw. */
+  /** Receives the log's bounds and returns the offset to read from. May throw. */
   found(startOffset: number, endOffset: number): number;
   records(records: readonly FetchedRecord[], nextOffset: number): void;
-  /** All has been read that was there when reading began. */
+  /** Reading has reached the end offset that the log had at the start. */
   caughtUp(): void;
-  /** Some of what was read is not in the log any more: what came of it has to go, before `found` is asked again. */
+  /**
+   * Records that were read are no longer in the log. Discard their effects; `found` is called
+   * again.
+   */
   truncated?(): void;
   failed(reason: unknown): void;
 };
 
-/** `until`: nothing from there on is read; left out: all is. */
+/** `until` is the exclusive end offset. Default: no limit. */
 export type ChangelogRange = TopicPartition & { readonly until?: number };
 
 type Cursor = Required<ChangelogRange> & {
   readonly events: ChangelogEvents;
   endOffset: number;
   isCaughtUp: boolean;
-  /** Behind what was handed on. */
+  /** Offset after the last delivered record. */
   nextOffset: number;
-  /** Of the last record that was fetched; -1: not known. */
+  /** Leader epoch of the last fetched record, or -1 if unknown. */
   leaderEpoch: number;
 };
 
-/** Whole batches, and where the log goes on behind them. */
+/** Fetched batches and the offset after them. */
 type Chunk = {
   readonly cursor: Cursor;
   readonly fetched: Fetched;
@@ -55,9 +60,9 @@ type Chunk = {
   readonly damaged: boolean;
 };
 
-/** Of one answer. Two may be in memory: one is worked on, and the next arrives. */
+/** Size limit of one fetch response. Two can be in memory: one being applied and one arriving. */
 const FETCHED_BYTES_MAX = 16 * 1024 * 1024;
-/** About so much is made into records at a time: those of a whole answer would be in memory for long. */
+/** Approximate number of bytes decoded at a time, so that decoded records are short-lived. */
 const PIECE_BYTES = 65_536;
 const EARLIEST = -2;
 const LATEST = -1;
@@ -67,7 +72,7 @@ export class ChangelogReader {
   readonly #admin: Admin;
   readonly #fetcher: Fetcher;
   readonly #cursors = new Map<string, Cursor>();
-  /** What was fetched, while the next is on its way. */
+  /** Responses to deliver while the next fetch is in flight. */
   #prefetched: Chunk[] = [];
 
   constructor(cluster: Cluster, { readCommitted }: { readonly readCommitted: boolean }) {
@@ -80,7 +85,7 @@ export class ChangelogReader {
     });
   }
 
-  /** Returns what ends it. */
+  /** Returns a function that stops reading. */
   read(
     { topic, partition, until = Infinity }: ChangelogRange,
     events: ChangelogEvents,
@@ -128,7 +133,7 @@ export class ChangelogReader {
     });
   }
 
-  /** Until there is an answer. */
+  /** Retries until it gets an offset. */
   #listOffset(
     cursor: Cursor,
     timestamp: number,
@@ -148,7 +153,7 @@ export class ChangelogReader {
     });
   }
 
-  /** Where to go on. */
+  /** Returns the next offset to fetch, or undefined to stop. */
   #take(fetched: Fetched): number | undefined {
     this.#deliverPrefetched();
     const { topic, index, fetchOffset, errorCode } = fetched;
@@ -159,7 +164,7 @@ export class ChangelogReader {
     if (leaderEpoch >= 0) cursor.leaderEpoch = leaderEpoch;
     const chunk = { cursor, fetched, nextOffset, damaged };
     if (nextOffset < cursor.endOffset && !damaged) {
-      // The broker has more already: it is asked first, and answers while this is worked on.
+      // The broker has more. Send the next fetch first, so that it overlaps with applying this one.
       this.#prefetched.push(chunk);
       if (this.#prefetched.length === 1)
         this.#cluster.ports.clock.soon(() => this.#deliverPrefetched());
@@ -190,7 +195,7 @@ export class ChangelogReader {
         cursor.nextOffset = nextOffset;
         events.records(records, Math.min(nextOffset, until));
         if (read.damaged) {
-          throw new StreamsError(`${keyOf(cursor)} cannot be read at ${nextOffset}: it is damaged`);
+          throw new StreamsError(`can't read ${keyOf(cursor)} at offset ${nextOffset}: the batch is corrupt`);
         }
         if (!this.#isWanted(cursor)) break;
       }
@@ -198,18 +203,21 @@ export class ChangelogReader {
     });
   }
 
-  /** A new leader's log leaves what was fetched at `end`; undefined: nobody knows where. */
+  /**
+   * A new leader's log diverges from the fetched records at `end`, or at an unknown offset if
+   * undefined.
+   */
   #truncated(cursor: Cursor | undefined, end: LogEnd | undefined): void {
     if (cursor === undefined) return;
     this.#prefetched = this.#prefetched.filter((chunk) => chunk.cursor !== cursor);
     const { topic, partition, nextOffset } = cursor;
-    // What was fetched ahead is fetched again: nobody has seen it.
+    // Only prefetched records are affected, so fetch them again.
     if (end !== undefined && nextOffset <= end.offset) {
       cursor.leaderEpoch = -1;
       return this.#fetcher.assign(topic, partition, nextOffset);
     }
     const about = `a new leader of ${keyOf(cursor)} lacks records that were read up to offset ${nextOffset}`;
-    this.#cluster.options.warn?.(`${about}: the log is read anew`);
+    this.#cluster.options.warn?.(`${about}: reading the log again`);
     cursor.isCaughtUp = false;
     cursor.events.truncated?.();
     this.#start(cursor);
@@ -217,14 +225,14 @@ export class ChangelogReader {
 
   #takeError(cursor: Cursor, { errorCode, fetchOffset }: Fetched): number | undefined {
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // Records were deleted, or a leader has lost some: whoever reads it decides anew.
+      // Records were deleted, or a leader lost some. Let the listener choose a new start offset.
       cursor.isCaughtUp = false;
       this.#start(cursor);
       return undefined;
     }
     const { name, retriable } = describeError(errorCode);
     if (retriable) return fetchOffset;
-    this.#end(cursor, new StreamsError(`${keyOf(cursor)} cannot be read: ${name}`));
+    this.#end(cursor, new StreamsError(`can't read ${keyOf(cursor)}: ${name}`));
     return undefined;
   }
 
@@ -249,12 +257,12 @@ export class ChangelogReader {
   }
 }
 
-/** Whoever keeps a record keeps no other partitions' records with it. */
+/** Copies a small slice, so that a retained record doesn't keep other partitions' data alive. */
 function inItsOwnBuffer(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength < bytes.buffer.byteLength / 2 ? new Uint8Array(bytes) : bytes;
 }
 
-/** Whole batches; the last piece may end in a part of one, or in what is none. */
+/** Splits at batch boundaries. The last piece may end in a partial or invalid batch. */
 function* piecesOf(batches: Uint8Array): Generator<Uint8Array, void, void> {
   let from = 0;
   let to = 0;

@@ -1,5 +1,5 @@
-// Tables that every instance has whole: all partitions of their topics are read before the first task runs, and on from
-// there.
+// Global tables, which every instance holds in full. All their partitions are read before the first
+// task runs, and followed from then on.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
 import { MemoryBackend } from "../state/backend.ts";
@@ -30,7 +30,7 @@ export class GlobalTables {
     this.#state = new TaskState({
       stores: topology.globalStores.map(({ store }) => store),
       backend: new MemoryBackend(),
-      // They are their own changelogs.
+      // The source topics serve as changelogs.
       changed: () => {},
     });
     const parts = topology.subtopologies().filter(({ isGlobal }) => isGlobal);
@@ -41,12 +41,12 @@ export class GlobalTables {
     );
   }
 
-  /** By name, for tasks that look rows up. */
+  /** Stores by name, for lookups by tasks. */
   get stores(): ReadonlyMap<string, unknown> {
     return this.#task.stores;
   }
 
-  /** For those who ask from outside; undefined: there is no such table. */
+  /** Read-only view for queries, or undefined if there is no such global store. */
   store<S>(definition: StoreDefinition<S>): S | undefined {
     if (!this.#topology.globalStores.some(({ store }) => store.name === definition.name)) {
       return undefined;
@@ -54,7 +54,7 @@ export class GlobalTables {
     return openReadOnly(definition, this.#state.rowsOf(definition), this.#task.streamTimeMs);
   }
 
-  /** `done`: all is there that was when reading began. */
+  /** Calls `done` on reaching the end offsets that the topics had at the start. */
   fill(done: () => void, failed: (reason: unknown) => void): void {
     const partitions = this.#topology.globalStores.flatMap(({ source }) => {
       const node = this.#topology.nodes.get(source)!;

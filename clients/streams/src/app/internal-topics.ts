@@ -1,5 +1,5 @@
-// The topics that an application makes for itself, with Java's names and settings: what its stores are restored from,
-// and what brings equal keys together again.
+// The application's internal topics, changelogs and repartition topics, with Java's names and
+// configs.
 
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -19,7 +19,7 @@ import {
   storesOf,
 } from "./task-plan.ts";
 
-/** Rows are needed for so much longer than the store says, since the brokers' clocks are others. */
+/** Added to a store's retention, because the brokers' clocks may differ from stream time. */
 const MORE_RETENTION_MS = 24 * 60 * 60 * 1_000;
 
 const repartitionConfigs = {
@@ -31,7 +31,7 @@ const repartitionConfigs = {
 
 export type InternalTopic = Required<Pick<TopicPlan, "name" | "partitions" | "configs">>;
 
-/** `given`: settings that the application wants for all of them. */
+/** `given` holds the user's configs for all internal topics. */
 export function internalTopicsOf(
   topology: Topology,
   applicationId: string,
@@ -55,7 +55,7 @@ export function internalTopicsOf(
         configs: { ...changelogConfigs(store), ...given },
       }));
   });
-  // Behind a pattern that no topic matches yet, the number of partitions is still open.
+  // Downstream of a pattern that matches no topic yet, the partition count is unknown.
   return [...repartitions, ...changelogs].filter(({ partitions }) => partitions > 0);
 }
 
@@ -66,7 +66,7 @@ export function internalTopicNamesOf(topology: Topology, applicationId: string):
   return [...changelogs, ...repartitionTopicsOf({ topology, applicationId })];
 }
 
-/** One of its own: a table may be restored from the topic that it is made of. */
+/** False if the store has no changelog or is restored from its source topic. */
 export function hasChangelog(topology: Topology, { name, changelog }: StoreDefinition): boolean {
   return changelog !== undefined && !topology.sourceChangelogs.has(name);
 }
@@ -81,16 +81,18 @@ function changelogConfigs({ changelog }: StoreDefinition): Record<string, string
   };
 }
 
-// Whether the cluster keeps the application's topics for as long as the application needs them: somebody else may have made
-// them, or its windows may have been shorter then.
 
 const configsApi = { request: DescribeConfigsRequest, response: DescribeConfigsResponse };
-/** On the wire. */
+/** Resource type in DescribeConfigs. */
 const TOPIC = 2;
 const POLICY = "cleanup.policy";
 const RETENTION = "retention.ms";
 
-/** Nobody waits for it, and an application that may not read configs does without. */
+/**
+ * Warns about internal topics that delete records too early. They may have been created by hand, or
+ * when the windows were shorter. Runs in the background, and does nothing if the application may
+ * not read configs.
+ */
 export function checkRetention(
   cluster: Cluster,
   topics: readonly InternalTopic[],
@@ -112,13 +114,13 @@ export function checkRetention(
         wanted[name] === undefined ? [] : `${name}=${wanted[name]}`,
       );
       warn(
-        `the cluster deletes records of ${resourceName} after ${keptMs(configs)} ms, and the application needs them for longer: set ${settings.join(" and ")} for this topic`,
+        `topic ${resourceName} deletes records after ${keptMs(configs)} ms, but the application needs them longer; set ${settings.join(" and ")} for this topic`,
       );
     }
   });
 }
 
-/** Infinity: for ever. */
+/** Effective retention, or Infinity if records are never deleted by age. */
 function keptMs({
   [POLICY]: policy = "delete",
   [RETENTION]: retention = "-1",

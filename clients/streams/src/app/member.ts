@@ -1,9 +1,9 @@
-// One member of the application's group: it polls, leads what came through its tasks, and commits, in this order and
-// never two of them at once. Callbacks and no promises, so that the simulator alone decides what happens when.
+// The main loop of one group member, like Kafka's StreamThread: poll, process, commit, never two at
+// once. It uses callbacks instead of promises so that the simulator controls all scheduling.
 //
-//   task-keeper.ts   which tasks, and how they come to run
-//   live-task.ts     one of them
-//   outlet.ts        where results leave, and what makes them count
+//   task-manager.ts       starts, restarts and closes tasks
+//   active-task.ts        one task
+//   streams-producer.ts   writes results and commits
 
 import { Admin } from "../../../node/src/admin.ts";
 import type { ClientError } from "../../../node/src/client-error.ts";
@@ -27,19 +27,19 @@ import { repartitionTopicsOf } from "./task-plan.ts";
 import type { TaskServices } from "./task-services.ts";
 
 type MemberEvents = {
-  /** Every task that it was given runs. */
+  /** True once every assigned task is running. */
   running(isRunning: boolean): void;
-  /** It is over; `close` has yet to be called. */
+  /** The member has stopped. The owner must still call `close`. */
   failed(reason: unknown): void;
 };
 
-/** So long records are processed before sockets and timers have their turn. */
+/** Processing time before yielding to sockets and timers. */
 const SLICE_MS = 10;
 const SLICE_RECORDS = 10_000;
 const RECORDS_PER_TURN = 50;
 const DRAIN_CHECK_MS = 100;
 const POLL_MS = 100;
-/** Results that are on their way; more wait for these. */
+/** Processing pauses while more than this is unacknowledged. */
 const UNSENT_BYTES_MAX = 32 * 1024 * 1024;
 
 export class Member {
@@ -54,19 +54,19 @@ export class Member {
   readonly #silent: SilentTasks;
   readonly #choice;
   readonly counts: MemberMetrics;
-  /** Records wait, and the group is told nothing. */
+  /** While paused, the member processes nothing but stays in its group. */
   #isPaused = false;
   #commitDueMs = 0;
   #isCommitWanted = false;
   #isPolling = false;
   #isCommitting = false;
   #hasJoined = false;
-  /** Nothing is begun any more. */
+  /** Once set, no new work starts. */
   #isLeaving = false;
   #hasFailed = false;
   #whenCallEnded: (() => void) | undefined;
   #whenIdle: (() => void) | undefined;
-  /** Gives back what the group wants to have. A commit comes first, and may fail. */
+  /** Completes a revocation, after a commit that may fail. */
   #release: (() => void) | undefined;
   #failures = 0;
   #failingSinceMs: number | undefined;
@@ -112,22 +112,22 @@ export class Member {
     this.#poll();
   }
 
-  /** Whether it is in its group still. */
+  /** Asks the coordinator whether this member is still in the group. */
   confirm(): void {
     this.#consumer.confirm();
   }
 
-  /** As soon as it can be. */
+  /** Requests a commit at the next opportunity. */
   wantCommit(): void {
     this.#isCommitWanted = true;
   }
 
-  /** The group shares its tasks out anew. */
+  /** Triggers a rebalance. */
   rejoin(reason: string): void {
     this.#consumer.rejoin(reason);
   }
 
-  /** Commits what is done, and leaves the group. */
+  /** Commits finished work and leaves the group. */
   close(done: () => void): void {
     this.#isLeaving = true;
     const leave = (): void => {
@@ -144,7 +144,7 @@ export class Member {
     this.#maybeLeave();
   }
 
-  /** Not in the middle of a commit, whoever has asked for that. */
+  /** Waits for any commit in progress. */
   #maybeLeave(): void {
     if (!this.#isPolling || this.#isCommitting) return;
     const leave = this.#whenIdle;
@@ -152,7 +152,7 @@ export class Member {
     leave?.();
   }
 
-  // ------------------------------------------------------------ the loop
+  // ------------------------------------------------------------ main loop
 
   #nowMs(): number {
     return this.#cluster.ports.clock.monotonicMs();
@@ -174,7 +174,7 @@ export class Member {
   #waitMs(): number {
     const running = this.#taskManager.running;
     if (!this.#isPaused && running.some((task) => task.hasWork)) return this.#isFull ? 1 : 0;
-    // Nobody is called before `resume`.
+    // Punctuators don't run while paused.
     const called = this.#isPaused ? [] : running;
     const wallTimeMs = Math.min(...called.map((task) => task.running!.nextWallTimeMs));
     const dueMs = Math.min(wallTimeMs - this.#cluster.ports.clock.wallMs(), POLL_MS);
@@ -227,17 +227,17 @@ export class Member {
     );
   }
 
-  /** `done`: whatever came of it. */
+  /** Calls `done` whether or not the commit succeeds. */
   #commit(done: () => void): void {
     this.#isCommitWanted = false;
     this.#isCommitting = true;
     this.#drain(() => this.#commitAll(done));
   }
 
-  /** Records that are with functions that take their time come to their end; no others begin. */
+  /** Waits for async calls in flight, without taking new records. */
   #drain(done: () => void): void {
     const { running } = this.#taskManager;
-    // The application was to be closed by now, and nothing can be written any more.
+    // The close timeout has passed, so nothing more can be written.
     if (this.#cluster.isClosed) for (const task of running) task.drop();
     for (const task of running) task.finishCalls();
     if (!running.some((task) => task.waitsForCalls)) return done();
@@ -247,11 +247,11 @@ export class Member {
       this.#attempt(() => this.#drain(done));
     };
     this.#whenCallEnded = again;
-    // Those that never end are given up in time.
+    // Check regularly, so that calls that never finish time out.
     this.#cluster.ports.clock.startTimer(DRAIN_CHECK_MS, again);
   }
 
-  /** A function that takes its time has ended. */
+  /** Wakes the loop after an async call has finished. */
   callEnded(): void {
     if (this.#whenCallEnded !== undefined) this.#whenCallEnded();
     else this.#consumer.wake();
@@ -259,7 +259,7 @@ export class Member {
 
   #commitAll(done: () => void): void {
     const { running } = this.#taskManager;
-    // What is not going to count need not be complete.
+    // Skip the flush if the commit is going to fail anyway.
     if (!this.#streamsProducer.hasFailed) for (const task of running) task.flush();
     const offsets = running.flatMap((task) => task.offsets());
     const committed = (): void => {
@@ -282,7 +282,7 @@ export class Member {
     });
   }
 
-  // ------------------------------------------------------------ what the group tells
+  // ------------------------------------------------------------ rebalance callbacks
 
   assigned(partitions: readonly TopicPartition[], done: () => void): void {
     this.#hasJoined = true;
@@ -306,7 +306,7 @@ export class Member {
     this.#attempt(() => this.#commit(release));
   }
 
-  /** Others may have these tasks already: nothing of them may count. */
+  /** Other members may own these tasks already, so commit nothing. */
   lost(partitions: readonly TopicPartition[], done: () => void): void {
     this.#hasJoined = false;
     const going = this.#tasksOf(partitions);
@@ -327,9 +327,9 @@ export class Member {
     this.#events.running(this.#hasJoined && isRunning);
   }
 
-  // ------------------------------------------------------------ what goes wrong
+  // ------------------------------------------------------------ errors
 
-  /** The cluster has refused something, or has not answered: all begins anew from the last commit. */
+  /** Restarts from the last commit after a cluster error or timeout. */
   #rollBack(failure: ClientError): void {
     this.#failures += 1;
     this.#failingSinceMs ??= this.#nowMs();
@@ -337,7 +337,7 @@ export class Member {
     const hasTimedOut = this.#nowMs() - this.#failingSinceMs > taskTimeoutMs;
     if (hasTimedOut || isFatal(failure)) {
       return this.#fail(
-        new StreamsError(`nothing can be committed: ${failure.message}`, { cause: failure }),
+        new StreamsError(`can't commit: ${failure.message}`, { cause: failure }),
       );
     }
     this.#taskManager.restartAll(this.#failures);
@@ -362,35 +362,37 @@ export class Member {
     this.#hasFailed = true;
     this.#isLeaving = true;
     this.#isPolling = true;
-    // What has failed within a commit does not come to its end.
+    // A commit that threw never completes.
     this.#isCommitting = false;
     for (const task of this.#taskManager.all) task.drop();
     this.#release?.();
     this.#events.failed(reason);
-    // Whoever has closed it waits for the end of a commit that does not come.
+    // A pending `close` would otherwise wait forever for that commit.
     this.#maybeLeave();
   }
 }
 
-// Records that an application has written for itself and processed since are deleted now and then: nobody else reads them,
-// and their topics keep records for ever.
 
 const EVERY_MS = 30_000;
 
+/**
+ * Periodically deletes processed records from the repartition topics. They have unlimited
+ * retention, and only this application reads them.
+ */
 export class RepartitionPurge {
   readonly #cluster: Cluster;
   readonly #own: ReadonlySet<string>;
   readonly #done = new Map<string, number>();
   #dueMs: number;
 
-  /** `own`: the topics that the application has made for that. Others' may have names like theirs. */
+  /** `own` lists the repartition topics exactly, because other topics may have similar names. */
   constructor(cluster: Cluster, own: ReadonlySet<string>) {
     this.#cluster = cluster;
     this.#own = own;
     this.#dueMs = cluster.ports.clock.monotonicMs() + EVERY_MS;
   }
 
-  /** `committed`: how far all partitions are. What cannot be deleted now is with the next. */
+  /** `committed` returns the committed offsets. A failed delete is retried in the next run. */
   maybeRun(committed: () => readonly OffsetToCommit[]): void {
     const nowMs = this.#cluster.ports.clock.monotonicMs();
     if (nowMs < this.#dueMs) return;

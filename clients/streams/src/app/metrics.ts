@@ -1,15 +1,19 @@
-// What an application counts of itself, by the names that Kafka Streams has for it.
+// Application metrics, under the names that Kafka Streams uses.
 
 import type { StoreUsage } from "../state/task-state.ts";
 
+/** One metric value, such as `process-total` in the group `stream-task-metrics`. */
 export type Metric = {
+  /** Name, as in Kafka Streams. */
   readonly name: string;
+  /** Group, such as `stream-thread-metrics`. */
   readonly group: string;
+  /** Labels, such as `thread-id` and `task-id`. */
   readonly tags: Readonly<Record<string, string>>;
+  /** Current value. Times are in milliseconds and rates per second. */
   readonly value: number | string;
 };
 
-/** Of one member of the group. Times in milliseconds. */
 export class MemberMetrics {
   readonly #startedMs: number;
   #processed = 0;
@@ -53,7 +57,6 @@ export class MemberMetrics {
   }
 }
 
-/** Of one task. */
 export class TaskMetrics {
   #processed = 0;
   #dropped = 0;
@@ -79,7 +82,7 @@ export class TaskMetrics {
   }
 }
 
-/** Of the stores of one task, wherever it runs. */
+/** Store metrics of an active or standby task. */
 export function storeMetrics(
   threadId: string,
   taskId: string,

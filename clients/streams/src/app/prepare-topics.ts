@@ -1,5 +1,6 @@
-// Before an application runs: are the topics there that it reads, and do they fit together? Its own ones are made where
-// they are missing.
+// Prepares the topics before an application runs: checks that its inputs exist and are
+// co-partitioned, chooses the naming scheme, and creates missing internal topics. Afterward,
+// `PatternWatch` detects changes in the set of inputs.
 
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
@@ -22,18 +23,17 @@ import type { PartitionCounts } from "./task-plan.ts";
 import { fullNameOf, partitionCountsOf, sourceTopicsOf } from "./task-plan.ts";
 
 export type PreparedTopics = {
-  /** The topology to run: with the names that its state has, and the topics that its patterns match. */
+  /** The topology to run, with the chosen names and the topics that its patterns match. */
   readonly topology: Topology;
   readonly counts: PartitionCounts;
-  /** Those of the application, as they should be. */
+  /** Internal topics with their required configs. */
   readonly topics: readonly InternalTopic[];
-  /** What somebody should look at, in sentences. */
   readonly warnings: readonly string[];
 };
 
 type Done = (prepared: PreparedTopics | StreamsError) => void;
 
-/** What was made a moment ago may not be known to every broker yet. */
+/** Not every broker knows a new topic immediately. */
 const ATTEMPTS_MAX = 6;
 const LETTER_ATTEMPTS_MAX = 3;
 const metadataApi = { request: MetadataRequest, response: MetadataResponse };
@@ -41,7 +41,7 @@ const metadataApi = { request: MetadataRequest, response: MetadataResponse };
 export class TopicPreparation {
   readonly #cluster: Cluster;
   readonly #original: Topology;
-  /** Chosen anew in each attempt. */
+  /** Recomputed in each attempt. */
   #topology: Topology;
   readonly #settings: ResolvedSettings;
   readonly #done: Done;
@@ -55,10 +55,10 @@ export class TopicPreparation {
     this.#done = done;
   }
 
-  /** What is wrong may have been so for a moment only. */
+  /** Retries on errors, since metadata may be briefly out of date. */
   run(attempt = 1): void {
     this.#cluster.refresh(null, (outcome) => {
-      if (!outcome.ok) return this.#wait(`the cluster does not answer: ${outcome.detail}`);
+      if (!outcome.ok) return this.#wait(`the cluster isn't responding: ${outcome.detail}`);
       this.#unreachableSinceMs = undefined;
       try {
         this.#make(attempt);
@@ -69,7 +69,7 @@ export class TopicPreparation {
     });
   }
 
-  /** Whoever was there a moment ago comes back. */
+  /** Retries until `taskTimeoutMs`, since the cluster was reachable a moment ago. */
   #wait(message: string): void {
     const nowMs = this.#cluster.ports.clock.monotonicMs();
     this.#unreachableSinceMs ??= nowMs;
@@ -102,12 +102,12 @@ export class TopicPreparation {
     const sinks = this.#missingSinks();
     const letters = this.#missingLetters();
     const names = [...sinks, ...letters];
-    // An application can do without dead letters, until a record fails.
+    // A missing dead-letter topic matters only once a record fails.
     const shouldRequest = sinks.length > 0 || (letters.length > 0 && attempt < LETTER_ATTEMPTS_MAX);
     if (shouldRequest) return this.#requestAutoCreation(names, attempt);
     const warnings = letters.map(
       (name) =>
-        `records that fail are to go to ${name}, which the cluster does not have: create it, or nothing can be committed when one does`,
+        `the dead-letter topic ${name} doesn't exist; create it, or the application can't commit once a record fails`,
     );
     warnings.push(
       ...(warning === undefined ? this.#unused() : [warning]),
@@ -116,12 +116,12 @@ export class TopicPreparation {
     this.#done({ topology, counts, topics: wanted, warnings });
   }
 
-  /** Throws when it is there and of no use. */
+  /** Throws if the topic exists with the wrong partition count. */
   #topicExists({ name, partitions }: InternalTopic): boolean {
     const count = this.#cluster.topic(name)?.partitions.size;
     if (count === undefined || count === partitions) return count !== undefined;
     throw new StreamsError(
-      `the application's topic ${name} has ${count} partitions and needs ${partitions}: what it reads has changed since it was made. Reset the application, or give it another applicationId`,
+      `the internal topic ${name} has ${count} partitions but needs ${partitions}, because its inputs have changed since it was created. Reset the application, or give it another applicationId`,
     );
   }
 
@@ -129,15 +129,15 @@ export class TopicPreparation {
     new Admin(this.#cluster).createTopics(plans, (outcome) => {
       const rejection = outcome.ok ? rejectionIn(outcome.value) : undefined;
       if (rejection !== undefined) return this.#done(new StreamsError(rejection));
-      // Looked at again, with those that another instance has made meanwhile.
+      // Check again. Another instance may have created some of the topics in the meantime.
       this.#retry(
         attempt,
-        outcome.ok ? "the application's topics were made, and are not there" : outcome.detail,
+        outcome.ok ? "the internal topics were created but don't appear in the metadata" : outcome.detail,
       );
     });
   }
 
-  /** Some clusters make topics for whoever writes to them. */
+  /** Output topics that don't exist. The cluster may create them automatically. */
   #missingSinks(): string[] {
     return [...this.#topology.nodes.values()].flatMap((node) => {
       if (node.kind !== "sink" || typeof node.topic !== "string") return [];
@@ -156,7 +156,7 @@ export class TopicPreparation {
     this.#cluster.callAny(metadataApi, { topics, allowAutoTopicCreation: true }, () => {
       this.#retry(
         attempt,
-        `the application writes to ${names.join(", ")}, which the cluster does not have: create what is missing, or correct the name`,
+        `the application writes to ${names.join(", ")}, which the cluster doesn't have; create the missing topics or correct the names`,
       );
     });
   }
@@ -180,31 +180,34 @@ export class TopicPreparation {
       const topics = sourceTopicsOf(this.#topology, sources);
       if (new Set(topics.map((topic) => counts.get(topic))).size <= 1) return [];
       const listed = topics.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
-      return `records of these topics are aggregated together, and their partitions are not as many, so one key may have several results: ${listed}. Put a repartition() before the aggregation`;
+      return `these topics are aggregated together but have different partition counts, so one key may get several results: ${listed}. Put a repartition() before the aggregation`;
     });
   }
 }
 
-/** Undefined: all are there now, or may be after another attempt. */
+/** Returns undefined if every topic exists now or a retry may succeed. */
 function rejectionIn({ topics }: CreateTopicsResponse): string | undefined {
   for (const { name, errorCode, errorMessage } of topics) {
     const isRetriable = errorCode === ErrorCode.NONE || describeError(errorCode).retriable;
     if (isRetriable || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
     const message = errorMessage ?? describeError(errorCode).name;
-    return `the application's topic ${name} cannot be made: ${message}`;
+    return `can't create the internal topic ${name}: ${message}`;
   }
   return undefined;
 }
 
-// Chooses between the generated names of Kafka Streams and those of Gofka 0.1.0, by the topics that the cluster has. Every
-// instance sees the same topics, so all choose alike, and instances of both versions can share a group.
 
 type ChosenNames = {
   readonly topology: Topology;
-  /** Set if there is state under both kinds of names. */
+  /** Set if there is state under both naming schemes. */
   readonly warning?: string;
 };
 
+/**
+ * Chooses between the generated names of Kafka Streams and those of Gofka 0.1.0, based on which
+ * topics exist. All instances see the same topics and make the same choice, so both versions can
+ * share a group.
+ */
 export function chooseNames(
   topology: Topology,
   { applicationId, generatedNames }: Pick<ResolvedSettings, "applicationId" | "generatedNames">,
@@ -220,7 +223,8 @@ export function chooseNames(
   ];
   const kafkaOnly = kafkaTopics.filter((topic) => !legacyTopics.includes(topic));
   const legacyOnly = legacyTopics.filter((topic) => !kafkaTopics.includes(topic));
-  // The topics are the same. A store without a changelog may still be on disk under its legacy name.
+  // The topics are the same. A store without a changelog may still be on disk under its legacy
+  // name.
   if (legacyOnly.length === 0) return { topology: legacy };
   // A single legacy name proves nothing: it may be the Kafka name of an operator that was removed.
   const [ofKafka, ofLegacy] = [kafkaOnly.filter(exists), legacyOnly.filter(exists)];
@@ -232,8 +236,7 @@ export function chooseNames(
   };
 }
 
-// Notices when a topic that matches a source's pattern is created or deleted.
-
+/** Detects when a topic that matches a source's pattern is created or deleted. */
 export class PatternWatch {
   readonly #subscription: Subscription;
   readonly #matches: (topic: string) => boolean;
@@ -257,7 +260,7 @@ export class PatternWatch {
     this.#subscription = new Subscription(cluster, settings.metadataMaxAgeMs, () => [], compare);
   }
 
-  /** Looks now, and then every `metadataMaxAgeMs`. */
+  /** Checks now, and then every `metadataMaxAgeMs`. */
   check(): void {
     if (!this.#isOver) this.#subscription.choose({ matches: this.#matches });
   }

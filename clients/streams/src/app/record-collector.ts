@@ -1,5 +1,5 @@
-// What tasks write on its way to the producer: chooses the partition as Kafka's clients do, and asks for topics that only
-// functions have named.
+// Routes the tasks' output to the producer. Chooses partitions as Kafka's clients do, and fetches
+// metadata for topics that are chosen per record.
 
 import { ClientError } from "../../../node/src/client-error.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
@@ -15,14 +15,14 @@ import type { Metric } from "./metrics.ts";
 import { metricsOf } from "./metrics.ts";
 import type { StreamsProducer } from "./streams-producer.ts";
 
-/** Hears where records have come to lie: `count` in a row from `offset` on. */
+/** Called once `count` consecutive records are written, starting at `offset`. */
 type OffsetListener = (offset: number, count: number) => void;
 
-/** `queues`: as long as the producer is the same. */
+/** `queues` is valid only until the producer is replaced. */
 type TopicQueues = { queues: PartitionQueue[]; count: number };
 
 const ATTEMPTS_MAX = 10;
-/** As Java's `max.request.size`: one record alone may not be longer. */
+/** Size limit of one record, as Java's `max.request.size`. */
 const RECORD_BYTES_MAX = 1024 * 1024;
 
 export class RecordCollector implements Collector {
@@ -40,14 +40,14 @@ export class RecordCollector implements Collector {
     this.#listener = this.listenerFor(() => {});
   }
 
-  /** For records whose place somebody wants to know. */
+  /** Returns a delivery callback for `send` that reports the records' offsets. */
   listenerFor(placed: OffsetListener): DeliveryCallback {
     return (delivery, count) => {
       if (delivery.kind === "ok") {
         placed(delivery.offset, count);
         return this.#streamsProducer.settle(undefined, count);
       }
-      const failure = new ClientError(delivery.kind, delivery.code, "a record was not written");
+      const failure = new ClientError(delivery.kind, delivery.code, "failed to write a record");
       this.#streamsProducer.settle(failure, count);
     };
   }
@@ -57,7 +57,7 @@ export class RecordCollector implements Collector {
     if (count !== undefined) return count;
     this.#cluster.refresh([topic], () => {});
     throw new StreamsError(
-      `nothing is known of the topic ${topic}: it has to be there before a partition of it can be chosen`,
+      `can't choose a partition of the unknown topic ${topic}; create the topic first`,
     );
   }
 
@@ -66,7 +66,7 @@ export class RecordCollector implements Collector {
     const length = (key?.byteLength ?? 0) + (value?.byteLength ?? 0);
     if (length > RECORD_BYTES_MAX) {
       throw new RangeError(
-        `a record for ${topic} has ${length} bytes, and ${RECORD_BYTES_MAX} is the most`,
+        `a record for ${topic} has ${length} bytes; the limit is ${RECORD_BYTES_MAX}`,
       );
     }
     const waiting = this.#awaitingMetadata.get(topic);
@@ -118,11 +118,11 @@ export class RecordCollector implements Collector {
     });
   }
 
-  // ------------------------------------------------------------ topics that nobody has asked for
+  // ------------------------------------------------------------ topics without metadata
 
   #awaitMetadata(first: OutgoingStreamRecord): void {
     const { topic } = first;
-    // A commit waits for them.
+    // Count the lookup as in flight, so that a commit waits for it.
     if (!this.#streamsProducer.expect(1)) return;
     const waiting = [first];
     this.#awaitingMetadata.set(topic, waiting);
@@ -151,9 +151,10 @@ export class RecordCollector implements Collector {
   }
 }
 
-// The dead letter of a record that has stopped the application: it leaves when everything else that was not committed has
-// been given up, and outside of any transaction.
-
+/**
+ * Dead letters of records that stopped the application. They're sent after all uncommitted work is
+ * aborted, outside any transaction.
+ */
 export class FinalDeadLetters {
   readonly #cluster: Cluster;
   readonly #warn: (message: string) => void;
@@ -168,7 +169,7 @@ export class FinalDeadLetters {
     this.#letters.push(letter);
   }
 
-  /** `done`: whatever came of it. */
+  /** Calls `done` whether or not the writes succeed. */
   send(done: () => void): void {
     const letters = this.#letters.splice(0);
     let left = letters.length;
@@ -177,7 +178,7 @@ export class FinalDeadLetters {
     for (const { topic, timestamp: timestampMs, key, value, headers } of letters) {
       router.send(topic, { key, value, headers, timestampMs }, (delivery) => {
         if (delivery.kind !== "ok") {
-          this.#warn(`a record that failed is not in ${topic}: ${nameOf(delivery.code)}`);
+          this.#warn(`couldn't write a failed record to ${topic}: ${nameOf(delivery.code)}`);
         }
         left -= 1;
         if (left === 0) done();

@@ -1,5 +1,5 @@
-// An application that an error does not end, where somebody says so: it leaves its group, and begins anew from the last
-// commit after a pause. It also begins anew, without a pause, when its patterns match other topics.
+// Restarts an application from its last commit after an error, with backoff, if `onError` says so.
+// Also restarts it immediately when its patterns match different topics.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -11,7 +11,7 @@ type Clock = Cluster["ports"]["clock"];
 
 const PAUSE_MS = 1_000;
 const PAUSE_MS_MAX = 30_000;
-/** Who has run for so long is not in a circle of errors. */
+/** Running this long without an error resets the backoff. */
 const STABLE_MS = 60_000;
 
 export class RestartingApplication {
@@ -55,13 +55,13 @@ export class RestartingApplication {
   #failed(reason: unknown): void {
     const error = reason instanceof Error ? reason : new Error(String(reason));
     const verdict = typeof this.#policy === "string" ? this.#policy : this.#policy(error);
-    // A function that only logs the error says nothing.
+    // A handler that only logs returns undefined, which means stop.
     if (verdict !== "restart" || this.#isClosed) return this.#events.failed(error);
     if (this.#isRestarting) return;
     this.#isRestarting = true;
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#startedMs > STABLE_MS) this.#pauseMs = PAUSE_MS;
-    this.#events.warn(`it begins anew in ${this.#pauseMs} ms, for this error: ${error.message}`);
+    this.#events.warn(`restarting in ${this.#pauseMs} ms after an error: ${error.message}`);
     this.#events.running(false);
     this.#application.close(() => {
       if (this.#isClosed) return;

@@ -1,4 +1,5 @@
-// What an application of streams can be told, mostly with the defaults of Kafka Streams.
+// Application settings: types, validation, defaults (mostly those of Kafka Streams), and values
+// derived from them.
 
 import { aReset } from "../../../node/src/api/consumer-options.ts";
 import type { Rule } from "../../../node/src/api/given-options.ts";
@@ -21,48 +22,100 @@ import { fullNameOf } from "./task-plan.ts";
 export type ErrorPolicy = "stop" | "restart" | ((error: Error) => "stop" | "restart");
 
 export type StreamsSettings = ErrorOptions & {
-  /** What becomes of the application after an error: it stops, or begins anew from its last commit. `stop` when left out. */
+  /**
+   * What to do after an error: `stop`, or `restart` from the last commit after a delay of 1 to 30
+   * seconds. A function can decide for each error. Default: `stop`.
+   */
   readonly onError?: ErrorPolicy;
-  /** Names its group, and begins the names of its topics. The same for all that share the work. */
+  /**
+   * Consumer group id and prefix of the internal topics. Instances that share the work use the same
+   * id. 1 to 200 letters, digits, dots, dashes or underscores.
+   */
   readonly applicationId: string;
-  /** `exactly-once`: results, state and how far was read count together or not at all. */
+  /**
+   * Processing guarantee. With `exactly-once`, results, state and input offsets are committed in
+   * one transaction. Default: `at-least-once`.
+   */
   readonly guarantee?: "at-least-once" | "exactly-once";
-  /** 30 seconds; exactly once 100 ms, for results are read by others only then. */
+  /**
+   * Time between commits in milliseconds. Default: 30,000, or 100 with `exactly-once`, where
+   * consumers see results only after a commit.
+   */
   readonly commitIntervalMs?: number;
-  /** Up to so many bytes of results, of all tables, wait for a commit, where later ones take their place; 0: none. */
+  /**
+   * Size in bytes of each thread's cache of table updates, which forwards only the latest update of
+   * each key at a commit. 0 turns it off. Default: 10 MiB.
+   */
   readonly cacheBytesMax?: number;
-  /** Final results of windows leave together, no more often than this; 0: each as soon as its window is closed. */
+  /**
+   * Minimum time in milliseconds between checks for final window results. Default: 0, which emits
+   * each result as soon as its window closes.
+   */
   readonly emitIntervalMs?: number;
-  /** When no record has come for so long, time goes on with the clock, and windows close. Left out: never. */
+  /**
+   * Time in milliseconds without input after which stream time follows the wall clock, so that
+   * windows close. Default: never.
+   */
   readonly silentAfterMs?: number;
-  /** Where stores are kept; left out: in memory, and restored from their topics after each start. */
+  /**
+   * Directory for the stores, one per process. Default: none; stores are kept in memory and
+   * restored from their changelogs at every start.
+   */
   readonly stateDirectory?: string;
-  /** Names of stores and topics without one: those of Kafka Streams, or of Gofka 0.1.0. Default: those that have state. */
+  /**
+   * Naming scheme for unnamed stores and topics: that of Kafka Streams, or `legacy` for Gofka
+   * 0.1.0. Default: the one that already has state.
+   */
   readonly generatedNames?: "kafka" | "legacy";
-  /** A partition with so many records that wait for their turn is not read any further. */
+  /** Number of buffered records per partition at which reading pauses. Default: 1,000. */
   readonly bufferedRecordsMax?: number;
-  /** For so long a task waits for one of its partitions that has nothing to read; -1: not even for what is there. */
+  /**
+   * Time in milliseconds that a task waits for an empty input partition before it processes the
+   * others. 0 waits only for records that the broker already has; -1 never waits. Default: 0.
+   */
   readonly maxTaskIdleMs?: number;
-  /** Where to begin without a committed offset. */
+  /** Where to start reading a partition that has no committed offset. Default: `earliest`. */
   readonly offsetReset?: OffsetReset;
-  /** So many other processes follow the state of each task, ready to take over. */
+  /**
+   * Number of other processes that keep a copy of each task's state, ready to take over. Default:
+   * 0.
+   */
   readonly standbys?: number;
-  /** A task stays where it runs until another process lacks no more than so many records of its state. */
+  /**
+   * Changelog lag in records up to which a process may take over a running task. Default: 10,000.
+   */
   readonly recoveryLagMax?: number;
-  /** Of the topics that the application makes; left out: as the cluster has it. */
+  /** Replication factor of the internal topics. Default: -1, the cluster's default. */
   readonly replicationFactor?: number;
-  /** Settings of those topics. */
+  /** Extra topic configs for the internal topics. Default: none. */
   readonly topicConfigs?: Readonly<Record<string, string>>;
-  /** What fails for so long because of the cluster ends the application. */
+  /**
+   * Time in milliseconds to retry cluster errors before the application fails. Default: 300,000.
+   */
   readonly taskTimeoutMs?: number;
-  /** The cluster aborts what is open for longer. The commit interval and 10 seconds, and more where functions take their time. */
+  /**
+   * Transaction timeout in milliseconds, for `exactly-once`. Default: `commitIntervalMs` + 10,000 +
+   * twice the longest `timeoutMs` of an async operator.
+   */
   readonly transactionTimeoutMs?: number;
+  /**
+   * Time in milliseconds without a heartbeat after which the group reassigns this instance's tasks.
+   * Default: 45,000.
+   */
   readonly sessionTimeoutMs?: number;
-  /** By heartbeats a member learns that others have come or gone. A second when left out. */
+  /** Time between heartbeats in milliseconds. Heartbeats also report rebalances. Default: 1,000. */
   readonly heartbeatIntervalMs?: number;
+  /**
+   * Longest time between polls in milliseconds before the instance leaves its group. Default:
+   * 300,000.
+   */
   readonly maxPollIntervalMs?: number;
-  /** How often to look for topics that have grown, are gone, or newly match a pattern. Default: a minute. */
+  /**
+   * Time in milliseconds between checks for topics that have grown, were deleted, or newly match a
+   * pattern. Default: 60,000.
+   */
   readonly metadataMaxAgeMs?: number;
+  /** Compression codec for everything that the application writes. Default: `none`. */
   readonly compression?: NonNullable<ProducerOptions["compression"]>;
 };
 
@@ -104,7 +157,7 @@ const rules: Readonly<Record<keyof StreamsSettings, Rule>> = {
 };
 
 const COMMIT_MS = { "at-least-once": 30_000, "exactly-once": 100 };
-/** Kafka takes these letters in topics' names. */
+/** The characters that Kafka allows in topic names. */
 const NAME = /^[a-zA-Z0-9._-]{1,200}$/;
 
 export function resolveSettings(given: StreamsSettings): ResolvedSettings {
@@ -112,7 +165,7 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
   const { applicationId, guarantee = "at-least-once" } = given;
   if (typeof applicationId !== "string" || !NAME.test(applicationId)) {
     throw new TypeError(
-      `applicationId has to be 1 to 200 letters, digits, dots, dashes or underscores, not ${JSON.stringify(applicationId)}`,
+      `applicationId must be 1 to 200 letters, digits, dots, dashes or underscores, not ${JSON.stringify(applicationId)}`,
     );
   }
   const configs = Object.entries<unknown>(given.topicConfigs ?? {});
@@ -140,14 +193,16 @@ export function resolveSettings(given: StreamsSettings): ResolvedSettings {
   };
 }
 
-/** Whoever writes `{ x: maybe }` means the default where there is none. */
+/** `{ x: undefined }` must not override the default. */
 function withoutUndefined<T extends object>(given: T): T {
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T;
 }
 
-// Where an application begins in topics that it has never read.
 
-/** What the application has written for itself is read from the start, whatever is said of others' topics. */
+/**
+ * Returns each source topic's offset reset policy. Repartition topics always start at the
+ * beginning, or records that the application wrote to them would be skipped.
+ */
 export function offsetResets(
   topology: Topology,
   applicationId: string,
@@ -165,15 +220,16 @@ export function offsetResets(
   return (topic) => resets.get(topic) ?? offsetReset;
 }
 
-// For how long a transaction of an application may be open. The cluster aborts one that takes longer, and what was read is
-// worked on again.
 
 type Times = Pick<ResolvedSettings, "commitIntervalMs" | "transactionTimeoutMs">;
 
-/** Beside what it waits for. */
+/** Time allowed for processing, on top of the commit interval and async calls. */
 const WORK_MS = 10_000;
 
-/** It lasts from one commit to the next, and functions that take their time hold a commit up. */
+/**
+ * A transaction lasts from one commit to the next, and a commit waits for async calls. The cluster
+ * aborts a transaction that takes longer, and its input is processed again.
+ */
 export function transactionTimeoutOf(
   topology: Topology,
   { commitIntervalMs, transactionTimeoutMs }: Times,
@@ -184,7 +240,7 @@ export function transactionTimeoutOf(
   return transactionTimeoutMs ?? WORK_MS + commitIntervalMs + 2 * Math.max(0, ...callsMs);
 }
 
-/** Where every transaction would be aborted before its commit, nothing ever came out. */
+/** Rejects a timeout that would abort every transaction before its commit. */
 export function checkTransactionTime({
   guarantee,
   commitIntervalMs,
@@ -192,6 +248,6 @@ export function checkTransactionTime({
 }: Times & Pick<ResolvedSettings, "guarantee">): void {
   if (guarantee !== "exactly-once" || transactionTimeoutMs > commitIntervalMs) return;
   throw new RangeError(
-    `a transaction lasts from one commit to the next, so transactionTimeoutMs has to be more than commitIntervalMs, which is ${commitIntervalMs}, and not ${transactionTimeoutMs}`,
+    `transactionTimeoutMs (${transactionTimeoutMs}) must be greater than commitIntervalMs (${commitIntervalMs}), because a transaction lasts from one commit to the next`,
   );
 }

@@ -1,5 +1,5 @@
-// Lets time go on in tasks that get no records. Their partitions are asked first whether there really are none: a broker out
-// of reach, or a transaction that is still open, is no silence.
+// Advances stream time in tasks that get no records (`silentAfterMs`). It checks the end offsets
+// first: an unreachable broker or an open transaction isn't silence.
 
 import { Admin } from "../../../node/src/admin.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
@@ -11,19 +11,19 @@ import type { Topology } from "../topology/topology.ts";
 import type { TaskPlan } from "./task-plan.ts";
 import { storesOf } from "./task-plan.ts";
 
-/** What ListOffsets calls the end. */
+/** ListOffsets timestamp for the end offset. */
 const LATEST = -1;
 const RETRY_MS = 1_000;
 
 type EndOffsetCheck = {
-  /** The task's time when it was asked. */
+  /** Stream time to advance to if the check succeeds. */
   readonly streamTimeMs: number;
   readonly sentAtMs: number;
-  /** Partitions that have not answered, or that have something. */
+  /** Partitions that haven't responded or have unread records. */
   left: number;
 };
 
-/** While results of the application's own tables wait for a commit, it is no silence. */
+/** Adds the commit interval if upstream tables may be holding results in their caches. */
 export function silentAfterMs(
   { inputs }: TaskPlan,
   topology: Topology,
@@ -49,7 +49,7 @@ export class SilentTasks {
     this.#cluster = cluster;
   }
 
-  /** Called whenever records may be processed. */
+  /** Called in every processing round. */
   check(tasks: readonly ActiveTask[]): void {
     for (const task of tasks) {
       const streamTimeMs = task.silentTimeMs;

@@ -1,5 +1,5 @@
-// Copies of state whose tasks run in other processes: they follow the changelogs, so that a task that comes here has
-// little left to read.
+// Standby tasks: copies of the state of tasks that run elsewhere. They follow the changelogs, so a
+// task that moves here has little left to restore.
 
 import type { TaskState } from "../state/task-state.ts";
 import type { ChangelogReader } from "./changelog-reader.ts";
@@ -11,7 +11,7 @@ import type { TaskServices } from "./task-services.ts";
 
 export type StandbyEvents = {
   warn(message: string): void;
-  /** A task that is to come here can come. */
+  /** A warm-up task has caught up and can move here. */
   warm(): void;
 };
 
@@ -25,7 +25,7 @@ export class StandbyTasks {
   readonly #following = new Map<string, Standby>();
   #wanted: readonly string[] = [];
   #isClosed = false;
-  /** They are to run here as soon as their state is here. */
+  /** Tasks that move here once their state has caught up. */
   #warmups = new Set<string>();
 
   constructor(
@@ -40,7 +40,7 @@ export class StandbyTasks {
     this.#events = events;
   }
 
-  /** What the group wants of this process, as soon as it does not run them itself. */
+  /** Records the assignment. `follow` applies it. */
   want(tasks: readonly string[], warmups: readonly string[]): void {
     this.#wanted = [...new Set([...tasks, ...warmups])];
     this.#warmups = new Set(warmups);
@@ -50,7 +50,7 @@ export class StandbyTasks {
     return this.#following.has(task);
   }
 
-  /** By task, how far its stores are: a sum of offsets. */
+  /** Sum of changelog offsets for each standby task. */
   sums(): [string, number][] {
     return [...this.#following].map(([id, { state }]) => {
       return [id, stateSumOf(this.#plans.named(id)!, state)];
@@ -63,7 +63,7 @@ export class StandbyTasks {
     });
   }
 
-  /** Begins and ends what has to be. */
+  /** Starts and stops standby tasks to match the assignment. */
   follow(isRunning: (task: string) => boolean): void {
     if (this.#isClosed) return;
     for (const id of [...this.#following.keys()]) {
@@ -79,13 +79,13 @@ export class StandbyTasks {
         if (this.#warmups.delete(id)) this.#events.warm();
       };
       updater.follow(caughtUp, (reason) => {
-        this.#events.warn(`the task ${id} has no standby here any more: ${String(reason)}`);
+        this.#events.warn(`the standby of task ${id} has stopped: ${String(reason)}`);
         this.release(id);
       });
     }
   }
 
-  /** Its state is needed elsewhere in this process, or by nobody. */
+  /** Closes a standby task that is becoming active or is no longer assigned. */
   release(id: string): void {
     const standby = this.#following.get(id);
     if (standby === undefined) return;

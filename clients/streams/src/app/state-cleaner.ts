@@ -1,5 +1,5 @@
-// State of tasks that have gone to other processes: it is kept for a while, since they may come back, and removed then. What
-// is in memory would stay there as long as the process.
+// Removes the state of tasks that have moved to other processes, after a delay in case they return.
+// Without this, in-memory state would stay until the process exits.
 
 import type { Cluster } from "../../../node/src/cluster.ts";
 import type { StateDirectory } from "../state/backend.ts";
@@ -14,11 +14,11 @@ export class StateCleaner {
   readonly #clock: Clock;
   readonly #states: StateDirectory;
   readonly #isInUse: (task: string) => boolean;
-  /** By task, when it was first seen that nobody uses it. */
+  /** Time at which each task's state was first seen unused. */
   readonly #unusedSinceMs = new Map<string, number>();
   #timer: ReturnType<Clock["startTimer"]> | undefined;
 
-  /** `isInUse`: the task runs here, or this process stands by for it. */
+  /** `isInUse` returns true for active and standby tasks. */
   constructor(clock: Clock, states: StateDirectory, isInUse: (task: string) => boolean) {
     this.#clock = clock;
     this.#states = states;
@@ -26,13 +26,13 @@ export class StateCleaner {
   }
 
   start(): void {
-    // Nobody here knows what other threads use.
+    // This thread doesn't know which tasks other threads use.
     if (this.#states.isShared === true) return;
     this.#timer = this.#clock.startTimer(CHECK_INTERVAL_MS, () => {
       try {
         this.#clean();
       } catch {
-        // What the disk does not let go of now may go later.
+        // Retry at the next interval.
       }
       this.start();
     });

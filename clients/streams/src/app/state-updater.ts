@@ -1,5 +1,5 @@
-// Brings the stores of a task up to their changelogs: once, before the task runs, or for ever, where it runs elsewhere and
-// this process stands by for it.
+// Updates a task's stores from their changelogs: once before an active task runs, and continuously
+// for a standby task.
 
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
 import type { TaskState } from "../state/task-state.ts";
@@ -9,9 +9,9 @@ import type { RestorableStore, TaskInput, TaskPlan } from "./task-plan.ts";
 import { changelogOf } from "./task-plan.ts";
 import type { TaskServices } from "./task-services.ts";
 
-/** At the group's offsets, where those say how far a store may be. */
+/** Interval for checking committed offsets, for stores that are restored from an input topic. */
 const OFFSET_CHECK_MS = 1_000;
-/** On a disk that was full. */
+/** Retry interval while the disk is full. */
 const SAVE_RETRY_MS = 1_000;
 
 type RestoreEvents = { readonly caughtUp: () => void; readonly failed: (reason: unknown) => void };
@@ -22,7 +22,7 @@ export class StateUpdater {
   readonly #services: TaskServices;
   readonly #reader: ChangelogReader;
   readonly #stops = new Set<() => void>();
-  /** By store, records that are still to be read. */
+  /** Records left to read, by store. */
   readonly #left = new Map<string, number>();
 
   constructor(plan: TaskPlan, state: TaskState, services: TaskServices, reader: ChangelogReader) {
@@ -36,19 +36,19 @@ export class StateUpdater {
     return [...this.#left.values()].reduce((sum, each) => sum + each, 0);
   }
 
-  /** `committed`: how far the group has come, before the ends of the changelogs are asked for. */
+  /** Fetch `committed` first, so that the changelog end offsets are at least as recent. */
   restore(committed: CommittedOffsets, done: () => void, failed: (reason: unknown) => void): void {
     this.stop();
     this.#readAll(done, ({ name, input }, caughtUp) => {
       const listener = { caughtUp, failed };
       if (input === undefined)
         return this.#readOnce(name, this.#changelogOf(name), Infinity, listener);
-      // What comes behind it has not been processed yet.
+      // Records after the committed offset haven't been processed yet.
       this.#readOnce(name, input.topic, committed.get(keyOf(input))?.offset ?? 0, listener);
     });
   }
 
-  /** Until it is stopped. `isThere` hears more than once that nothing is missing. */
+  /** Runs until stopped. May call `onCaughtUp` more than once. */
   follow(onCaughtUp: () => void, failed: (reason: unknown) => void): void {
     this.#readAll(onCaughtUp, ({ name, input }, caughtUp) => {
       const listener = { caughtUp, failed };
@@ -80,7 +80,7 @@ export class StateUpdater {
     return changelogOf(this.#services.applicationId, store);
   }
 
-  /** Each time only as far as the group has come by then. */
+  /** Repeatedly reads the input up to the group's committed offset. */
   #followInput(store: string, input: TaskInput, { caughtUp, failed }: RestoreEvents): void {
     let isStopped = false;
     this.#stops.add(() => {
@@ -163,7 +163,7 @@ export class StateUpdater {
   }
 }
 
-/** How far a task's stores are in what they are restored from: a sum of offsets. */
+/** Sum of the stores' changelog offsets. */
 export function stateSumOf({ kept }: TaskPlan, state: TaskState): number {
   return kept.reduce((sum, { name }) => sum + (state.nextOffsetOf(name) ?? 0), 0);
 }

@@ -1,5 +1,5 @@
-// Where results leave: a producer, and what makes them count. At least once they count when they are delivered, and the
-// group's offsets come after them; exactly once all of it is one transaction (transactional-outlet.ts).
+// Writes results and commits offsets under one of the two guarantees. At least once, offsets are
+// committed after all results are delivered. Exactly once, results and offsets share a transaction.
 
 import { ClientError } from "../../../node/src/client-error.ts";
 import type { Cluster } from "../../../node/src/cluster.ts";
@@ -15,24 +15,24 @@ export type Done = (failure: ClientError | undefined) => void;
 export type Commit = {
   readonly consumer: GroupConsumer;
   readonly offsets: readonly OffsetToCommit[];
-  /** The group knows how far it has come, and what was written counts. */
+  /** Called if the commit succeeds, before `done`. */
   readonly committed: () => void;
 };
 
 export interface StreamsProducer {
-  /** Another one after some failures. */
+  /** Replaced after some failures, so don't cache it. */
   readonly producer: Producer;
-  /** A record was not written: the next commit will fail, and may as well be made now. */
+  /** Set once a write has failed. The next commit will fail, so it shouldn't be delayed. */
   readonly hasFailed: boolean;
-  /** Nothing is written before; heard at once where nothing is to be waited for. */
+  /** Call before writing. Calls `done` synchronously if there is nothing to wait for. */
   open(done: Done): void;
-  /** So many records are about to be written. False: in vain, for something before them has failed. */
+  /** Registers `count` writes. Returns false if an earlier failure makes them pointless. */
   expect(count: number): boolean;
-  /** So many have come to their end. */
+  /** Reports the outcome of `count` registered writes. */
   settle(failure: ClientError | undefined, count: number): void;
-  /** A failure: what was written since the last commit has to be made again. */
+  /** After a failure, everything since the last commit must be processed again. */
   commit(commit: Commit, done: Done): void;
-  /** What was written since then does not count, as far as that can be had. */
+  /** Discards the writes since the last commit, as far as the guarantee allows. */
   abort(done: () => void): void;
   close(): void;
 }
@@ -41,13 +41,13 @@ export class AtLeastOnceProducer implements StreamsProducer {
   producer: Producer;
   readonly #newProducer: () => Producer;
   #inFlight = 0;
-  /** The producer takes nothing any more. */
+  /** Set once the producer is abandoned. It's replaced when its last write settles. */
   #isDropping = false;
   #failure: ClientError | undefined;
   #whenIdle: (() => void) | undefined;
   readonly #toOpen: Done[] = [];
 
-  /** `lease`: nothing leaves for tasks that others may have. */
+  /** `groupSession` holds back writes for tasks that may have moved to another process. */
   constructor(cluster: Cluster, options: ProducerOptions, groupSession: GroupSession) {
     this.#newProducer = () => {
       const producer = new Producer(cluster, options);
@@ -56,7 +56,7 @@ export class AtLeastOnceProducer implements StreamsProducer {
     };
     this.producer = this.#newProducer();
     groupSession.onChange(() => {
-      if (groupSession.isExpired) this.#drop("the group has gone on without this process");
+      if (groupSession.isExpired) this.#drop("this process was removed from its group");
       else this.producer.flush();
     });
   }
@@ -86,7 +86,8 @@ export class AtLeastOnceProducer implements StreamsProducer {
     this.#finish((failure) => {
       if (failure !== undefined) return done(failure);
       consumer.commit(offsets, { persistent: true }, (refusal) => {
-        // Who may not commit hears of it by way of the group; the next commit says the same and more.
+        // Ignore a rejected commit: the group reports a lost membership separately, and the next
+        // commit includes these offsets.
         if (refusal === undefined) committed();
         done(undefined);
       });
@@ -94,11 +95,11 @@ export class AtLeastOnceProducer implements StreamsProducer {
   }
 
   abort(done: () => void): void {
-    this.#drop("what was written since the last commit is made again");
+    this.#drop("rolling back to the last commit");
     this.#finish(() => done());
   }
 
-  /** What has not left will not. */
+  /** Fails all records that haven't been sent yet. */
   #drop(reason: string): void {
     if (this.#inFlight === 0) return;
     this.#failure ??= new ClientError("refused", reason, "records were not written");
@@ -130,9 +131,10 @@ export class AtLeastOnceProducer implements StreamsProducer {
   close(): void {}
 }
 
-// Results, state and how far the group has read, as one transaction after the other (KIP-447): the offsets carry the
-// member's generation, so whoever has lost its partitions cannot commit.
-
+/**
+ * Commits results, changelogs and offsets in one transaction after another (KIP-447). The offsets
+ * carry the member's generation, so a member that has lost its partitions can't commit.
+ */
 export class ExactlyOnceProducer implements StreamsProducer {
   readonly #cluster: Cluster;
   readonly #options: TransactionalOptions;
@@ -166,7 +168,10 @@ export class ExactlyOnceProducer implements StreamsProducer {
     });
   }
 
-  /** It took too long, or another producer has begun under this name. If that one lives, the group decides who works. */
+  /**
+   * The producer was fenced by a timeout or by another producer with the same id. If that one is
+   * alive, the group decides which of the two gets the tasks.
+   */
   #replace(): void {
     this.#transactions.close();
     this.#transactions = new TransactionalProducer(this.#cluster, this.#options);
@@ -195,7 +200,7 @@ export class ExactlyOnceProducer implements StreamsProducer {
   abort(done: () => void): void {
     if (this.#state === "idle") return done();
     if (this.#state === "busy") {
-      // It opens or ends at this moment.
+      // A transaction is starting or ending. Abort after that.
       this.#whenOpen.push(() => this.abort(done));
       return;
     }
@@ -217,36 +222,40 @@ export class ExactlyOnceProducer implements StreamsProducer {
   }
 }
 
-// How long this process may take its tasks for its own. A group waits for a silent member as long as its session lasts, then
-// others have the tasks, and a process that stood still meanwhile does not know. So what it has to write waits, from some time
-// after the coordinator's last answer on, until there is another one.
 
 export type Clock = Cluster["ports"]["clock"];
 
-/** Of the session: clocks differ, and what has left takes its time to arrive. */
+/** Part of the session timeout to rely on. The rest covers clock drift and writes in flight. */
 const TRUSTED_SHARE = 2 / 3;
 const RETRY_MS = 100;
 
+/**
+ * Tracks how long this process can assume that it still owns its tasks. The group reassigns them
+ * after the session timeout, and a paused process wouldn't notice. Writes therefore wait once the
+ * coordinator's last response is too old, until a new one arrives.
+ */
 export class GroupSession {
   readonly #clock: Clock;
   readonly #spanMs: number;
   readonly #confirm: () => void;
-  /** Who has never been in the group has no tasks that others could have. */
+  /** Infinite at first: a process that has never joined has no tasks to lose. */
   #untilMs = Infinity;
-  /** The other clock may stand still with its machine. */
+  /** The monotonic clock may stop while the machine is suspended. */
   #untilWallMs = Infinity;
   #timer: ReturnType<Clock["startTimer"]> | undefined;
-  /** Who was told that it does not hold should look again. */
+  /** Called when `isValid` may return a different result. */
   #changed: () => void = () => {};
 
-  /** `ask`: whether the process is in the group still; `renew` is told. */
+  /**
+   * `confirm` asks the coordinator whether the process is still a member. A yes arrives as `renew`.
+   */
   constructor(clock: Clock, sessionTimeoutMs: number, confirm: () => void) {
     this.#clock = clock;
     this.#spanMs = sessionTimeoutMs * TRUSTED_SHARE;
     this.#confirm = confirm;
   }
 
-  /** The group has gone on without this process. */
+  /** True if the group has removed this process. */
   get isExpired(): boolean {
     return this.#untilMs === -Infinity;
   }
@@ -268,7 +277,7 @@ export class GroupSession {
     return false;
   }
 
-  /** The coordinator has answered what it was asked then. */
+  /** The coordinator has answered a request that was sent at `sentAtMs`. */
   renew(sentAtMs: number): void {
     const untilMs = sentAtMs + this.#spanMs;
     this.#untilMs = untilMs;

@@ -1,9 +1,4 @@
-// The face of an application for people: promises over application.ts.
-//
-//   const app = new Streams(topology, { applicationId: "counts", brokers: ["localhost:9092"] });
-//   await app.start();
-//   ...
-//   await app.close();
+// The promise-based public API on top of application.ts. index.ts supplies the real ports.
 
 import type { FullPorts } from "../../../node/src/api/client-settings.ts";
 import { settingsOf } from "../../../node/src/api/client-settings.ts";
@@ -23,16 +18,20 @@ import { metricsOf } from "./metrics.ts";
 import type { ResolvedSettings, StreamsSettings } from "./settings.ts";
 import { checkTransactionTime, resolveSettings } from "./settings.ts";
 
+/** Connection options, as for `new Kafka()`, plus the application's settings. */
 export type StreamsOptions = KafkaOptions & StreamsSettings;
 
 export type CloseOptions = {
-  /** 30 seconds when left out. */
+  /** Time limit for a clean shutdown in milliseconds. Default: 30,000. */
   readonly withinMs?: number;
 };
 
 const CLOSE_WITHIN_MS = 30_000;
 
-/** As Kafka Streams has them. */
+/**
+ * Lifecycle state, as in Kafka Streams. `RUNNING` means that every assigned task has restored its
+ * stores and is processing. `NOT_RUNNING` and `ERROR` are final.
+ */
 export type StreamsState =
   | "CREATED"
   | "REBALANCING"
@@ -44,9 +43,9 @@ export type StreamsState =
 
 export type StateDirectoryRequest = {
   readonly applicationId: string;
-  /** Undefined: in memory. */
+  /** Undefined keeps the state in memory. */
   readonly path: string | undefined;
-  /** For a directory that has none yet. */
+  /** Used only if the directory has no process id yet. */
   readonly processId: string;
   readonly warn: (message: string) => void;
 };
@@ -54,7 +53,7 @@ export type StateDirectoryRequest = {
 export type StreamsPorts = FullPorts & {
   readonly logger: ClientLogger;
   openStates(request: StateDirectoryRequest): StateDirectory;
-  /** Left out: the only thread of a process. */
+  /** Set on the threads of `ThreadedStreams`. */
   readonly identity?: { readonly processId: string; readonly thread: number } | undefined;
 };
 
@@ -82,22 +81,24 @@ export class StreamsBase {
     this.#ports = ports;
   }
 
+  /** Current lifecycle state. */
   get state(): StreamsState {
     return this.#state;
   }
 
-  /** Why it stopped by itself. */
+  /** The error that stopped the application, if any. */
   get error(): Error | undefined {
     return this.#error;
   }
 
   /**
-   * Resolves when it runs: what it was given is restored and being worked on. Rejects when it cannot. One that is closed
-   * before has ended, and that is no error.
+   * Connects and joins the group. Resolves once the assigned tasks are restored and running, or
+   * when `close()` is called first. Rejects if the application can't start. Can be called only
+   * once.
    */
   async start(): Promise<void> {
     if (this.#state !== "CREATED") {
-      throw new StreamsError("an application is started once: make a new Streams to run it again");
+      throw new StreamsError("an application can be started only once; create a new Streams to run it again");
     }
     const warn = (message: string): void => this.#session.settings.logger.warn(message);
     const { applicationId, stateDirectory: path } = this.#settings;
@@ -126,7 +127,7 @@ export class StreamsBase {
     if (this.#error !== undefined) throw this.#error;
   }
 
-  /** Undefined: it has been closed meanwhile. */
+  /** Returns undefined if the application was closed in the meantime. */
   async #connect(): Promise<Cluster | undefined> {
     try {
       const cluster = await this.#session.open();
@@ -145,20 +146,21 @@ export class StreamsBase {
     this.#states = undefined;
   }
 
-  /** Records wait until `resume`; the application stays in its group and keeps its tasks. */
+  /** Stops processing until `resume()`. The application stays in its group and keeps its tasks. */
   pause(): void {
     this.#isPaused = true;
     this.#application?.pause(true);
   }
 
+  /** Continues processing after `pause()`. */
   resume(): void {
     this.#isPaused = false;
     this.#application?.pause(false);
   }
 
   /**
-   * Asks a store of this process, task by task, until there is an answer: `app.ask(counts, (store) => store.get("a"))`.
-   * Other instances have the rest of its rows.
+   * Queries a local store, task by task, and returns the first result that isn't undefined:
+   * `app.ask(counts, (store) => store.get("a"))`. Rows of other instances aren't visible.
    */
   ask<S, R>(definition: StoreDefinition<S>, question: (store: S) => R | undefined): R | undefined {
     for (const store of this.stores(definition)) {
@@ -168,12 +170,12 @@ export class StreamsBase {
     return undefined;
   }
 
-  /** One for each task of this process that has it, to be read. */
+  /** Returns a read-only view of the store for each local task that has it. */
   stores<S>(definition: StoreDefinition<S>): S[] {
     return this.#application?.stores(definition) ?? [];
   }
 
-  /** By the names of Kafka Streams. */
+  /** Returns the current metrics, under the names that Kafka Streams uses. */
   metrics(): Metric[] {
     const tags = { "client-id": this.#session.settings.clientId };
     const hasFailed = this.#error !== undefined;
@@ -185,20 +187,20 @@ export class StreamsBase {
     return [...metricsOf("stream-metrics", tags, values), ...(this.#application?.metrics() ?? [])];
   }
 
-  /** Resolves when it has ended, by `close`; rejects when an error has ended it. */
+  /** Resolves after `close()`. Rejects if an error stops the application. */
   async finished(): Promise<void> {
     await this.#until(() => this.#state === "NOT_RUNNING" || this.#state === "ERROR");
     if (this.#error !== undefined) throw this.#error;
   }
 
-  /** Commits what is done and leaves its group; gives that up when it takes longer. */
+  /** Commits finished work and leaves the group. After `withinMs`, disconnects without waiting. */
   async close({ withinMs = CLOSE_WITHIN_MS }: CloseOptions = {}): Promise<void> {
     checkGiven("close()", { withinMs }, { withinMs: aNumberFrom(0) });
     if (this.#state === "NOT_RUNNING" || this.#state === "ERROR") return;
     if (this.#state !== "PENDING_ERROR") this.#move("PENDING_SHUTDOWN");
     const application = this.#application;
     const { clock } = this.#ports;
-    // Whatever waits for the cluster is told that nobody will answer.
+    // Closing the session fails every request that is still waiting for the cluster.
     const late = clock.startTimer(withinMs, () => this.#session.close());
     if (application !== undefined) await new Promise<void>((done) => application.close(done));
     clock.stopTimer(late);
@@ -207,6 +209,7 @@ export class StreamsBase {
     this.#move(this.#error === undefined ? "NOT_RUNNING" : "ERROR");
   }
 
+  /** Calls `close()` at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
@@ -214,7 +217,7 @@ export class StreamsBase {
   #fail(reason: unknown): void {
     if (this.#error !== undefined) return;
     this.#error = reason instanceof Error ? reason : new StreamsError(String(reason));
-    this.#session.settings.logger.error(`${this.#settings.applicationId} stops: ${String(reason)}`);
+    this.#session.settings.logger.error(`${this.#settings.applicationId} is stopping: ${String(reason)}`);
     this.#state = "PENDING_ERROR";
     void this.close();
   }

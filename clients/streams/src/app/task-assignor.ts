@@ -1,6 +1,6 @@
-// Shares the tasks of an application out among the members of its group, by the classic protocol, which every broker has.
-// Members tell in their subscription what state they have, and hear in their assignment which tasks they stand by for.
-// What moves is first given up and then taken over (KIP-429).
+// Assigns tasks to group members, using the classic protocol that every broker supports.
+// Subscriptions report each member's local state, and assignments list its standby tasks. A task
+// that moves is revoked in one rebalance and assigned in the next (KIP-429).
 
 import type {
   Assignments,
@@ -15,15 +15,15 @@ import type { TaskPlan, TaskPlans } from "./task-plan.ts";
 type TaskAssignorOptions = {
   readonly processId: string;
   readonly sharing: AssignmentOptions;
-  /** Of topics that may have grown since the application began. */
+  /** Topics may have grown since the application started. */
   readonly plansFor: (partitionCounts: ReadonlyMap<string, number>) => TaskPlans;
-  /** What state this process has, by task. */
+  /** Sum of changelog offsets for each task that has local state. */
   readonly states: () => ReadonlyMap<string, number>;
-  /** This member stands by for these tasks from now on; the group is to hear when it has the state of the latter. */
+  /** Receives this member's standby and warm-up tasks. Rejoin once a warm-up task has caught up. */
   readonly standbysAssigned: (tasks: readonly string[], warmups: readonly string[]) => void;
 };
 
-/** Members that run another release may write another. */
+/** Version of the user data. Members of other releases may send a different one. */
 const VERSION = 1;
 
 type SubscriptionData = {
@@ -70,7 +70,7 @@ export class TaskAssignor implements ClientAssignor {
     return new Map(
       [...this.#assignments].map(([id, { active }]) => {
         const wanted = active.map((task) => plans.all.find((plan) => plan.id === task)!);
-        // What somebody else has yet to give up is nobody's until then.
+        // Leave a task unassigned until its current owner has released it.
         const free = wanted.filter(({ inputs }) =>
           inputs.every((input) => (holders.get(keyOf(input)) ?? id) === id),
         );
@@ -94,7 +94,7 @@ function topicPartitionOf({ topic, partition }: TopicPartition): TopicPartition 
   return { topic, partition };
 }
 
-/** Of two that claim a partition the one of the later generation has it. */
+/** If two members claim a partition, the later generation wins. */
 function holdersOf(members: readonly GroupMember[]): ReadonlyMap<string, string> {
   const holders = new Map<string, string>();
   for (const { memberId, owned } of members.toSorted((a, b) => a.generationId - b.generationId)) {
@@ -124,7 +124,10 @@ function readMember(
   };
 }
 
-/** Undefined: all of them. While versions of an application take turns, not every member reads every topic. */
+/**
+ * Tasks whose inputs the member subscribes to, or undefined for all. They differ during a rolling
+ * upgrade.
+ */
 function plansReading(
   topics: readonly string[],
   { all }: TaskPlans,
@@ -144,7 +147,7 @@ function textsIn(data: unknown): readonly string[] {
   return Array.isArray(data) ? data.filter((each) => typeof each === "string") : [];
 }
 
-/** Undefined: it is no JSON. */
+/** Returns undefined for invalid JSON. */
 function read(userData: Uint8Array | null): unknown {
   try {
     return JSON.parse(Buffer.from(userData ?? []).toString());
@@ -153,7 +156,7 @@ function read(userData: Uint8Array | null): unknown {
   }
 }
 
-// Who runs which task: equally many each, a task stays where it is, and else goes to whoever has most of its state.
+// ------------------------------------------------------------ the assignment algorithm
 
 type AssignableTask = {
   readonly id: string;
@@ -163,33 +166,36 @@ type AssignableTask = {
 
 type TaskMember = {
   readonly id: string;
-  /** Members of one process have its state in common. */
+  /** Members in one process share their state. */
   readonly processId: string;
-  /** What it runs. */
+  /** Tasks that the member runs now. */
   readonly owned: ReadonlySet<string>;
-  /** Tasks with state there, and how far that is: a sum of offsets. */
+  /** Sum of changelog offsets for each task that has local state. */
   readonly states: ReadonlyMap<string, number>;
-  /** Tasks that it may be given: it may have another version of the topology, and read other topics. Left out: all. */
+  /** Tasks that the member can run, which depends on its version of the topology. Default: all. */
   readonly able?: ReadonlySet<string> | undefined;
 };
 
 type TaskAssignment = {
   readonly active: readonly string[];
   readonly standby: readonly string[];
-  /** Standbys that are to run the task as soon as they have its state. */
+  /** Standby tasks that become active once they've caught up. */
   readonly warmup: readonly string[];
 };
 
 type AssignmentOptions = {
   readonly standbys: number;
-  /** Who lacks more records of a task's state does not get it while somebody else runs it. */
+  /** A running task doesn't move to a member that lags by more records than this. */
   readonly lagMax: number;
 };
 
-/** Copies for tasks that are to move take turns: they cost the network. */
+/** Limits the network load of warm-up copies. */
 const WARMUPS_MAX = 2;
 
-/** `members` in an order that is the same whoever asks. Each has an entry. */
+/**
+ * Gives each member an equal share. A task stays where it is if possible, and otherwise goes to the
+ * member with most of its state. `members` must be in a deterministic order; each gets an entry.
+ */
 export function assignTasks(
   tasks: readonly AssignableTask[],
   members: readonly TaskMember[],
@@ -206,7 +212,7 @@ export function assignTasks(
   };
   const sizes = new Map<number, number>();
   for (const { subtopology } of tasks) sizes.set(subtopology, (sizes.get(subtopology) ?? 0) + 1);
-  /** Tasks of one part of the topology are alike in weight: each member has its share of them. */
+  /** Tasks of one subtopology have similar load, so spread them evenly. */
   const isFair = (task: AssignableTask, slot: MemberSlot): boolean =>
     slot.countOf(task) < Math.ceil(sizes.get(task.subtopology)! / slots.length);
   const stateOf = ({ id }: AssignableTask, { member }: MemberSlot): number =>
@@ -234,7 +240,7 @@ export function assignTasks(
     const able = slotsFor(task, slots).filter(hasRoom);
     return firstBy(able, (slot) => weightOf(task, slot));
   });
-  // Whoever alone can run them has more than its share.
+  // If only some members can run a task, they get more than their share.
   offer((task) => firstBy(slotsFor(task, slots), (slot) => weightOf(task, slot)));
   keepUntilWarm(slots, lagMax);
   addStandbys(tasks, slots, standbys);
@@ -254,7 +260,7 @@ function idsOf(tasks: readonly AssignableTask[]): string[] {
   return tasks.map(({ id }) => id);
 }
 
-/** A task with much state stays where it runs until the state is where it is to go. */
+/** Keeps a task on its current member until the target member's state has caught up. */
 function keepUntilWarm(slots: readonly MemberSlot[], lagMax: number): void {
   let warmups = 0;
   for (const slot of slots) {
@@ -281,13 +287,15 @@ class MemberSlot {
     this.member = member;
   }
 
-  /** Of the same part of the topology. */
+  /** Number of active tasks from the same subtopology. */
   countOf({ subtopology }: AssignableTask): number {
     return this.active.filter((task) => task.subtopology === subtopology).length;
   }
 }
 
-/** In other processes than the task itself, first where there is state already. */
+/**
+ * Places standbys in other processes than the active task, preferring those that have its state.
+ */
 function addStandbys(
   tasks: readonly AssignableTask[],
   slots: readonly MemberSlot[],
@@ -311,7 +319,7 @@ function addStandbys(
   }
 }
 
-/** The first of those with the least weight. */
+/** Returns the first item with the lowest weight. */
 function firstBy<T>(slots: readonly T[], weightOf: (slot: T) => number): T | undefined {
   let best: T | undefined;
   let least = Infinity;

@@ -1,5 +1,5 @@
-// The tasks that this member of the group has: each is begun with what the group has committed, restored, and run from
-// there; after a failure all begin anew.
+// Owns this member's active tasks. Each task fetches its committed offsets, restores its stores,
+// and runs. After a failure, all tasks restart from the last commit.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
@@ -26,13 +26,13 @@ export type MemberParts = {
 };
 
 type TaskManagerEvents = {
-  /** Tasks may begin to run now: nothing is being processed or committed. */
+  /** True if nothing is being processed or committed, so tasks may start running. */
   isIdle(): boolean;
   changed(): void;
   failed(reason: unknown): void;
 };
 
-/** What ListOffsets calls the end. */
+/** ListOffsets timestamp for the end offset. */
 const LATEST = -1;
 
 type Restored = {
@@ -50,7 +50,7 @@ export class TaskManager {
   readonly #events: TaskManagerEvents;
   readonly #standbys: StandbyTasks;
   readonly #tasks = new Map<string, ActiveTask>();
-  /** How often a task has begun: answers for earlier lives are of no interest. */
+  /** Incremented on every start of a task, so that responses to an earlier start are ignored. */
   readonly #epochs = new Map<ActiveTask, number>();
   #restored: Restored[] = [];
   #hasWarned = false;
@@ -78,17 +78,17 @@ export class TaskManager {
     return this.all.filter((task) => task.running !== undefined);
   }
 
-  /** Of the task that reads this partition. */
+  /** Returns the task that reads this partition. */
   reading(partition: TopicPartition): ActiveTask | undefined {
     const plan = this.#plans.of(partition);
     return plan && this.#tasks.get(plan.id);
   }
 
-  // ------------------------------------------------------------ coming and going
+  // ------------------------------------------------------------ assignment
 
   add(partitions: readonly TopicPartition[]): void {
     const held = new Set(this.#consumer.assignment().map(keyOf));
-    // Nothing is read before the stores are restored.
+    // Don't read input until the stores are restored.
     this.#consumer.pause(partitions);
     for (const plan of new Set(partitions.flatMap((each) => this.#planOf(each) ?? []))) {
       if (this.#tasks.has(plan.id) || !plan.inputs.every((input) => held.has(keyOf(input))))
@@ -101,7 +101,9 @@ export class TaskManager {
     this.#standbys.follow((id) => this.#tasks.has(id));
   }
 
-  /** Undefined: whoever shares the tasks out has a version of the application that reads more topics. */
+  /**
+   * Returns undefined if the group leader runs a version of the application that reads more topics.
+   */
   #planOf(partition: TopicPartition): TaskPlan | undefined {
     const known = this.#plans.of(partition);
     if (known !== undefined) return known;
@@ -111,7 +113,7 @@ export class TaskManager {
     const isKept = plan?.stores.some(({ changelog }) => changelog !== undefined) !== false;
     if (plan !== undefined && !isKept) return plan;
     throw new StreamsError(
-      `${partition.topic} has more partitions than when the application's stores were made, so keys lie elsewhere now: reset the application`,
+      `${partition.topic} has more partitions than when the application's stores were created, so keys now map to other partitions; reset the application`,
     );
   }
 
@@ -124,9 +126,9 @@ export class TaskManager {
     this.#standbys.follow((id) => this.#tasks.has(id));
   }
 
-  // ------------------------------------------------------------ from nothing to running
+  // ------------------------------------------------------------ starting tasks
 
-  /** What was not committed never was; then all begin anew. */
+  /** Discards uncommitted work and restarts all tasks. */
   restartAll(attempt: number): void {
     for (const task of this.all) {
       this.#nextEpoch(task);
@@ -146,7 +148,7 @@ export class TaskManager {
     return epoch;
   }
 
-  /** What an earlier transaction has left open is ended first, then the group knows how far it is, then the logs are read. */
+  /** The order matters: end any open transaction, fetch the committed offsets, then restore. */
   #start(task: ActiveTask, attempt = 1): void {
     const epoch = this.#nextEpoch(task);
     const isStale = (): boolean => this.#epochs.get(task) !== epoch || this.#cluster.isClosed;
@@ -158,7 +160,7 @@ export class TaskManager {
     this.#streamsProducer.open((failure) => {
       if (isStale()) return;
       if (failure !== undefined && isFatal(failure)) {
-        const message = `no transaction can be begun: ${failure.message}`;
+        const message = `can't start a transaction: ${failure.message}`;
         return this.#events.failed(new StreamsError(message, { cause: failure }));
       }
       if (failure !== undefined) return retry();
@@ -188,7 +190,7 @@ export class TaskManager {
     if (!this.#hasWarned && task.hasLostOffsets(committed)) {
       this.#hasWarned = true;
       this.#services.warn(
-        `the group ${this.#services.applicationId} does not know how far it had come, as after offsets.retention.minutes without a member, and there are rows in its stores: what is read again counts twice. Reset the application to begin anew`,
+        `the group ${this.#services.applicationId} has no committed offsets (they expire after offsets.retention.minutes without a member) but its stores have rows, so records that are read again will count twice. Reset the application to start over`,
       );
     }
     try {
@@ -197,16 +199,18 @@ export class TaskManager {
       return this.#events.failed(reason);
     }
     for (const input of inputs) {
-      // Without one the consumer looks for where to begin.
+      // Without an offset, the consumer applies its reset policy.
       const offset = task.startOffsetOf(keyOf(input), committed);
       if (offset !== undefined) this.#consumer.seek(input, offset);
     }
     this.#consumer.resume(inputs);
-    // Of a single partition the next record is the next record.
+    // Only a task with several inputs needs end offsets, to merge them by timestamp.
     if (inputs.length > 1) for (const input of inputs) this.#fetchEndOffset(task, input);
   }
 
-  /** A partition without records tells nothing by itself: is there nothing, or has it yet to come? */
+  /**
+   * An empty fetch doesn't show whether the partition has no records or they haven't arrived yet.
+   */
   #fetchEndOffset(task: ActiveTask, input: TopicPartition, attempt = 1): void {
     const epoch = this.#epochs.get(task);
     const { topic, partition } = input;
@@ -222,8 +226,7 @@ export class TaskManager {
   }
 }
 
-// Errors of the cluster that no second attempt mends.
-
+/** Cluster errors that a retry can't fix. */
 const fatalErrors: ReadonlySet<string> = new Set([
   "MESSAGE_TOO_LARGE",
   "RECORD_LIST_TOO_LARGE",

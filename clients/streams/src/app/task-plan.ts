@@ -1,5 +1,5 @@
-// How many partitions the topics of an application have: those of others as they are, its own as many as follows from
-// them. What cannot work is named here, before anything runs.
+// Derives an application's tasks from its topology: first the partition count of every topic, then
+// one task per subtopology and partition. Reports impossible setups before anything runs.
 
 import type { TopicPartition } from "../../../node/src/group/topic-partition.ts";
 import { keyOf } from "../../../node/src/group/topic-partition.ts";
@@ -8,12 +8,12 @@ import { StreamsError } from "../streams-error.ts";
 import type { Subtopology } from "../topology/nodes.ts";
 import type { Topology } from "../topology/topology.ts";
 
-/** By the names that the topology has for them. */
+/** Keyed by the topology's topic names, without the application id. */
 export type PartitionCounts = ReadonlyMap<string, number>;
 
 /**
- * `countOf`: of topics that others have made; undefined: there is none of this name. `ownCountOf`: of those that the
- * application has made before, which stay as they are.
+ * `countOf` returns the partition count of an input topic, or undefined if it doesn't exist.
+ * `ownCountOf` does the same for existing internal topics, which keep their count.
  */
 export function partitionCountsOf(
   topology: Topology,
@@ -30,7 +30,7 @@ export function partitionCountsOf(
   }
   if (missing.length > 0) {
     throw new StreamsError(
-      `the application reads ${missing.join(", ")}, which the cluster does not have: create what is missing, or correct the name`,
+      `the application reads ${missing.join(", ")}, which the cluster doesn't have; create the missing topics or correct the names`,
     );
   }
   const groups = copartitionedTopics(topology);
@@ -39,14 +39,13 @@ export function partitionCountsOf(
   for (const topic of topology.repartitionTopics.keys()) {
     if (!counts.has(topic)) {
       throw new StreamsError(
-        `nothing says how many partitions ${topic} needs: give it a partitionCount`,
+        `can't determine how many partitions ${topic} needs; set partitionCount`,
       );
     }
   }
   return counts;
 }
 
-/** What these operators read. */
 export function sourceTopicsOf(topology: Topology, nodes: readonly string[]): string[] {
   return nodes.flatMap((name) => {
     const node = topology.nodes.get(name)!;
@@ -54,7 +53,7 @@ export function sourceTopicsOf(topology: Topology, nodes: readonly string[]): st
   });
 }
 
-/** Gives one more of the application's topics its number; false: there is nothing left to find out. */
+/** Determines the count of one more repartition topic. Returns false if none can be determined. */
 function settleOne(
   topology: Topology,
   counts: Map<string, number>,
@@ -75,7 +74,10 @@ function countIn(group: readonly string[], counts: PartitionCounts): number | un
   return group.map((topic) => counts.get(topic)).find((count) => count !== undefined);
 }
 
-/** The most partitions that records for these topics come from: 0 for a pattern without topics. Undefined: not known yet. */
+/**
+ * Highest partition count upstream of these topics: 0 for a pattern without matches, undefined if
+ * not known yet.
+ */
 function greatestBefore(
   topology: Topology,
   group: readonly string[],
@@ -98,7 +100,7 @@ function greatestBefore(
   return most;
 }
 
-/** Topics that must have equally many; groups with a topic in common are one. */
+/** Groups of topics that need equal partition counts. Overlapping groups are merged. */
 function copartitionedTopics(topology: Topology): string[][] {
   const groups: string[][] = [];
   for (const sources of topology.copartitioned) {
@@ -115,18 +117,18 @@ function checkCopartitioned(group: readonly string[], counts: PartitionCounts): 
   if (numbers.size <= 1) return;
   const listed = group.map((topic) => `${topic} (${counts.get(topic)})`).join(", ");
   throw new StreamsError(
-    `records with equal keys have to meet, and these topics have different numbers of partitions: ${listed}. Put a repartition() before the operator that brings them together`,
+    `these topics must be co-partitioned but have different numbers of partitions: ${listed}. Put a repartition() before the operator that combines them`,
   );
 }
 
-// The tasks of an application: each part of the topology once for every partition number of its topics.
+// ------------------------------------------------------------ tasks
 
 export type TaskInput = TopicPartition & {
-  /** As the topology names the topic: without the application's id. */
+  /** Topic name in the topology, without the application id. */
   readonly ownName: string;
 };
 
-/** A store whose rows can be read again: from its changelog, or from the input that it is made of. */
+/** A store that can be restored, from its changelog or from `input`. */
 export type RestorableStore = {
   readonly name: string;
   readonly input: TaskInput | undefined;
@@ -138,17 +140,17 @@ export type TaskPlan = {
   readonly subtopology: Subtopology;
   readonly partition: number;
   readonly inputs: readonly TaskInput[];
-  /** Without global ones. */
+  /** Excludes global stores. */
   readonly stores: readonly StoreDefinition[];
   readonly kept: readonly RestorableStore[];
 };
 
-/** What brokers call a topic that the topology names. */
+/** Returns the topic's name in the cluster. */
 export function fullNameOf(topology: Topology, applicationId: string, topic: string): string {
   return topology.repartitionTopics.has(topic) ? `${applicationId}-${topic}` : topic;
 }
 
-/** By the names that brokers know. */
+/** Returns full topic names. */
 export function repartitionTopicsOf({
   topology,
   applicationId,
@@ -192,7 +194,7 @@ export class TaskPlans {
     return this.#all;
   }
 
-  /** Topics have more partitions than they had. */
+  /** Adds the tasks for new partitions. */
   grow(later: TaskPlans): void {
     this.#take(later.all);
   }
@@ -205,17 +207,16 @@ export class TaskPlans {
     }
   }
 
-  /** By its id. */
   named(id: string): TaskPlan | undefined {
     return this.#byId.get(id);
   }
 
-  /** Whether a task reads this topic. */
+  /** True if any task reads this topic. */
   read(name: string): boolean {
     return this.#all.some(({ inputs }) => inputs.some(({ topic }) => topic === name));
   }
 
-  /** The task that reads this partition. */
+  /** Returns the task that reads this partition. */
   of(partition: TopicPartition): TaskPlan | undefined {
     return this.#byInput.get(keyOf(partition));
   }

@@ -1,4 +1,4 @@
-// What all tasks of a process have in common.
+// Services that all tasks of an application instance share.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import type { OffsetToCommit } from "../../../node/src/group/group-offsets.ts";
@@ -19,24 +19,23 @@ export type TaskServices = {
   readonly changelogs: ChangelogReader;
   readonly bufferedRecordsMax: number;
   readonly maxTaskIdleMs: number;
-  /** Time goes on with the clock when a task gets nothing for so long; Infinity: never. */
+  /** Time without input after which stream time follows the clock. Infinity means never. */
   silentAfterMs(plan: TaskPlan): number;
-  /** Nothing of an open transaction is read. */
   readonly readCommitted: boolean;
   monotonicMs(): number;
   wallMs(): number;
-  /** Of the next record that will be read; undefined: not known yet. */
+  /** Next offset to fetch, or undefined if not known yet. */
   positionOf(partition: TopicPartition): number | undefined;
-  /** How far the group has come, by the key of the partition. */
+  /** Fetches the group's committed offsets, keyed by partition. */
   committed(
     partitions: readonly TopicPartition[],
     done: (outcome: Outcome<ReadonlyMap<string, OffsetToCommit>>) => void,
   ): void;
   later(delayMs: number, run: () => void): void;
   warn(message: string): void;
-  /** `changed` hears of every row that is put. */
+  /** Calls `changed` for every changelog record. */
   openState(plan: TaskPlan, changed: (store: string, record: ChangelogRecord) => void): TaskState;
-  /** As the topics are now. */
+  /** Task plans for the current partition counts. */
   plansNow(): TaskPlans;
   topicIdOf(topic: string): string | undefined;
   environmentOf(task: ActiveTask, state: TaskState): TaskEnvironment;

@@ -1,9 +1,4 @@
-// Runs a topology without a broker: records go in, and what comes of them can be read at once. The clock stands still
-// until it is moved. The code is the one that an application runs.
-//
-//   const driver = new TopologyTestDriver(topology);
-//   driver.pipe("words", { key: "a", value: "hello hello" });
-//   assert.deepEqual(driver.read("counts").map(({ value }) => value), [1, 2]);
+// The test driver. It runs the same task code as an application, on in-memory queues.
 
 import { cacheBudgets } from "../state/cache-budget.ts";
 import type { Rule } from "../../../node/src/api/given-options.ts";
@@ -29,18 +24,29 @@ import { patternsOf, sourcesMatching } from "../topology/patterns.ts";
 import type { Topology } from "../topology/topology.ts";
 import { checkTopology } from "../topology/topology.ts";
 
-/** Where nobody says what becomes of a record that fails, the driver throws. */
+/**
+ * Options of `TopologyTestDriver`. Without `onFailure`, a failing record makes the driver throw.
+ */
 export type TestDriverOptions = ErrorOptions & {
+  /** Prefix of the internal topics. Default: `"test"`. */
   readonly applicationId?: string;
-  /** What the clock shows at first. */
+  /** Initial wall-clock time in milliseconds. Default: 0. */
   readonly wallTimeMs?: number;
-  /** Without one each update goes on at once. */
+  /**
+   * Size of the cache of table updates in bytes. Default: 0, which forwards every update
+   * immediately.
+   */
   readonly cacheBytesMax?: number;
-  /** Final results of windows are looked for no more often than this; left out: whenever time goes on. */
+  /**
+   * Minimum wall-clock time in milliseconds between checks for final window results. Default: 0.
+   */
   readonly emitIntervalMs?: number;
-  /** When nothing was piped for so long, time goes on with the clock, and windows close; left out: never. */
+  /**
+   * Time in milliseconds without input after which stream time follows the wall clock. Default:
+   * never.
+   */
   readonly silentAfterMs?: number;
-  /** After so many records, and when `commit` is called; left out: after each. */
+  /** Number of records between automatic commits. Default: 1. */
   readonly commitEvery?: number;
 };
 
@@ -66,15 +72,25 @@ const recordRules: Readonly<Record<keyof PipedRecord, Rule>> = {
 };
 
 export type PipedRecord<K = unknown, V = unknown> = {
+  /** Record key. Default: `null`. */
   readonly key?: K | null;
+  /** Record value. `null` deletes the row in a table. */
   readonly value: V | null;
-  /** Left out: what the clock shows. */
+  /** Timestamp in milliseconds since 1970. Default: the driver's wall-clock time. */
   readonly timestamp?: number;
+  /** Record headers. Default: none. */
   readonly headers?: readonly RecordHeader[];
 };
 
 export type Serdes<K, V> = { readonly key: Serde<K>; readonly value: Serde<V> };
 
+/**
+ * Runs a topology synchronously, without a broker. Its wall clock moves only when you advance it.
+ *
+ *     const driver = new TopologyTestDriver(topology);
+ *     driver.pipe("words", { key: "a", value: "hello hello" });
+ *     assert.deepEqual(driver.read("counts").map(({ value }) => value), [1, 2]);
+ */
 export class TopologyTestDriver {
   readonly #topology: Topology;
   readonly #scope: PatternScope;
@@ -84,18 +100,18 @@ export class TopologyTestDriver {
   /** Fills the global tables. */
   readonly #globalTask: Task;
   readonly #queues = new Map<string, RecordQueue>();
-  /** What was written and not read, by topic. */
+  /** Unread output, by topic. */
   readonly #written = new Map<string, OutgoingStreamRecord[]>();
   #toFeedBack: OutgoingStreamRecord[] = [];
   readonly #nextOffsets = new Map<string, number>();
-  /** Until a function has ended. */
+  /** Callbacks that wait for an async call to finish. */
   readonly #waiting: (() => void)[] = [];
   readonly #commitEvery: number;
   readonly #silentAfterMs: number;
   #silence: Silence;
   #uncommittedCount = 0;
   #wallTimeMs: number;
-  /** Records that were not processed, for whatever reason. */
+  /** Number of dropped records, such as late ones or those without a key. */
   droppedCount = 0;
 
   constructor(topology: Topology, options: TestDriverOptions = {}) {
@@ -135,7 +151,7 @@ export class TopologyTestDriver {
     this.#silence = this.#listen();
   }
 
-  /** A task for the global tables, or for everything else. */
+  /** Creates the task for the global tables, or the one for everything else. */
   #start(isGlobal: boolean, more: Partial<TaskEnvironment> = {}): Task {
     const topology = this.#topology;
     const globals = topology.subtopologies().filter((part) => part.isGlobal);
@@ -163,7 +179,7 @@ export class TopologyTestDriver {
     return new Silence(this.#task, this.#silentAfterMs, () => this.#wallTimeMs);
   }
 
-  /** Stops and starts the application: stores keep what is in them, and processors lose what they keep elsewhere. */
+  /** Simulates a restart. Stores keep their rows, and processors lose any other state. */
   restart(): void {
     const { streamTimeMs, keptTimes } = this.#task;
     this.#task.close();
@@ -171,7 +187,9 @@ export class TopologyTestDriver {
     this.#silence = this.#listen();
   }
 
-  /** Everything that comes of it has been written when this returns. */
+  /**
+   * Sends a record to an input topic and processes it. The results are readable when this returns.
+   */
   pipe(topic: string, record: PipedRecord): void {
     const { node } = this.#queueOf(topic);
     checkGiven(`pipe("${topic}", record)`, record, recordRules);
@@ -187,7 +205,7 @@ export class TopologyTestDriver {
     this.#silence.end();
   }
 
-  /** The same, and waits for functions that take their time. */
+  /** Like `pipe`, and also waits for `mapAsync` and `forEachAsync` calls. */
   async pipeAsync(topic: string, record: PipedRecord): Promise<void> {
     this.pipe(topic, record);
     while (this.#task.callsInFlight > 0) {
@@ -201,15 +219,15 @@ export class TopologyTestDriver {
   }
 
   /**
-   * What was written there since it was last read; with the serdes of whoever wrote it, unless others are given. A record
-   * that gets its timestamp only when it is sent has `NaN`.
+   * Returns the records written to a topic since the last `read`. Uses the sink's serdes unless you
+   * pass others. Records that get their timestamp only when sent have `NaN`.
    */
   read<K = unknown, V = unknown>(topic: string, serdes?: Serdes<K, V>): StreamRecord<K, V>[] {
     const written = this.#written.get(topic) ?? [];
     this.#written.delete(topic);
     const { key: keySerde, value: valueSerde } = serdes ?? this.#serdesOf<K, V>(topic);
     return written.map(({ key, value, timestamp, headers }) => ({
-      // Who reads a topic with null keys or values says so in its types.
+      // Callers that expect null keys or values include null in K or V.
       key: (key === null ? null : keySerde.deserialize(key)) as K,
       value: (value === null ? null : valueSerde.deserialize(value)) as V,
       timestamp,
@@ -217,11 +235,14 @@ export class TopologyTestDriver {
     }));
   }
 
-  /** Topics with something to read, the application's own ones too. */
+  /** Topics with unread records, including internal topics. */
   get writtenTopics(): string[] {
     return [...this.#written.keys()].sort();
   }
 
+  /**
+   * Advances the wall clock by `byMs` milliseconds, runs the punctuators that are due, and commits.
+   */
   advanceWallClock(byMs: number): void {
     this.#wallTimeMs += byMs;
     this.#task.punctuateWallTime();
@@ -231,7 +252,10 @@ export class TopologyTestDriver {
     if (streamTimeMs !== undefined) this.#passTime(streamTimeMs);
   }
 
-  /** In an application each part of the topology has its own time: what one sends is not late for the next. */
+  /**
+   * Advances one subtopology at a time, as in an application, so that one's output isn't late for
+   * the next.
+   */
   #passTime(streamTimeMs: number): void {
     for (const { nodes, isGlobal } of this.#topology.subtopologies()) {
       if (isGlobal) continue;
@@ -241,12 +265,12 @@ export class TopologyTestDriver {
     }
   }
 
-  /** What the processors call this store. */
+  /** Returns the store that processors see for this definition. */
   store<S>(definition: StoreDefinition<S>): S {
     return this.storeNamed(definition.name) as S;
   }
 
-  /** Of a store that an operator has made for itself. */
+  /** Returns a store by name, such as the one behind `count({ store: "words" })`. */
   storeNamed(name: string): unknown {
     const stores = new Map([...this.#globalTask.stores, ...this.#task.stores]);
     const store = stores.get(name);
@@ -255,11 +279,12 @@ export class TopologyTestDriver {
     throw new RangeError(`the topology has no store named ${name}; it has ${names}`);
   }
 
+  /** Closes all processors. */
   close(): void {
     this.#task.close();
   }
 
-  /** What waits in caches goes on. */
+  /** Commits, which flushes the caches. */
   commit(): void {
     do {
       this.#commit();
@@ -300,7 +325,7 @@ export class TopologyTestDriver {
     this.#toFeedBack.push(record);
   }
 
-  /** What the topology reads itself. */
+  /** Delivers output to the topics that the topology itself reads. */
   #feedBack(): void {
     const records = this.#toFeedBack;
     this.#toFeedBack = [];
@@ -331,7 +356,7 @@ export class TopologyTestDriver {
     const queue = this.#findQueue(topic);
     if (queue !== undefined) return queue;
     const topics = [...this.#queues.keys(), ...patternsOf(this.#topology)].join(", ");
-    throw new RangeError(`the topology does not read ${topic}, only ${topics}`);
+    throw new RangeError(`the topology doesn't read ${topic}; it reads ${topics}`);
   }
 
   #serdesOf<K, V>(topic: string): Serdes<K, V> {
@@ -339,7 +364,7 @@ export class TopologyTestDriver {
       if (node.kind === "sink" && node.topic === topic) return node as unknown as Serdes<K, V>;
     }
     throw new RangeError(
-      `nothing names ${topic} as its topic: say how to read it, as { key, value }`,
+      `no sink names the topic ${topic}; pass { key, value } serdes to read it`,
     );
   }
 }

@@ -1,6 +1,4 @@
-// One table that several streams make together: each adds to the aggregate in its own way.
-//
-//   orders.groupByKey().cogroup(addOrder).cogroup(refunds.groupByKey(), addRefund).aggregate(() => noMoney, { value })
+// Cogroups: several grouped streams that update one aggregate, with or without windows.
 
 import type { LateOption } from "../operators/window-results.ts";
 import type { KeptByKey } from "../operators/table.ts";
@@ -33,6 +31,11 @@ type Part<K, A> = {
   readonly add: Adder<K, unknown, A>;
 };
 
+/**
+ * Several grouped streams that update one table, each with its own function.
+ *
+ *     orders.cogroup(addOrder).cogroup(refunds, addRefund).aggregate(() => 0, { value: int64 });
+ */
 export class CogroupedStream<K, A> {
   readonly #parts: readonly Part<K, A>[];
 
@@ -40,13 +43,14 @@ export class CogroupedStream<K, A> {
     this.#parts = parts;
   }
 
+  /** Adds another grouped stream and the function that applies its records. */
   cogroup<V>(group: GroupedStream<K, V>, add: Adder<K, V, A>): CogroupedStream<K, A> {
     checkFunctions("cogroup(group, add)", { add });
     if (typeof group !== "object" || !("repartitionName" in group)) {
       throw new TypeError("cogroup takes a grouped stream: call groupByKey() or groupBy() first");
     }
     const { flow, repartitionName } = group;
-    // Each function gets records of its own stream only.
+    // Safe: each function receives only records of its own stream.
     const part = {
       flow: flow as Flow<K, unknown>,
       repartitionName,
@@ -55,6 +59,7 @@ export class CogroupedStream<K, A> {
     return new CogroupedStream([...this.#parts, part]);
   }
 
+  /** Returns a table with one aggregate per key. `initial` creates a key's starting value. */
   aggregate(
     initial: () => A,
     options: Named & StoreOption & HistoryOption & ValueOption<A> = {},
@@ -67,7 +72,9 @@ export class CogroupedStream<K, A> {
     });
   }
 
+  /** Aggregates per key and session. */
   windowedBy(windows: SessionWindows, options?: LateOption<K, unknown>): CogroupedSessions<K, A>;
+  /** Aggregates per key and window: `tumbling`, `hopping`, `sliding` or `unlimited`. */
   windowedBy(
     windows: TimeWindows | SlidingWindows,
     options?: LateOption<K, unknown>,
@@ -84,6 +91,7 @@ export class CogroupedStream<K, A> {
   }
 }
 
+/** A cogroup divided into tumbling, hopping, sliding or unlimited windows. */
 export class CogroupedWindows<K, A> {
   readonly #parts: readonly Part<K, A>[];
   readonly #windows: TimeWindows | SlidingWindows;
@@ -99,6 +107,9 @@ export class CogroupedWindows<K, A> {
     this.#late = late;
   }
 
+  /**
+   * Returns a table with one aggregate per key and window. `initial` creates the starting value.
+   */
   aggregate(initial: () => A, options: CogroupedOptions<A> = {}): Table<Windowed<K>, A> {
     checkFunctions("aggregate(initial, options)", { initial });
     const windows = this.#windows;
@@ -113,6 +124,7 @@ export class CogroupedWindows<K, A> {
   }
 }
 
+/** A cogroup divided into sessions. */
 export class CogroupedSessions<K, A> {
   readonly #parts: readonly Part<K, A>[];
   readonly #windows: SessionWindows;
@@ -124,6 +136,10 @@ export class CogroupedSessions<K, A> {
     this.#late = late;
   }
 
+  /**
+   * Returns a table with one aggregate per session. `merge` combines two sessions that a record
+   * connects.
+   */
   aggregate(
     initial: () => A,
     merge: Merge<K, A>,
@@ -150,7 +166,9 @@ type Kept<K, K2, A> = {
   readonly create: (add: Adder<K, unknown, A>) => Processor<K, unknown, never, never>;
 };
 
-/** An operator for each stream, all on one store, and one behind them where their results come together. */
+/**
+ * Adds one processor per stream, all sharing one store, and a processor that merges their output.
+ */
 function cogrouped<K, K2, A>(
   parts: readonly Part<K, A>[],
   options: Named & StoreOption & ValueOption<A>,

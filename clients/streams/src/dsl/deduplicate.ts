@@ -1,4 +1,4 @@
-// Streams without the repeats that senders make when they are not sure.
+// The `deduplicate` operator, which drops repeats such as those from producer retries.
 
 import type { Duration } from "../check-options.ts";
 import { checkOptions, millisecondsOf } from "../check-options.ts";
@@ -14,9 +14,12 @@ import type { StoreOption } from "./table-rows.ts";
 
 export type DeduplicateOptions<K, V> = Named &
   StoreOption & {
-    /** For how long before and after a record its repeats are recognized, by the records' timestamps. */
+    /** How far apart two records' timestamps can be for one to be a duplicate of the other. */
     readonly within: Duration;
-    /** What repeats have in common beside their key; left out: nothing else. `null`: this record is no repeat. */
+    /**
+     * Returns an id that duplicates share in addition to their key, or `null` to always keep the
+     * record. Default: only keys are compared.
+     */
     readonly by?: (record: StreamRecord<K, V>) => string | null;
   };
 
@@ -39,7 +42,7 @@ export function deduplicated<K, V>(
     const id = by(record);
     return id === null ? null : new LengthPrefixedWriter().counted(key).raw(Buffer.from(id)).done();
   };
-  // A late record may repeat one that was as late.
+  // Twice the window, because a late record may duplicate another late one.
   const retention = 2 * withinMs + 1;
   const store = windowStore(storeName, { key: bytes, value: bytes, size: 0, retention });
   const step = plan.add({

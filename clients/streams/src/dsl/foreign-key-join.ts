@@ -1,5 +1,5 @@
-// Joins of tables where a row on the left names the key of its partner on the right. Both sides keep their partitions, and
-// write to each other by two topics.
+// Builds a foreign-key join, where each left row holds the key of a right row. Both tables keep
+// their partitioning and exchange subscriptions and responses through two internal topics.
 
 import { keepingNumberTexts } from "../json-numbers.ts";
 import type { SubscriptionResponse } from "../operators/foreign-key-join.ts";
@@ -30,7 +30,7 @@ export type ForeignKeyJoining<K, V, KF, VF, VOut> = {
   readonly left: Table<K, V>;
   readonly right: Table<KF, VF>;
   readonly foreignKey: (row: TableRow<K, V>) => KF | null;
-  /** `null`: there is no joined row. */
+  /** Returns `null` for no joined row. */
   readonly join: (left: V | null, right: VF | null, key: K) => VOut | null;
   readonly isLeft: boolean;
   readonly options: TableOptions<VOut>;
@@ -50,7 +50,8 @@ export function joinedByForeignKey<K, V, KF, VF, VOut>(
     responses: responseSerde(knownSerde(right.flow.value, "value", names.output)),
   };
   left.rows.enableOldValues(true);
-  // So that a filter need not delete what was never there, which all subscribers would be told.
+  // With old values, an upstream filter skips deletes of rows that never existed, which would
+  // otherwise go to every subscriber.
   right.rows.enableOldValues(true);
   const views = { left: left.rows.view(), right: right.rows.view() };
   const parts = { ...joining, names, serdes, views };
@@ -159,7 +160,7 @@ function writeResolver<K, V, KF, VF, VOut>(
 
 const toSubscriber: PartitionOf = ({ value }) => (value as SubscriptionResponse<unknown>).partition;
 
-/** In the order of Kafka Streams. */
+/** Generates names in the same order as Kafka Streams. */
 function namesOf(names: Names, { name, store }: Named & StoreOption) {
   const next = (prefix: string, ending: string): string =>
     names.operator(`KTABLE-${prefix}`, name && `${name}-${ending}`);

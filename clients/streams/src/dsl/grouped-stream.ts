@@ -1,4 +1,4 @@
-// A stream whose records are taken together by their keys.
+// Aggregations of a stream by key.
 
 import type { LateOption } from "../operators/window-results.ts";
 import { StreamAggregation } from "../operators/aggregation.ts";
@@ -17,7 +17,7 @@ import type { HistoryOption, StoreOption } from "./table-rows.ts";
 import { isUnnamedMaterialized, storedRows, tableStore } from "./table-rows.ts";
 import { SessionStream, WindowedStream } from "./windowed-stream.ts";
 
-/** `aggregate` is `null` for the first record of a key. To return `null` deletes the row. */
+/** Returns the aggregate with the record added, or `null` to delete the row. */
 export type Adder<K, V, A> = (aggregate: A, record: StreamRecord<K, V>) => A | null;
 
 export type AggregateOptions = Named & StoreOption & HistoryOption;
@@ -29,8 +29,9 @@ type Aggregating<K, V, A> = {
   readonly add: Adder<K, V, A>;
 };
 
+/** A stream grouped by key, ready to aggregate. Create one with `groupByKey()` or `groupBy()`. */
 export class GroupedStream<K, V> {
-  /** For the other parts of the DSL. */
+  /** Used by the DSL. Not part of the API. */
   readonly flow: Flow<K, V>;
   readonly repartitionName: string | undefined;
 
@@ -40,7 +41,7 @@ export class GroupedStream<K, V> {
     if (!flow.needsRepartition) flow.plan.noteMerged(flow.sources);
   }
 
-  /** How many records there have been of each key. */
+  /** Counts the records of each key. */
   count(options: AggregateOptions = {}): Table<K, number> {
     if (isUnnamedMaterialized(options)) this.flow.plan.names.materialized("KSTREAM-AGGREGATE-");
     return this.#aggregate<number>(options, {
@@ -51,7 +52,10 @@ export class GroupedStream<K, V> {
     });
   }
 
-  /** The first value of a key, and then what the function makes of it and the next one. */
+  /**
+   * Combines the values of each key. The first value is the starting aggregate. Return `null` to
+   * delete the row.
+   */
   reduce(
     add: (aggregate: V, value: V) => V | null,
     options: AggregateOptions & { readonly value?: Serde<V> } = {},
@@ -65,6 +69,10 @@ export class GroupedStream<K, V> {
     });
   }
 
+  /**
+   * Aggregates the records of each key, starting from `initial()`. Pass a `value` serde for the
+   * aggregate.
+   */
   aggregate<A>(
     initial: () => A,
     add: Adder<K, V, A>,
@@ -75,8 +83,12 @@ export class GroupedStream<K, V> {
     return this.#aggregate<A>(options, { prefix: "KSTREAM-AGGREGATE-", value, initial, add });
   }
 
-  /** `tumbling("5m", { grace: "30s" })`, `hopping`, `sliding`, `session` or `unlimited`. */
+  /** Divides each key's records into sessions: `session("30m")`. */
   windowedBy(windows: SessionWindows, options?: LateOption<K, V>): SessionStream<K, V>;
+  /**
+   * Divides each key's records into windows: `tumbling("5m", { grace: "30s" })`, `hopping`,
+   * `sliding` or `unlimited`.
+   */
   windowedBy(
     windows: TimeWindows | SlidingWindows,
     options?: LateOption<K, V>,
@@ -94,7 +106,10 @@ export class GroupedStream<K, V> {
       : new WindowedStream(group, windows);
   }
 
-  /** Begins a table that several streams make together; `aggregate` ends it. */
+  /**
+   * Starts an aggregate that several streams update. Add more with `cogroup`, and finish with
+   * `aggregate`.
+   */
   cogroup<A>(add: Adder<K, V, A>): CogroupedStream<K, A> {
     checkFunctions("cogroup(add)", { add });
     return new CogroupedStream<K, A>([]).cogroup(this, add);

@@ -1,5 +1,4 @@
-// A table whose rows are taken together by another key. When a row changes, its group loses what the row was and gains
-// what it is.
+// Aggregations of a table by a new key, and the format of their repartition topic.
 
 import { sizeOfVarint, VarintReader, writeVarint } from "../../../../protocol/src/base/varint.ts";
 import { checkOptions } from "../check-options.ts";
@@ -14,7 +13,7 @@ import type { TableRows } from "./table-rows.ts";
 import { storedRows, tableStore } from "./table-rows.ts";
 import type { Table, TableRow } from "./table.ts";
 
-/** `null` deletes the group. */
+/** Returns the new aggregate, or `null` to delete the group. */
 type GroupUpdate<K, V, A> = (aggregate: A, row: TableRow<K, V>) => A | null;
 
 type Aggregating<K, V, A> = {
@@ -26,9 +25,9 @@ type Aggregating<K, V, A> = {
 };
 
 type GroupedTableOptions<K, V> = {
-  /** Of rows by their group. */
+  /** Rows keyed by their group. */
   readonly flow: Flow<K, V>;
-  /** Of the topic by way of which the rows of a group meet. */
+  /** Name for the repartition topic. */
   readonly topic: string | undefined;
   readonly tableOf: <A>(flow: Flow<K, A>, rows: TableRows<K, A>) => Table<K, A>;
 };
@@ -41,9 +40,13 @@ function checkUpdates(
   checkFunctions(call, functions);
   const other = Object.keys(given).find((name) => !Object.hasOwn(functions, name));
   if (other === undefined) return;
-  throw new TypeError(`${other} is none of the functions: the call is ${call}`);
+  throw new TypeError(`unknown function ${other}: the call is ${call}`);
 }
 
+/**
+ * A table grouped by a new key. When a row changes, its old value is removed from its old group and
+ * its new value is added to its new group.
+ */
 export class GroupedTable<K, V> {
   readonly #options: GroupedTableOptions<K, V>;
 
@@ -51,7 +54,7 @@ export class GroupedTable<K, V> {
     this.#options = options;
   }
 
-  /** How many rows each group has. One that has none any more stays, with 0. */
+  /** Counts the rows in each group. A group that becomes empty stays, with a count of 0. */
   count(options: AggregateOptions = {}): Table<K, number> {
     return this.#aggregate<number>(options, {
       prefix: "KTABLE-AGGREGATE-",
@@ -62,7 +65,7 @@ export class GroupedTable<K, V> {
     });
   }
 
-  /** `remove` takes back what `add` has done with that value. */
+  /** Combines the values in each group. `remove` must undo `add`. */
   reduce(
     updates: Record<"add" | "remove", (aggregate: V, value: V) => V | null>,
     options: AggregateOptions & { readonly value?: Serde<V> } = {},
@@ -78,6 +81,7 @@ export class GroupedTable<K, V> {
     });
   }
 
+  /** Aggregates the rows in each group, starting from `initial()`. `remove` must undo `add`. */
   aggregate<A>(
     updates: { readonly initial: () => A } & Record<"add" | "remove", GroupUpdate<K, V, A>>,
     options: AggregateOptions & { readonly value?: Serde<A> } = {},
@@ -113,7 +117,9 @@ export class GroupedTable<K, V> {
     return tableOf({ plan, step, key, value, needsRepartition: false, sources }, storedRows(store));
   }
 
-  /** Old and new values go by one topic, in one record if the row has stayed in its group. */
+  /**
+   * Sends old and new values through one topic, in a single record if the row stays in its group.
+   */
   #repartitioned(name: string, operator: string | undefined): Flow<K, V> {
     const { flow } = this.#options;
     const { plan, step: before } = flow;
@@ -139,12 +145,12 @@ export class GroupedTable<K, V> {
   }
 }
 
-// How changes of rows are written to the topic between a grouped table and its aggregation: as Kafka Streams does.
+// ------------------------------------------------------------ format of a change, as in Kafka Streams
 
-/** The last byte says what is before it. */
+/** The last byte says which values precede it. */
 const OLD = 0;
 const NEW = 1;
-/** The length of the new value, the new one, the old one. */
+/** Length of the new value, the new value, then the old value. */
 const BOTH = 2;
 
 function changeSerde<V>(values: Serde<V>): Serde<Change<V>> {
@@ -154,7 +160,7 @@ function changeSerde<V>(values: Serde<V>): Serde<Change<V>> {
       const before = oldValue === null ? undefined : values.serialize(oldValue);
       if (after !== undefined && before !== undefined) return written(after, before);
       const only = after ?? before;
-      if (only === undefined) throw new TypeError("a change has to have a value");
+      if (only === undefined) throw new TypeError("a change must have an old or a new value");
       const bytes = Buffer.allocUnsafe(only.byteLength + 1);
       bytes.set(only);
       bytes[only.byteLength] = after === undefined ? OLD : NEW;
@@ -170,7 +176,7 @@ function changeSerde<V>(values: Serde<V>): Serde<Change<V>> {
       const length = reader.varint();
       const at = reader.at;
       if (kind !== BOTH || reader.bad || length < 0 || at + length > end) {
-        throw new RangeError("these bytes are no change of a row");
+        throw new RangeError("invalid bytes for a row change");
       }
       return {
         newValue: values.deserialize(before.subarray(at, at + length)),

@@ -1,5 +1,5 @@
-// What was asked for by the DSL, step by step, before it becomes a topology: only then is it known which tables need a
-// store.
+// The plan that DSL calls add their steps to, with the name generator and the checks that all steps
+// share. The topology is built at the end, because only then is it known which tables need a store.
 
 import type { StreamRecord } from "../processor.ts";
 import type { Serde, SerdeOf } from "../serdes.ts";
@@ -9,21 +9,22 @@ import type { Stream } from "./stream.ts";
 
 export type PlanStep = {
   readonly name: string;
-  /** Those that it gets records from. */
   readonly parents: readonly PlanStep[];
-  /** Its results may have another key than the record that they came from. */
+  /** Set if output keys may differ from input keys. */
   readonly changesKey?: boolean;
-  /** Records without a key are of use to it, so topics before it have to keep them. */
+  /**
+   * Set if the step handles records without a key, so upstream repartition topics must keep them.
+   */
   readonly usesNullKeys?: boolean;
-  /** Of windowed tables: for how long after its end a window takes records. */
+  /** For windowed tables: how long a window accepts records after its end. */
   readonly graceMs?: number;
   write(topology: Topology): void;
 };
 
 type PlanOptions = {
-  /** For tables, which streams are made into, and which become streams again. */
+  /** Injected so that table.ts doesn't import stream.ts. */
   readonly streamOf: <K, V>(flow: Flow<K, V>) => Stream<K, V>;
-  /** Topics and stores that say the same are one. */
+  /** Merges equivalent topics and stores. */
   readonly isOptimized: boolean;
 };
 
@@ -32,7 +33,7 @@ export class Plan {
   readonly streamOf: PlanOptions["streamOf"];
   readonly isOptimized: boolean;
   readonly #steps: PlanStep[] = [];
-  /** What several operators have in common, by whatever tells it apart. */
+  /** Results shared by several operators, by parent step and name. */
   readonly #shared = new Map<PlanStep | undefined, Map<string, unknown>>();
   readonly #beforeNullKeys = new Set<PlanStep>();
   readonly #copartitioned: (readonly string[])[] = [];
@@ -48,34 +49,34 @@ export class Plan {
     return step;
   }
 
-  /** What was made of this step under that name, or what is made now. */
+  /** Returns the result cached under this step and name, creating it on first use. */
   shared<T>(step: PlanStep | undefined, name: string, make: () => T): T {
     const ofStep = this.#shared.get(step) ?? new Map<string, unknown>();
     this.#shared.set(step, ofStep);
     if (!ofStep.has(name)) ofStep.set(name, make());
-    // Whoever asks by this name has made it.
+    // Safe: callers use a name for one type only.
     return ofStep.get(name) as T;
   }
 
-  /** For what comes together. */
+  /** Streams and tables can be combined only within one builder. */
   checkSameBuilder(other: Plan): void {
     if (other === this) return;
     throw new TypeError(
-      "streams and tables that come together have to be made by the same StreamsBuilder",
+      "streams and tables can be combined only if they come from the same StreamsBuilder",
     );
   }
 
-  /** For joins: equal keys of all of them have to lie in partitions of the same number. */
+  /** Requires these sources to be co-partitioned, for a join. */
   copartition(...sources: readonly (readonly string[])[]): void {
     this.#copartitioned.push([...new Set(sources.flat())]);
   }
 
-  /** For aggregations: equal keys of all these sources should lie in partitions of the same number. */
+  /** Records sources that are aggregated together. Different partition counts cause a warning. */
   noteMerged(sources: readonly string[]): void {
     this.#merged.push([...new Set(sources)]);
   }
 
-  /** Something behind this step has a use for records without a key. Known when steps are written. */
+  /** True if a downstream step handles records without a key. Valid only during `build`. */
   keepsNullKeys(step: PlanStep): boolean {
     return this.#beforeNullKeys.has(step);
   }
@@ -88,31 +89,37 @@ export class Plan {
     }
   }
 
-  /** Steps are written in the order in which they were asked for: records go to them in that order, too. */
+  /** Writes the steps in call order, which is also the order in which they receive records. */
   build(): Topology {
     const topology = new Topology();
     for (const step of this.#steps) if (step.usesNullKeys === true) this.#markBefore(step);
     for (const step of this.#steps) step.write(topology);
     topology.addLegacyNames(this.names.legacy);
     for (const sources of this.#copartitioned) topology.addCopartitioned(sources);
-    // Which topics a pattern matches is known only at the start.
+    // Keep even single sources: the topics that a pattern matches aren't known yet.
     for (const sources of this.#merged) topology.addMerged(sources);
     return topology;
   }
 }
 
-// Names of operators, stores and internal topics, numbered as in Kafka Streams: one counter for all. An application finds
-// its state again as long as no operator is added before it.
-//
-// Gofka 0.1.0 counted differently in a few places. A second counter follows it, so that state under its names is found.
-
+/**
+ * Generates names for operators, stores and internal topics as Kafka Streams does, with one counter
+ * for all. Adding an operator shifts all later names, and the application loses the state stored
+ * under them.
+ *
+ * Gofka 0.1.0 counted differently in a few places. A second counter tracks its numbers, so that
+ * state under its names is found.
+ */
 export class Names {
   /** Legacy name for each generated name. */
   readonly legacy = new Map<string, string>();
   #count = 0;
   #legacyCount = 0;
 
-  /** `KSTREAM-FILTER-0000000003`. Takes a number even if the operator has a name, so that the next ones keep theirs. */
+  /**
+   * Returns a name such as `KSTREAM-FILTER-0000000003`. A named operator uses up a number too, so
+   * naming it doesn't shift later ones.
+   */
   operator(prefix: string, given?: string): string {
     const name = numbered(prefix, this.#count++);
     const legacy = numbered(prefix, this.#legacyCount++);
@@ -127,12 +134,12 @@ export class Names {
     return given;
   }
 
-  /** A store that has a name takes no number. */
+  /** A named store takes no number. */
   store(prefix: string, given?: string): string {
     return given ?? this.operator(`${prefix}STATE-STORE-`);
   }
 
-  /** The number of a generated name behind another prefix. */
+  /** Reuses the number of a generated name with another prefix. */
   sibling(prefix: string, generated: string): string {
     const name = `${prefix}${generated.slice(-DIGITS)}`;
     this.legacy.set(name, `${prefix}${this.legacy.get(generated)!.slice(-DIGITS)}`);
@@ -156,22 +163,24 @@ function numbered(prefix: string, number: number): string {
   return `${prefix}${String(number).padStart(DIGITS, "0")}`;
 }
 
-// What every step of the DSL knows of the one before it.
-
+/** The output of a DSL step, as the next step sees it. */
 export type Flow<K, V> = {
   readonly plan: Plan;
   readonly step: PlanStep;
-  /** Undefined: an operator has made other keys, and nobody has said how they are written. */
+  /** Undefined if an operator changed the keys and no serde was given. */
   readonly key: Serde<K> | undefined;
   readonly value: Serde<V> | undefined;
-  /** Equal keys may lie in different partitions: an operator has changed them. */
+  /** Set if an operator may have changed the keys, so equal keys may be in different partitions. */
   readonly needsRepartition: boolean;
-  /** The sources that its records come from. */
+  /** Names of the source nodes upstream. */
   readonly sources: readonly string[];
 };
 
 export type Named = {
-  /** Left out: one is made with a number in it. */
+  /**
+   * Name of the operator and of any repartition topic that it creates. Default: a generated name,
+   * such as `KSTREAM-FILTER-0000000003`.
+   */
   readonly name?: string;
 };
 
@@ -193,16 +202,14 @@ export function requiredSerde<T>(
   const serde = serdeOf(given);
   if (serde !== undefined) return serde;
   throw new TypeError(
-    `${operator} has to write ${what}s, and an operator before it has made new ones: say how, as { ${what}: text }`,
+    `${operator} needs a serde to write ${what}s, because an earlier operator changed them; pass one, such as { ${what}: text }`,
   );
 }
 
-// Functions on their way into the graph, which knows no types: those of the chain have been checked by then, but for
-// programs in JavaScript.
-
+/** A user function with its record type erased, for the untyped topology graph. */
 export type Untyped<F> = F extends (record: never) => infer R ? (record: StreamRecord) => R : never;
 
-/** `call`: how the method is called, `filter(test)`. */
+/** Checks that `given` is a function. `call` shows the usage in errors: `filter(test)`. */
 export function untyped<F>(
   call: string,
   given: F,

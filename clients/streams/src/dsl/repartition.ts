@@ -1,4 +1,5 @@
-// Writes a stream to a topic of the application and reads it back, so that equal keys are in one partition again.
+// Writes a stream to an internal topic and reads it back, so that equal keys end up in one
+// partition.
 
 import { filtering, passing } from "../operators/stateless.ts";
 import type { PartitionOf } from "../topology/nodes.ts";
@@ -6,11 +7,11 @@ import type { Flow, PlanStep } from "./plan.ts";
 import { knownSerde } from "./plan.ts";
 
 export type Repartitioning = {
-  /** Of the topic, without what is put around it. */
+  /** Topic name without the application id or suffix. */
   readonly name: string;
   readonly partitionCount?: number | undefined;
   readonly partitionOf?: PartitionOf | undefined;
-  /** Another operator that needs the same records by the same keys may read the topic, too. */
+  /** Lets other operators that need the same records and keys reuse the topic. Default: true. */
   readonly isShared?: boolean;
 };
 
@@ -18,12 +19,12 @@ export function repartitioned<K, V>(flow: Flow<K, V>, given: Repartitioning): Fl
   const { plan, step } = flow;
   const { isShared = true } = given;
   const topic = given.name.endsWith("-repartition") ? given.name : `${given.name}-repartition`;
-  // One topic for all who need the records by their new keys.
+  // When optimized, all operators after a key change share one topic.
   const isForAll = plan.isOptimized && isShared && step.changesKey === true;
   const isGenerated = /^KSTREAM.*-\d{10}$/.test(given.name) && !isForAll;
   const nameOf = (prefix: string, ending: string): string =>
     plan.names.operator(prefix, isGenerated ? undefined : `${topic}-${ending}`);
-  // They are given out even if the topic is there already, so that the next operators keep theirs.
+  // Generate the names even if the topic is shared, so that later operators keep their numbers.
   const sink = nameOf("KSTREAM-SINK-", "sink");
   const filter = nameOf("KSTREAM-FILTER-", "filter");
   const source = nameOf("KSTREAM-SOURCE-", "source");

@@ -1,4 +1,4 @@
-// Tables that are made of a topic, or of a stream.
+// Creates tables from topics and streams, and global tables from topics.
 
 import { checkOptions } from "../check-options.ts";
 import type { OperatorContext, Processor } from "../processor.ts";
@@ -22,7 +22,7 @@ export function sourceTable<K, V>(
   const storeName = plan.names.store(`${topic}-`, options.store);
   const source = plan.names.operator("KSTREAM-SOURCE-", options.name && `${options.name}-source`);
   const name = plan.names.operator("KTABLE-SOURCE-", options.name);
-  // The topic can restore the table, where it has exactly what the table has.
+  // When optimized, the source topic serves as the changelog, unless the table keeps a history.
   const hasChangelog = !plan.isOptimized || history !== undefined;
   const make = () => tableStore(storeName, { key, value, history, hasChangelog });
   const rows = new RowsOnDemand(make, options);
@@ -38,7 +38,7 @@ export function sourceTable<K, V>(
   return new Table({ plan, step, key, value, needsRepartition: false, sources: [source] }, rows);
 }
 
-/** Each record as an update of the row with its key. */
+/** Treats each record as an update of the row with its key. */
 export function tableOfStream<K, V>(
   given: Flow<K, V>,
   options: Named & StoreOption & HistoryOption,
@@ -65,10 +65,12 @@ export function tableOfStream<K, V>(
   return new Table({ ...flow, step }, rows);
 }
 
-// A table that every instance has whole, so that streams can look up any row of it without being written to a topic by
-// another key before.
-
+/**
+ * A table that every instance holds in full, so a stream can look up any row without
+ * repartitioning.
+ */
 export class GlobalTable<K, V> {
+  /** The table's store, for `app.ask()` and `driver.store()`. */
   readonly store: StoreDefinition<KeyValueStore<K, V>>;
 
   constructor(store: StoreDefinition<KeyValueStore<K, V>>) {
@@ -85,7 +87,7 @@ export function globalTable<K, V>(
   const storeName = plan.names.store(`${topic}-`, options.store);
   const source = plan.names.operator("KSTREAM-SOURCE-", options.name && `${options.name}-source`);
   const name = plan.names.operator("KTABLE-SOURCE-", options.name);
-  // The topic itself has all that is needed to restore it.
+  // The source topic serves as the changelog.
   const store = keyValueStore(storeName, { key, value, hasChangelog: false });
   plan.add({
     name,

@@ -1,4 +1,4 @@
-// Which join it is follows from what a stream is joined with.
+// Builds the joins of a stream: with another stream, a table, or a global table.
 
 import type { Duration } from "../check-options.ts";
 import { checkOptions, millisecondsOf } from "../check-options.ts";
@@ -23,7 +23,7 @@ import { Table } from "./table.ts";
 
 export type Joinable<K> = Stream<K, unknown> | Table<K, unknown> | GlobalTable<unknown, unknown>;
 
-/** What the overloads have checked. */
+/** A join function whose types the public overloads have already checked. */
 export type AnyJoin = (left: never, right: never, key: never) => unknown;
 export type AnyJoinOptions<K, V> = StreamTableJoinOptions<unknown> &
   StreamJoinOptions<unknown> &
@@ -53,25 +53,27 @@ export function joinedStream<K, V>(
   const { lookUp } = options;
   if (lookUp === undefined) {
     throw new TypeError(
-      "a join with a global table needs to know the row: say { lookUp: (record) => key }",
+      "key } => a join with a global table needs { lookUp: (record) => key } to find the row => key }",
     );
   }
   return joinedWithGlobalTable(flow, other, joiner, { ...options, lookUp, isLeft });
 }
 
-// Joins of two streams: records of equal keys that lie near enough in time.
+// ------------------------------------------------------------ stream-stream joins
 
+/** Options for joining two streams. Set either `within`, or `before` and `after`. */
 export type StreamJoinOptions<V> = Named & {
-  /** How far the timestamps of two partners may lie apart. */
+  /** Largest difference between the timestamps of two matching records. */
   readonly within?: Duration;
-  /** Instead: how long before the left record the right one may lie, and how long after it. */
+  /** How much earlier than the left record the right one may be. Default: `within`. */
   readonly before?: Duration;
+  /** How much later than the left record the right one may be. Default: `within`. */
   readonly after?: Duration;
-  /** For how long a record without a partner waits for late ones. */
+  /** Extra time that an unmatched record waits for a late match. Default: 0. */
   readonly grace?: Duration;
-  /** What the names of the stores begin with. */
+  /** Prefix for the names of the join's stores. Default: generated. */
   readonly store?: string;
-  /** Of the results. */
+  /** Serde for the joined values. */
   readonly value?: SerdeOf<V>;
 };
 
@@ -80,7 +82,7 @@ type JoinKind = "inner" | "left" | "outer";
 type Untyped = Flow<unknown, unknown>;
 type AnyStore = StoreDefinition<JoinStore<unknown, unknown>>;
 
-/** The numbers are given out in the order in which Kafka Streams does. */
+/** Generates names in the same order as Kafka Streams. */
 function namesOf({ plan }: Untyped, kind: JoinKind, given: { name?: string; store?: string }) {
   const { names } = plan;
   const { name, store } = given;
@@ -120,7 +122,7 @@ function joinedStreams<K, L, R, V>(
   const { kind } = given;
   checkOptions("a join of two streams", options, ["within", "before", "after", "grace", "store"]);
   const window = windowOf(options);
-  // The graph knows no types; those of the streams have been checked by then.
+  // The graph is untyped, and the callers' types are already checked.
   const [leftFlow, rightFlow] = [given.left as Untyped, given.right as Untyped];
   const untyped = joiner as Joiner<unknown, unknown, unknown, unknown>;
   const left = repartitionedIfNeeded(leftFlow, options.name && `${options.name}-left`);
@@ -157,7 +159,7 @@ function windowOf({
 }: StreamJoinOptions<unknown>): JoinWindow {
   if (before === undefined || after === undefined) {
     throw new TypeError(
-      'a join of two streams needs to know how far apart partners may be: { within: "5m" }, or before and after',
+      'a join of two streams needs a time window: { within: "5m" }, or before and after',
     );
   }
   return {
@@ -277,19 +279,24 @@ function selfJoin({ left, window, joiner, names, stores }: Join): PlanStep {
   });
 }
 
-// Joins of streams with tables: each record of the stream finds what the table has at that moment.
+// ------------------------------------------------------------ stream-table joins
 
-/** `name`: also that of the topic by way of which records come to their rows, if their keys were changed. */
+/**
+ * Options for joining a stream with a table. `name` also names the repartition topic, if the stream
+ * needs one.
+ */
 export type StreamTableJoinOptions<V> = Named & {
+  /** Serde for the joined values. */
   readonly value?: SerdeOf<V>;
   /**
-   * For a table with a history: records wait for so long, in the stream's time, for updates of the table that come late.
+   * How long, in stream time, records wait for late table updates. The table needs a `history` at
+   * least this long. Default: no waiting.
    */
   readonly grace?: Duration;
 };
 
 export type GlobalJoinOptions<K, V, KT, VOut> = StreamTableJoinOptions<VOut> & {
-  /** By which key the row is looked up; `null`: by none. */
+  /** Returns the key of the row to join with, or `null` for no row. */
   readonly lookUp: (record: StreamRecord<K, V>) => KT | null;
 };
 

@@ -1,4 +1,4 @@
-// A stream of records, and what can be made of it.
+// The `Stream` class of the DSL. Each method adds a step to the plan.
 
 import {
   branching,
@@ -39,18 +39,32 @@ import type { Table } from "./table.ts";
 import type { HistoryOption, StoreOption } from "./table-rows.ts";
 
 export type KeyAndValue<K, V> = { readonly key: K; readonly value: V };
-export type KeyOption<K> = { readonly key?: SerdeOf<K> };
-export type ValueOption<V> = { readonly value?: SerdeOf<V> };
+export type KeyOption<K> = {
+  /** Serde for the keys. Default: the stream's, unless the operator changes them. */
+  readonly key?: SerdeOf<K>;
+};
+export type ValueOption<V> = {
+  /** Serde for the values. Default: the stream's, unless the operator changes them. */
+  readonly value?: SerdeOf<V>;
+};
 
+/** A custom processor and the stores that it uses. */
 export type ProcessorSupplier<K, V, KOut, VOut> = {
+  /** Creates a processor. Called for each task, so return a new instance every time. */
   readonly create: () => Processor<K, V, KOut, VOut>;
+  /** Stores that the processor opens with `context.store()`. Default: none. */
   readonly stores?: readonly StoreDefinition[];
 };
 
 export type RepartitionOptions<K, V> = Named &
   KeyOption<K> &
   ValueOption<V> & {
+    /**
+     * Number of partitions. Default: that of the topics it's joined with, or the highest count
+     * upstream.
+     */
     readonly partitionCount?: number;
+    /** Chooses each record's partition. Default: by the hash of its key. */
     readonly partitionOf?: PartitionOf;
   };
 
@@ -60,28 +74,38 @@ type Step<K, V> = Partial<Pick<Flow<K, V>, "needsRepartition">> &
 
 const ASYNC_OPTIONS = ["concurrency", "order", "timeoutMs"] as const;
 
+/**
+ * An unbounded sequence of records, like Kafka's `KStream`. Functions receive the whole record. An
+ * operator that changes keys or values needs new `key` or `value` serdes before they can be
+ * written.
+ */
 export class Stream<K, V> {
-  /** For the other parts of the DSL. */
+  /** Used by the DSL. Not part of the API. */
   readonly flow: Flow<K, V>;
 
   constructor(flow: Flow<K, V>) {
     this.flow = flow;
   }
 
-  // ------------------------------------------------------------ one record at a time
+  // ------------------------------------------------------------ stateless operators
 
+  /** Keeps the records for which `test` returns true. */
   filter(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
     const { name } = checked("filter", options);
     return this.#same("KSTREAM-FILTER-", name, filtering(untyped("filter(test)", test)));
   }
 
+  /** Drops the records for which `test` returns true. */
   filterNot(test: (record: StreamRecord<K, V>) => boolean, options: Named = {}): Stream<K, V> {
     const { name } = checked("filterNot", options);
     const fails = untyped("filterNot(test)", test);
     return this.filter((record) => !fails(record), name === undefined ? {} : { name });
   }
 
-  /** Another key and value. If only the value changes, `mapValues` saves a topic. */
+  /**
+   * Replaces each record's key and value. If only the value changes, use `mapValues` to avoid a
+   * repartition.
+   */
   map<K2, V2>(
     to: (record: StreamRecord<K, V>) => KeyAndValue<K2, V2>,
     options: Named & KeyOption<K2> & ValueOption<V2> = {},
@@ -94,6 +118,7 @@ export class Stream<K, V> {
     });
   }
 
+  /** Replaces each record's value and keeps its key. */
   mapValues<V2>(
     to: (record: StreamRecord<K, V>) => V2,
     options: Named & ValueOption<V2> = {},
@@ -103,6 +128,7 @@ export class Stream<K, V> {
     return this.#next("KSTREAM-MAPVALUES-", name, create, this.#withKey({ value }));
   }
 
+  /** Replaces each record's key. A later aggregation or join repartitions the stream. */
   selectKey<K2>(
     to: (record: StreamRecord<K, V>) => K2,
     options: Named & KeyOption<K2> = {},
@@ -114,7 +140,7 @@ export class Stream<K, V> {
     return this.#next("KSTREAM-KEY-SELECT-", name, create, next);
   }
 
-  /** Any number of records of one. */
+  /** Turns each record into zero or more records, with new keys and values. */
   flatMap<K2, V2>(
     to: (record: StreamRecord<K, V>) => Iterable<KeyAndValue<K2, V2>>,
     options: Named & KeyOption<K2> & ValueOption<V2> = {},
@@ -125,6 +151,7 @@ export class Stream<K, V> {
     return this.#next("KSTREAM-FLATMAP-", name, create, next);
   }
 
+  /** Turns each record into zero or more records with the same key. */
   flatMapValues<V2>(
     to: (record: StreamRecord<K, V>) => Iterable<V2>,
     options: Named & ValueOption<V2> = {},
@@ -134,15 +161,15 @@ export class Stream<K, V> {
     return this.#next("KSTREAM-FLATMAPVALUES-", name, create, this.#withKey({ value }));
   }
 
-  /** Looks at each record on its way. */
+  /** Calls a function for each record and passes the record on unchanged. */
   peek(look: (record: StreamRecord<K, V>) => void, options: Named = {}): Stream<K, V> {
     const { name } = checked("peek", options);
     return this.#same("KSTREAM-PEEK-", name, peeking(untyped("peek(look)", look)));
   }
 
   /**
-   * Each value becomes what the function resolves to. Many calls run at once, those of equal keys one after the other;
-   * a commit waits for them.
+   * Replaces each value with the result of an async function. Calls run concurrently, by default in
+   * order per key. A commit waits for the calls in flight.
    */
   mapAsync<V2>(
     to: (record: StreamRecord<K, V>) => PromiseLike<V2> | V2,
@@ -155,7 +182,7 @@ export class Stream<K, V> {
     return this.#next("KSTREAM-MAPASYNC-", name, create, next);
   }
 
-  /** The same where nothing comes of it. */
+  /** Calls an async function for each record, like `mapAsync`, and ends the stream. */
   forEachAsync(
     take: (record: StreamRecord<K, V>) => unknown,
     options: Named & AsyncOptions = {},
@@ -166,14 +193,16 @@ export class Stream<K, V> {
     this.#next("KSTREAM-FOREACHASYNC-", name, create, { callTimeoutMs });
   }
 
+  /** Calls a function for each record and ends the stream. */
   forEach(take: (record: StreamRecord<K, V>) => void, options: Named = {}): void {
     const { name } = checked("forEach", options);
     this.#same("KSTREAM-FOREACH-", name, peeking(untyped("forEach(take)", take)));
   }
 
   /**
-   * Each record goes to the first branch whose test holds, and to none if none does:
-   * `const { large, rest } = orders.split({ large: ({ value }) => value.count > 9, rest: () => true })`.
+   * Sends each record to the first branch whose test returns true, and drops it if there is none.
+   *
+   *     const { large, rest } = orders.split({ large: ({ value }) => value > 9, rest: () => true });
    */
   split<B extends string>(
     tests: Readonly<Record<B, (record: StreamRecord<K, V>) => boolean>>,
@@ -196,7 +225,7 @@ export class Stream<K, V> {
     ) as Record<B, Stream<K, V>>;
   }
 
-  /** The records of both, in the order in which they are processed. */
+  /** Combines two streams into one, in processing order. */
   merge(other: Stream<K, V>, options: Named = {}): Stream<K, V> {
     const { name } = checked("merge", options);
     const { plan, step, needsRepartition, sources } = this.flow;
@@ -221,14 +250,19 @@ export class Stream<K, V> {
     });
   }
 
-  /** Without records that repeat another one of the same key soon after it, or before it if they come late. */
+  /**
+   * Drops a record if another one with the same key has passed within `within` of its timestamp.
+   */
   deduplicate(options: DeduplicateOptions<K, V>): Stream<K, V> {
     return new Stream(deduplicated(this.flow, options));
   }
 
   // ------------------------------------------------------------ processors
 
-  /** A processor of your own, which may forward any key. */
+  /**
+   * Runs a custom processor, which may change keys. A later aggregation or join repartitions the
+   * stream.
+   */
   process<KOut, VOut>(
     supplier: ProcessorSupplier<K, V, KOut, VOut>,
     options: Named & KeyOption<KOut> & ValueOption<VOut> = {},
@@ -239,7 +273,7 @@ export class Stream<K, V> {
     return this.#next("", undefined, supplier.create, next, supplier.stores, own);
   }
 
-  /** A processor of your own that keeps each record's key. */
+  /** Runs a custom processor that must keep each record's key. */
   processValues<VOut>(
     supplier: ProcessorSupplier<K, V, K, VOut>,
     options: Named & ValueOption<VOut> = {},
@@ -252,7 +286,10 @@ export class Stream<K, V> {
 
   // ------------------------------------------------------------ topics
 
-  /** Writes to a topic. One that a function chooses for each record has to be there. */
+  /**
+   * Writes the stream to a topic. Pass a function to choose the topic per record; those topics must
+   * already exist.
+   */
   to(
     topic: string | ((record: StreamRecord<K, V>) => string),
     options: Named & KeyOption<K> & ValueOption<V> & { readonly partitionOf?: PartitionOf } = {},
@@ -279,7 +316,9 @@ export class Stream<K, V> {
     });
   }
 
-  /** By way of a topic that the application makes, with as many partitions as are asked for. */
+  /**
+   * Writes the stream to an internal topic and reads it back, so that equal keys share a partition.
+   */
   repartition(options: RepartitionOptions<K, V> = {}): Stream<K, V> {
     const { plan } = this.flow;
     checked("repartition", options, ["partitionCount", "partitionOf"]);
@@ -291,7 +330,7 @@ export class Stream<K, V> {
 
   // ------------------------------------------------------------ tables
 
-  /** Each record as an update of the row with its key; `null` deletes it. */
+  /** Treats each record as an update of the row with its key. A `null` value deletes the row. */
   toTable(
     options: Named & StoreOption & HistoryOption & KeyOption<K> & ValueOption<V> = {},
   ): Table<K, V> {
@@ -301,18 +340,25 @@ export class Stream<K, V> {
 
   // ------------------------------------------------------------ joins
 
-  /** Each record with those of the other stream that have the same key and lie near enough in time. */
+  /**
+   * Joins each record with the other stream's records that have the same key and fall within the
+   * time window.
+   */
   join<V2, VOut>(
     other: Stream<K, V2>,
     join: (left: V, right: V2, key: K) => VOut,
     options: StreamJoinOptions<VOut>,
   ): Stream<K, VOut>;
-  /** Each record with the row that the table has for it at that moment; those without one are left out. */
+  /** Joins each record with the table's current row for its key. Drops records without a row. */
   join<VT, VOut>(
     table: Table<K, VT>,
     join: (value: V, row: VT, key: K) => VOut,
     options?: StreamTableJoinOptions<VOut>,
   ): Stream<K, VOut>;
+  /**
+   * Joins each record with the global table's row that `lookUp` selects. Drops records without a
+   * row.
+   */
   join<KT, VT, VOut>(
     table: GlobalTable<KT, VT>,
     join: (value: V, row: VT, key: K) => VOut,
@@ -322,18 +368,22 @@ export class Stream<K, V> {
     return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "inner" }));
   }
 
-  /** The same, and those without a partner go on with `null` for it, as soon as none can come any more. */
+  /**
+   * Like `join`, and also emits this stream's unmatched records with `null` once their window has
+   * closed.
+   */
   leftJoin<V2, VOut>(
     other: Stream<K, V2>,
     join: (left: V, right: V2 | null, key: K) => VOut,
     options: StreamJoinOptions<VOut>,
   ): Stream<K, VOut>;
-  /** The same, and those without a row go on with `null` for it. */
+  /** Like `join`, and passes `null` for records without a row. */
   leftJoin<VT, VOut>(
     table: Table<K, VT>,
     join: (value: V, row: VT | null, key: K) => VOut,
     options?: StreamTableJoinOptions<VOut>,
   ): Stream<K, VOut>;
+  /** Like `join` with a global table, and passes `null` for records without a row. */
   leftJoin<KT, VT, VOut>(
     table: GlobalTable<KT, VT>,
     join: (value: V, row: VT | null, key: K) => VOut,
@@ -347,7 +397,7 @@ export class Stream<K, V> {
     return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "left" }));
   }
 
-  /** As `leftJoin`, and the other stream's records without a partner go on as well. */
+  /** Like `leftJoin`, and also emits the other stream's unmatched records. */
   outerJoin<V2, VOut>(
     other: Stream<K, V2>,
     join: (left: V | null, right: V2 | null, key: K) => VOut,
@@ -357,14 +407,18 @@ export class Stream<K, V> {
     return new Stream(joinedStream(this.flow, other, join, { ...options, kind: "outer" }));
   }
 
-  // ------------------------------------------------------------ groups
+  // ------------------------------------------------------------ grouping
 
+  /**
+   * Groups records by their key. Repartitions only if an earlier operator may have changed the
+   * keys.
+   */
   groupByKey(options: Named & KeyOption<K> & ValueOption<V> = {}): GroupedStream<K, V> {
     const { name, key, value } = checked("groupByKey", options);
     return new GroupedStream({ ...this.flow, ...definedOnly({ key, value }) }, name);
   }
 
-  /** `name` is that of the topic by way of which the records of a group meet. */
+  /** Groups records by a new key, through a repartition topic. `name` names that topic. */
   groupBy<K2>(
     keyOf: (record: StreamRecord<K, V>) => K2,
     options: Named & KeyOption<K2> & ValueOption<V> = {},
@@ -378,7 +432,7 @@ export class Stream<K, V> {
     return new GroupedStream({ ...flow, ...definedOnly({ value }) }, name);
   }
 
-  // ------------------------------------------------------------ one more step
+  // ------------------------------------------------------------ adding a step
 
   #same(prefix: string, name: string | undefined, create: () => Processor, whole?: string) {
     const { key, value } = this.flow;

@@ -1,13 +1,4 @@
-// Where a topology begins: streams and tables of topics.
-//
-//   const builder = new StreamsBuilder();
-//   builder.stream("words", { key: text, value: text })
-//     .flatMapValues(({ value }) => value.split(" "))
-//     .groupBy(({ value }) => value, { key: text })
-//     .count()
-//     .toStream()
-//     .to("counts");
-//   const topology = builder.build();
+// `StreamsBuilder`, the entry point of the DSL.
 
 import { aBoolean, checkEntry } from "../../../node/src/api/given-options.ts";
 import type { Serde } from "../serdes.ts";
@@ -25,19 +16,34 @@ import type { HistoryOption, StoreOption } from "./table-rows.ts";
 
 export type SourceOptions<K, V> = Named &
   Partial<Pick<SourceNode, "timestampOf" | "offsetReset">> & {
+    /** Serde for reading keys, such as `text`. */
     readonly key: Serde<K>;
+    /** Serde for reading values, such as `json()`. */
     readonly value: Serde<V>;
   };
 
 export type StreamsBuilderOptions = {
   /**
-   * Several operators share a topic where they need the same records by the same keys, and tables are restored from the
-   * topics that they are made of. In Kafka Streams: `topology.optimization=all`. Decide before the first start, since
-   * other topics come of it.
+   * Shares repartition topics between operators and restores tables from their source topics, like
+   * `topology.optimization=all` in Kafka Streams. It changes the internal topics, so decide before
+   * the first start. Default: false.
    */
   readonly isOptimized?: boolean;
 };
 
+/**
+ * Builds a topology from streams and tables.
+ *
+ *     const builder = new StreamsBuilder();
+ *     builder
+ *       .stream("lines", { key: text, value: text })
+ *       .flatMapValues(({ value }) => value.split(" "), { value: text })
+ *       .groupBy(({ value }) => value, { key: text })
+ *       .count()
+ *       .toStream()
+ *       .to("counts");
+ *     const topology = builder.build();
+ */
 export class StreamsBuilder {
   readonly #plan: Plan;
 
@@ -47,8 +53,11 @@ export class StreamsBuilder {
     this.#plan = new Plan({ streamOf: (flow) => new Stream(flow), isOptimized });
   }
 
-  /** Reads a topic, several, or all that match a pattern. Without serdes, keys and values are bytes. */
+  /**
+   * Reads a topic, several topics, or all that match a pattern, with keys and values as raw bytes.
+   */
   stream(topics: Topics): Stream<Uint8Array, Uint8Array>;
+  /** Reads a topic, several topics, or all that match a pattern, with the given serdes. */
   stream<K, V>(topics: Topics, options: SourceOptions<K, V>): Stream<K, V>;
   stream(
     topics: Topics,
@@ -60,7 +69,7 @@ export class StreamsBuilder {
     checkSource(`stream(${label})`, options);
     const own = plan.names.operator("KSTREAM-SOURCE-", options.name);
     const make = (): Source => ({ flow: this.#source(own, named, options), options });
-    // A topic is read once, however many streams are made of it.
+    // Streams of the same topics share one source.
     const source = plan.shared(undefined, label, make);
     return new Stream(
       isAlike(source.options, options) ? source.flow : this.#source(own, named, options),
@@ -82,7 +91,7 @@ export class StreamsBuilder {
     return { plan, step, key, value, needsRepartition: false, sources: [name] };
   }
 
-  /** The latest value of each key of a topic. A record whose value is `null` deletes the row. */
+  /** Reads a topic as a table of the latest value per key. A `null` value deletes the row. */
   table<K, V>(
     topic: string,
     options: SourceOptions<K, V> & StoreOption & HistoryOption,
@@ -92,13 +101,14 @@ export class StreamsBuilder {
     return sourceTable(this.#plan, topic, options);
   }
 
-  /** One that every instance has whole, for joins by any key. */
+  /** Reads a topic as a table that every instance holds in full, for joins by any key. */
   globalTable<K, V>(topic: string, options: SourceOptions<K, V> & StoreOption): GlobalTable<K, V> {
     checkTopic("globalTable()", topic);
     checkSource(`globalTable("${topic}")`, options, ["store"]);
     return globalTable(this.#plan, topic, options);
   }
 
+  /** Returns the topology, to pass to `Streams` or `TopologyTestDriver`. */
   build(): Topology {
     return this.#plan.build();
   }

@@ -1,4 +1,4 @@
-// Tables whose updates are held back.
+// Builds the `suppress` operator, which holds back a table's updates.
 
 import type { Duration } from "../check-options.ts";
 import { checkOptions, millisecondsOf } from "../check-options.ts";
@@ -14,15 +14,21 @@ import type { Flow, Named, PlanStep } from "./plan.ts";
 import { knownSerde } from "./plan.ts";
 import type { TableRows } from "./table-rows.ts";
 
+/** Options of `Table.suppress()`. */
 export type SuppressOptions = Named & {
   /**
-   * `close`: until a window takes no more records, so that it has one result. A duration: for so long after the first
-   * update of a key, so that later ones take its place.
+   * `"close"` emits one final result when each window closes. A duration emits a key's latest
+   * update that long after its first one, in stream time.
    */
   readonly until: Duration;
+  /** Most keys to buffer. Default: no limit. */
   readonly maxRecords?: number;
+  /** Most bytes to buffer. Default: no limit. */
   readonly maxBytes?: number;
-  /** `emit`: the first update goes on early. `stop`: the application stops, which is all that `close` allows. */
+  /**
+   * What to do when the buffer is full: `emit` the oldest update early, or `stop` the application.
+   * Default: `emit`; `until: "close"` allows only `stop`.
+   */
   readonly whenFull?: "emit" | "stop";
 };
 
@@ -57,7 +63,7 @@ export function suppressed<K, V>(
   ];
 }
 
-/** As those behind it know them: what is held back has not happened yet. */
+/** The table as downstream operators see it, without the updates that are still held back. */
 function suppressedRows<K, V>(
   rows: TableRows<K, V>,
   definition: StoreDefinition<SuppressionStore<K, V>>,
@@ -91,24 +97,24 @@ function rulesOf<K>(before: PlanStep, options: SuppressOptions, name: string): S
   }
   if (whenFull === "emit") {
     throw new TypeError(
-      `${name}: a result that goes on before its window closes is not the last one: use whenFull: "stop", or a duration`,
+      `${name}: a result emitted before its window closes isn't final; use whenFull: "stop", or a duration`,
     );
   }
   const waitMs = graceBefore(before);
   if (waitMs === undefined || waitMs === Infinity) {
-    throw new TypeError(`${name} waits for windows to close, and there are none before it that do`);
+    throw new TypeError(`${name} waits for windows to close, but no window upstream ever closes`);
   }
   const timeOf = ({ key }: { readonly key: K }): number => {
     const { end } = key as Partial<Windowed<unknown>>;
     if (typeof end === "number") return end;
     throw new TypeError(
-      "suppress waits for windows to close, and these keys are none any more: group rows by { ...key, key: group }, written as timeWindowed()",
+      "suppress waits for windows to close, but these keys are no longer windowed; group rows by { ...key, key: group }, written as timeWindowed()",
     );
   };
   return { ...common, timeOf, waitMs, dropsDeletes: true };
 }
 
-/** The longest of the windowed aggregations that the updates come from. */
+/** Longest grace period of the windowed aggregations upstream. */
 function graceBefore({ graceMs, parents }: PlanStep): number | undefined {
   if (graceMs !== undefined) return graceMs;
   const graces = parents.map(graceBefore);

@@ -1,4 +1,4 @@
-// Joins of tables by their keys.
+// Builds joins of two tables by their keys.
 
 import { checkOptions } from "../check-options.ts";
 import { passing } from "../operators/stateless.ts";
@@ -17,9 +17,9 @@ import type { Table, TableOptions } from "./table.ts";
 export type TableJoining<K, V1, V2, V> = {
   readonly left: Table<K, V1>;
   readonly right: Table<K, V2>;
-  /** `inner`: both sides have to have a row. `left`: the left one. `outer`: one of them. */
+  /** Which rows must exist: both for `inner`, the left one for `left`, either for `outer`. */
   readonly kind: "inner" | "left" | "outer";
-  /** `null`: there is no joined row. */
+  /** Returns `null` for no joined row. */
   readonly join: (left: V1 | null, right: V2 | null, key: K) => V | null;
   readonly options: TableOptions<V>;
 };
@@ -50,7 +50,8 @@ export function joinedTables<K, V1, V2, V>({
           value: knownSerde(value, "value", merge),
           history,
         });
-  // Where one side is enough, a delete that finds no row on the other side has to know whether there was one on its own.
+  // If one side is enough for a joined row, a delete without a match needs its own old value to
+  // know whether such a row existed.
   if (kind !== "inner") left.rows.enableOldValues(true);
   if (kind === "outer") right.rows.enableOldValues(true);
   const [leftView, rightView] = [left.rows.view(), right.rows.view()];
@@ -94,7 +95,6 @@ export function joinedTables<K, V1, V2, V>({
   return { flow, rows };
 }
 
-// What a join of two tables can do for the operators behind it.
 
 type JoinedRowsOptions<K, V1, V2, V> = {
   readonly left: TableRows<K, V1>;
@@ -115,7 +115,7 @@ class JoinedRows<K, V1, V2, V> implements TableRows<K, V> {
     return this.#options.store;
   }
 
-  /** Updates that are out of order do not get through a join. */
+  /** Out-of-order updates don't pass through a join, so only its own store counts. */
   get historyMs(): number | undefined {
     return historyOf(this.store);
   }

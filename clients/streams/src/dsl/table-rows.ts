@@ -1,4 +1,5 @@
-// The store that a table is kept in, as its options say.
+// A table's store, and what the table offers downstream operators: old values and row lookups. Both
+// may need a store, so a table gets one only on demand.
 
 import type { Duration } from "../check-options.ts";
 import type { OperatorContext } from "../processor.ts";
@@ -12,18 +13,27 @@ import { historyOf, versionedStore } from "../state/versioned-store.ts";
 import type { Topology } from "../topology/topology.ts";
 
 export type StoreOption = {
-  /** The name of the store, by which it can be asked, and of its changelog topic. */
+  /**
+   * Name of the store and its changelog topic. Set it to query the store, and to keep its state
+   * when the topology changes. Default: generated.
+   */
   readonly store?: string;
-  /** Set it where a Java program passes a `Materialized` without a name, to get the same generated names. */
+  /**
+   * Set it where a Java program passes a `Materialized` without a name, to get the same generated
+   * names. Default: false.
+   */
   readonly isMaterialized?: boolean;
 };
 
 export type HistoryOption = {
-  /** For how long the table keeps what its rows were before, so that joins find what was valid at a record's time. */
+  /**
+   * How long the table keeps earlier versions of its rows, so that joins see the row as of a
+   * record's timestamp. Default: no history.
+   */
   readonly history?: Duration;
 };
 
-/** Whether Java's overload with a `Materialized` without a name is meant. Some take one more number. */
+/** True for Java's overloads with an unnamed `Materialized`. Some of them take one more number. */
 export function isUnnamedMaterialized({ store, isMaterialized }: StoreOption): boolean {
   return store === undefined && isMaterialized === true;
 }
@@ -47,22 +57,22 @@ export function tableStore<K, V>(
   return hasChangelog === false ? { ...store, changelog: undefined } : store;
 }
 
-// What a table can do for the operators behind it: tell what a row was before, and have its rows looked up. Both may need
-// a store, which tables that nobody asks do without.
 
 export interface TableRows<K, V> {
-  /** Its own, if it has one. */
+  /** The table's own store, if it has one. */
   readonly store: StoreDefinition<KeptByKey<K, V>> | undefined;
-  /** Of aggregates of streams: what a row begins with. */
+  /** For stream aggregations: creates a row's starting value. */
   readonly initial?: (() => V) | undefined;
-  /** Left out: it has no past. Otherwise its updates may be out of order. */
+  /** Set for versioned tables, whose updates may be out of order. */
   readonly historyMs: number | undefined;
-  /** Asks that updates tell old values. False: they will not, as that takes a store, and none may be added. */
+  /**
+   * Asks for old values in updates. Returns false if that needs a store and `mayAddStore` is false.
+   */
   enableOldValues(mayAddStore: boolean): boolean;
   view(): TableView<K, V>;
 }
 
-/** Of a table that is kept in a store whatever comes behind it. */
+/** For a table that always has a store. */
 export function storedRows<K, V>(
   store: StoreDefinition<KeptByKey<K, V>>,
   initial?: () => V,
@@ -76,7 +86,7 @@ export function storedRows<K, V>(
   };
 }
 
-/** Of a table that gets its store when somebody asks for one, unless its options name one. */
+/** For a table that gets a store only if its options name one or a downstream operator needs it. */
 export class RowsOnDemand<K, V> implements TableRows<K, V> {
   readonly #make: () => StoreDefinition<KeyValueStore<K, V>>;
   store: StoreDefinition<KeyValueStore<K, V>> | undefined;
@@ -103,7 +113,7 @@ export class RowsOnDemand<K, V> implements TableRows<K, V> {
     return viewOfStore(this.store);
   }
 
-  /** The operator that makes the table of records. */
+  /** Adds the processor that turns records into table updates. */
   write(topology: Topology, name: string, parent: string): void {
     const { store } = this;
     if (store !== undefined) topology.addStore(store);
@@ -113,7 +123,7 @@ export class RowsOnDemand<K, V> implements TableRows<K, V> {
   }
 }
 
-/** Of a table that is made row by row of another one. */
+/** For a table derived row by row from another. */
 export class MappedRows<K, V, V2> implements TableRows<K, V2> {
   readonly store: StoreDefinition<KeyValueStore<K, V2>> | undefined;
   readonly #from: TableRows<K, V>;

@@ -1,4 +1,4 @@
-// A table: the latest value of each key. Its updates go from operator to operator.
+// The `Table` class of the DSL. Each method adds a step to the plan.
 
 import { keepingNumberTexts, withNumberTexts } from "../json-numbers.ts";
 import type { Change, OperatorContext, ProcessorContext } from "../processor.ts";
@@ -22,28 +22,37 @@ import { joinedTables } from "./table-join.ts";
 import type { HistoryOption, StoreOption, TableRows } from "./table-rows.ts";
 import { isUnnamedMaterialized, MappedRows, tableStore } from "./table-rows.ts";
 
+/** A row of a table, as passed to your functions. */
 export type TableRow<K, V> = { readonly key: K; readonly value: V };
 
-/** With `store` its rows are kept under that name, and can be asked; otherwise they are made when somebody needs them. */
+/**
+ * Options for an operator that returns a table. With `store`, the rows are stored and can be
+ * queried; without it, they're computed when needed.
+ */
 export type TableOptions<V> = Named &
   StoreOption &
   HistoryOption & {
+    /** Serde for the resulting values. */
     readonly value?: SerdeOf<V>;
   };
 
 export type GroupedRow<K, V> = { readonly key: K | null; readonly value: V | null };
 
-/** `name` is that of the topic by way of which the rows of a group meet. */
+/** `name` names the repartition topic. */
 export type GroupOptions<K, V> = Named & KeyOption<K> & ValueOption<V>;
 
-/** One for each task. It also gets the rows that are deleted, as `null`. */
+/** Transforms the rows of a table. Each task has its own instance. */
 export interface RowTransformer<K, V, V2> {
+  /** Called once before the first row. Open stores here. */
   init?(context: ProcessorContext): void;
+  /** Returns the row's new value, or `null` for no row. A deleted row arrives as `null`. */
   transform(key: K, value: V | null): V2 | null;
 }
 
 export type RowTransformerSupplier<K, V, V2> = {
+  /** Creates a transformer. Return a new instance every time. */
   readonly create: () => RowTransformer<K, V, V2>;
+  /** Stores that the transformer opens with `context.store()`. Default: none. */
   readonly stores?: readonly StoreDefinition[];
 };
 
@@ -54,8 +63,12 @@ type Mapping<K, V, V2> = {
   readonly stores?: readonly StoreDefinition[];
 };
 
+/**
+ * The latest value of each key, like Kafka's `KTable`. Every update flows to the downstream
+ * operators.
+ */
 export class Table<K, V> {
-  /** For the other parts of the DSL. */
+  /** Used by the DSL, like `rows`. Not part of the API. */
   readonly flow: Flow<K, V>;
   readonly rows: TableRows<K, V>;
 
@@ -64,12 +77,15 @@ export class Table<K, V> {
     this.rows = rows;
   }
 
-  /** Its own, if it has one. Tables without a name for it may get one only when an operator behind them needs it. */
+  /**
+   * The table's store, for `app.ask()`. A table without a `store` name may have one only if a
+   * downstream operator needs it.
+   */
   get store(): StoreDefinition<KeptByKey<K, V>> | undefined {
     return this.rows.store;
   }
 
-  /** The rows for which the test holds. */
+  /** Keeps the rows for which `test` returns true. */
   filter(test: (row: TableRow<K, V>) => boolean, options: TableOptions<V> = {}): Table<K, V> {
     checkFunctions("filter(test)", { test });
     const map: RowMapper<K, V, V> = (key, value) =>
@@ -81,12 +97,13 @@ export class Table<K, V> {
     );
   }
 
+  /** Removes the rows for which `test` returns true. */
   filterNot(test: (row: TableRow<K, V>) => boolean, options: TableOptions<V> = {}): Table<K, V> {
     checkFunctions("filterNot(test)", { test });
     return this.filter((row) => !test(row), options);
   }
 
-  /** Other values; `null` means that there is no such row. */
+  /** Replaces each row's value. Return `null` to remove the row. */
   mapValues<V2>(
     to: (row: TableRow<K, V>) => V2 | null,
     options: TableOptions<V2> = {},
@@ -97,7 +114,10 @@ export class Table<K, V> {
     return this.#mapped<V2>({ prefix: "KTABLE-MAPVALUES-", open: () => map }, options);
   }
 
-  /** As `mapValues`, by something that has stores. Without a store of its own it may be asked for a row several times. */
+  /**
+   * Like `mapValues`, with access to stores. Without the `store` option, the transformer may run
+   * several times for one row.
+   */
   transformValues<V2>(
     { create, stores = [] }: RowTransformerSupplier<K, V, V2>,
     options: TableOptions<V2> = {},
@@ -112,7 +132,7 @@ export class Table<K, V> {
     return this.#mapped<V2>({ prefix: "KTABLE-TRANSFORMVALUES-", open, stores }, options);
   }
 
-  /** Each update as a record; a row that was deleted as one whose value is `null`. */
+  /** Returns the updates as a stream. A deleted row becomes a record with a `null` value. */
   toStream(options: Named = {}): Stream<K, V> {
     const { name } = checked("toStream", options);
     const { plan, step: before } = this.flow;
@@ -130,12 +150,18 @@ export class Table<K, V> {
     return plan.streamOf({ ...this.flow, step });
   }
 
-  /** Holds updates back: `{ until: "close" }` for one result of each window, `{ until: "10s" }` for fewer updates. */
+  /**
+   * Holds back updates: `{ until: "close" }` for one result per window, `{ until: "10s" }` for
+   * fewer updates.
+   */
   suppress(options: SuppressOptions): Table<K, V> {
     return new Table(...suppressed(this.flow, this.rows, options));
   }
 
-  /** Rows by another key, for `count`, `reduce` and `aggregate`. A row whose key or value is `null` belongs to no group. */
+  /**
+   * Groups rows by a new key, for `count`, `reduce` and `aggregate`. Skips a row if its new key or
+   * value is `null`.
+   */
   groupBy<K2, V2>(
     to: (row: TableRow<K, V>) => GroupedRow<K2, V2>,
     options: GroupOptions<K2, V2>,
@@ -162,7 +188,7 @@ export class Table<K, V> {
     });
   }
 
-  /** Rows that both tables have. */
+  /** Joins the rows that both tables have for a key. */
   join<V2, VOut>(
     other: Table<K, V2>,
     join: (left: V, right: V2, key: K) => VOut | null,
@@ -174,7 +200,7 @@ export class Table<K, V> {
     );
   }
 
-  /** All rows of this table, with those that the other one has for them. */
+  /** Joins every row of this table with the other table's row for its key, or `null`. */
   leftJoin<V2, VOut>(
     other: Table<K, V2>,
     join: (left: V, right: V2 | null, key: K) => VOut | null,
@@ -186,7 +212,7 @@ export class Table<K, V> {
     );
   }
 
-  /** Rows that one of the tables has. */
+  /** Joins the rows that either table has for a key, passing `null` for the missing side. */
   outerJoin<V2, VOut>(
     other: Table<K, V2>,
     join: (left: V | null, right: V2 | null, key: K) => VOut | null,
@@ -199,8 +225,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Rows together with those that they refer to, such as orders with their customers: `foreignKey` gives the other table's
-   * key. The joined table has the keys of this one.
+   * Joins each row with the row that it refers to, such as an order with its customer. `foreignKey`
+   * returns the key in the other table. The result has this table's keys.
    */
   joinByForeignKey<K2, V2, VOut>(
     other: Table<K2, V2>,
@@ -220,7 +246,7 @@ export class Table<K, V> {
     return new Table(flow, rows);
   }
 
-  /** The same, with all rows of this table. */
+  /** Like `joinByForeignKey`, and passes `null` for rows without a match. */
   leftJoinByForeignKey<K2, V2, VOut>(
     other: Table<K2, V2>,
     foreignKey: (row: TableRow<K, V>) => K2 | null,
@@ -278,7 +304,7 @@ export class Table<K, V> {
             history,
           });
     const rows = new MappedRows(this.rows, open, store);
-    // A filter that knows what was there before need not delete what was never sent.
+    // With old values, a filter can skip deletes of rows that it never forwarded.
     if (skipsAbsent) rows.enableOldValues(false);
     const step = plan.add({
       name,

@@ -1,4 +1,4 @@
-// A grouped stream that is cut into windows: each key has a result for each of its windows.
+// Windowed aggregations in the DSL: the public classes, then how their tables and stores are built.
 
 import type { Duration } from "../check-options.ts";
 import { checkOptions, millisecondsOf } from "../check-options.ts";
@@ -29,6 +29,7 @@ import { Table } from "./table.ts";
 const AGGREGATE = "KSTREAM-AGGREGATE-";
 const REDUCE = "KSTREAM-REDUCE-";
 
+/** A grouped stream divided into time windows. Aggregations have one result per key and window. */
 export class WindowedStream<K, V> {
   readonly #group: Grouping<K, V>;
   readonly #windows: TimeWindows | SlidingWindows;
@@ -38,14 +39,14 @@ export class WindowedStream<K, V> {
     this.#windows = windows;
   }
 
-  /** How many records there have been in each window of a key. */
+  /** Counts the records of each key and window. */
   count(options: WindowedOptions = {}): Table<Windowed<K>, number> {
     if (this.#windows.kind === "time") skipStoreNumber(this.#group.flow.plan, options);
     const next: Next<K, V, number> = (count = 0) => count + 1;
     return this.#table(AGGREGATE, { value: int64, ...options }, next, () => 0);
   }
 
-  /** The first value of a window, and then what the function makes of it and the next one. */
+  /** Combines the values of each key and window. The first value is the starting aggregate. */
   reduce(
     add: (aggregate: V, value: V) => V | null,
     options: WindowedOptions & ValueOption<V> = {},
@@ -55,7 +56,10 @@ export class WindowedStream<K, V> {
     return this.#table(REDUCE, { ...options, ...(value && { value }) }, reducing(add));
   }
 
-  /** `add` makes a new aggregate: the one that it is given may belong to another window, too. */
+  /**
+   * Aggregates the records of each key and window. `add` must return a new aggregate instead of
+   * changing its argument, which another window may share.
+   */
   aggregate<A>(
     initial: () => A,
     add: Adder<K, V, A>,
@@ -81,6 +85,7 @@ export class WindowedStream<K, V> {
   }
 }
 
+/** A grouped stream divided into sessions. Aggregations have one result per key and session. */
 export class SessionStream<K, V> {
   readonly #group: Grouping<K, V>;
   readonly #windows: SessionWindows;
@@ -90,13 +95,14 @@ export class SessionStream<K, V> {
     this.#windows = windows;
   }
 
-  /** How many records there have been in each session of a key. */
+  /** Counts the records of each session. */
   count(options: WindowedOptions = {}): Table<Windowed<K>, number> {
     skipStoreNumber(this.#group.flow.plan, options);
     const merge = (a: number, b: number): number => a + b;
     return this.#table(AGGREGATE, { value: int64, ...options }, (count = 0) => count + 1, merge);
   }
 
+  /** Combines the values of each session. `add` also merges two sessions that a record connects. */
   reduce(
     add: (aggregate: V, value: V) => V | null,
     options: WindowedOptions & ValueOption<V> = {},
@@ -106,7 +112,9 @@ export class SessionStream<K, V> {
     return this.#table(REDUCE, { ...options, ...(value && { value }) }, reducing(add), add);
   }
 
-  /** `merge`: what two sessions come to when a record between them makes them one. */
+  /**
+   * Aggregates the records of each session. `merge` combines two sessions that a record connects.
+   */
   aggregate<A>(
     initial: () => A,
     add: Adder<K, V, A>,
@@ -152,7 +160,10 @@ function reducing<K, V>(add: (aggregate: V, value: V) => V | null): Next<K, V, V
   return (before, { value }) => (before === undefined ? value : add(before, value));
 }
 
-/** Java's `count(Materialized)` leaves out a number and `count()` doesn't. A retention needs a `Materialized` there. */
+/**
+ * Java's `count(Materialized)` skips a number and `count()` doesn't. In Java, a retention requires
+ * a `Materialized`.
+ */
 function skipStoreNumber({ names }: Plan, options: WindowedOptions): void {
   const { store, retention, isMaterialized = retention !== undefined } = options;
   if (store !== undefined) return;
@@ -160,13 +171,18 @@ function skipStoreNumber({ names }: Plan, options: WindowedOptions): void {
   names.skipLegacy();
 }
 
-// Builds the tables that windowed aggregations have as their results.
-
+/** Options of a windowed `count`, `reduce` or `aggregate`. */
 export type WindowedOptions = Named &
   StoreOption & {
-    /** `close`: one result for each window, when it takes no more records. Left out: each update. */
+    /**
+     * `update` emits every update; `close` emits one final result when the window closes. Default:
+     * `update`.
+     */
     readonly emit?: Emit;
-    /** For how long windows can be looked up; left out: for as long as they take records. */
+    /**
+     * How long the store keeps a window for queries. Default and minimum: as long as the window
+     * accepts records.
+     */
     readonly retention?: Duration;
   };
 
@@ -229,7 +245,7 @@ type KeptWindows<K, A> = {
   readonly graceMs: number;
 };
 
-/** How the results of these windows are kept, and when they are the last ones. */
+/** Returns the store, the key serde and the closing rules for these windows. */
 export function keptWindows<K, A>(
   name: string,
   windows: Windows,
@@ -268,13 +284,13 @@ function windowedSerde<K>(windows: Windows, key: Serde<K>): Serde<Windowed<K>> {
   }
 }
 
-/** For how long after its end a window takes records. */
+/** How long a window accepts records after its end. */
 function graceOf(windows: Windows): number {
   if (windows.kind === "session") return windows.gapMs + windows.graceMs;
   return windows.kind === "time" && windows.sizeMs === Infinity ? Infinity : windows.graceMs;
 }
 
-/** The end belongs to sliding windows and sessions, so these close a moment later. */
+/** Sliding windows and sessions include their end, so they close 1 ms later. */
 function closingTimeOf(windows: Windows): ClosesAt {
   const afterEndMs = graceOf(windows) + (windows.kind === "time" ? 0 : 1);
   return ({ end }) => end + afterEndMs;
@@ -282,7 +298,7 @@ function closingTimeOf(windows: Windows): ClosesAt {
 
 function retentionOf(name: string, windows: Windows, retention: Duration | undefined): number {
   const leastMs = leastRetentionOf(windows);
-  const what = `the retention of ${name}, whose windows take records for ${leastMs} ms,`;
+  const what = `the retention of ${name}, whose windows accept records for ${leastMs} ms,`;
   return retention === undefined ? leastMs : millisecondsOf(retention, what, leastMs);
 }
 
@@ -301,7 +317,7 @@ function leastRetentionOf(windows: Windows): number {
     case "time":
       return windows.sizeMs + windows.graceMs;
     case "sliding":
-      // A new window can begin with what one has that is older by twice the difference.
+      // A new window can start from the aggregate of a window up to twice the difference older.
       return 2 * windows.differenceMs + windows.graceMs;
     case "session":
       return windows.gapMs + windows.graceMs;

@@ -1,4 +1,4 @@
-// One row for each key of a stream: what has been made of its records so far.
+// Processors for aggregations without windows: of a stream by key, and of a table's rows by group.
 
 import type { Change, OperatorContext, Processor, StreamRecord, Updates } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
@@ -15,7 +15,7 @@ export class StreamAggregation<K, V, A> implements Processor<K, V, K, Change<A>>
   #store!: KeyValueStore<K, A>;
   #updates!: Updates<K, A>;
 
-  /** Without `initial` the first value of a key is its first aggregate. */
+  /** Without `initial`, a key's first value is its first aggregate. */
   constructor(
     definition: StoreDefinition<KeyValueStore<K, A>>,
     initial: (() => A) | undefined,
@@ -46,16 +46,19 @@ export class StreamAggregation<K, V, A> implements Processor<K, V, K, Change<A>>
   #next(before: A | undefined, record: StreamRecord<K, V>): A | null {
     if (before !== undefined) return this.#add(before, record);
     if (this.#initial !== undefined) return this.#add(this.#initial(), record);
-    // Values and aggregates are of one type where there is no `initial`.
+    // Without `initial`, values and aggregates have the same type.
     return record.value as unknown as A;
   }
 }
 
-// Gives rows the key of their group. An update takes the old value out of its group and puts the new one into its own.
 
-/** What a program in JavaScript leaves out counts as `null`. */
+/** JavaScript callers may omit fields, which then become `null`. */
 type Selected<K, V> = { readonly key?: K | null; readonly value?: V | null };
 
+/**
+ * Rekeys a table's updates by group. An update removes the old value from its group and adds the
+ * new value to its own.
+ */
 export class TableSelection<K, V, K2, V2> implements Processor<K, Change<V>, K2, Change<V2>> {
   readonly #select: (row: { readonly key: K; readonly value: V }) => Selected<K2, V2>;
   readonly #key: Serde<K2>;
@@ -74,7 +77,7 @@ export class TableSelection<K, V, K2, V2> implements Processor<K, Change<V>, K2,
   }
 
   process({ key, value: change, timestamp, headers }: StreamRecord<K, Change<V>>): void {
-    // What was valid in the past changes nothing about the groups of today.
+    // An update to a past version doesn't change the current groups.
     if (change.isOutOfOrder) return;
     const before = this.#selected(key, change.oldValue);
     const after = this.#selected(key, change.newValue);
@@ -108,18 +111,18 @@ export class TableSelection<K, V, K2, V2> implements Processor<K, Change<V>, K2,
   }
 }
 
-// One row for each group of a table's rows: what leaves the group is taken back, what comes is added.
 
 type Update<K, V, A> = (aggregate: A, row: { readonly key: K; readonly value: V }) => A | null;
 
 type TableAggregationOptions<K, V, A> = {
   readonly store: StoreDefinition<KeyValueStore<K, A>>;
-  /** Without it the first value of a group is its first aggregate. */
+  /** If undefined, a group's first value is its first aggregate. */
   readonly initial: (() => A) | undefined;
   readonly add: Update<K, V, A>;
   readonly remove: Update<K, V, A>;
 };
 
+/** Keeps one aggregate per group: removes each update's old value and adds its new value. */
 export class TableAggregation<K, V, A> implements Processor<K, Change<V>, K, Change<A>> {
   readonly #options: TableAggregationOptions<K, V, A>;
   #store!: KeyValueStore<K, A>;
@@ -153,7 +156,7 @@ export class TableAggregation<K, V, A> implements Processor<K, Change<V>, K, Cha
     const { initial, add } = this.#options;
     if (aggregate !== null) return add(aggregate, { key, value });
     if (initial !== undefined) return add(initial(), { key, value });
-    // Values and aggregates are of one type where there is no `initial`.
+    // Without `initial`, values and aggregates have the same type.
     return value as unknown as A;
   }
 }

@@ -1,33 +1,36 @@
-// Operators whose functions take their time: requests to other services, queries of databases. Each result goes on with
-// the timestamp and the headers of its record.
+// The processor behind `mapAsync` and `forEachAsync`. Each result keeps its record's timestamp and
+// headers.
 
 import { withNumberTexts } from "../json-numbers.ts";
 import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { ProcessorNode } from "../topology/nodes.ts";
 
 export type AsyncOptions = {
-  /** So many calls at once in a task. 16 when left out. */
+  /** Most concurrent calls per task. Default: 16. */
   readonly concurrency?: number;
-  /** Whose calls run one after the other: those of equal keys, of a partition, or nobody's. `key` when left out. */
+  /**
+   * Which calls run one at a time: those with the same `key`, those from the same `partition`, or
+   * `none`. Default: `key`.
+   */
   readonly order?: "key" | "partition" | "none";
-  /** A call that takes longer has failed. 60,000 when left out. */
+  /** Time in milliseconds after which a call fails. Default: 60,000. */
   readonly timeoutMs?: number;
 };
 
-/** `isEnd`: nothing goes on. */
+/** With `isEnd`, results aren't forwarded. */
 export function asyncMapping(
   to: (record: StreamRecord) => unknown,
   { concurrency = 16, order = "key", timeoutMs = 60_000 }: AsyncOptions,
   isEnd: boolean,
 ): Pick<ProcessorNode, "callTimeoutMs"> & { readonly create: () => Processor } {
   if (!(Number.isInteger(concurrency) && concurrency > 0)) {
-    throw new RangeError(`concurrency has to be a whole number from 1 on, not ${concurrency}`);
+    throw new RangeError(`concurrency must be a positive integer, not ${concurrency}`);
   }
   const create = (): Processor => {
     let context: OperatorContext;
     return {
       init(given) {
-        // Operators of the DSL are given all that there is.
+        // DSL operators always receive the full OperatorContext.
         context = given as OperatorContext;
       },
       process(record) {

@@ -1,13 +1,13 @@
-// Lets the first record with an id through, and none that repeats it soon.
+// Forwards the first record with an id and drops its duplicates within a time window.
 
 import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { WindowStore } from "../state/window-store.ts";
 
 export type DeduplicationOptions<K, V> = {
-  /** Ids by the time of the record that went on. */
+  /** Ids of forwarded records, by timestamp. */
   readonly store: StoreDefinition<WindowStore<Uint8Array, Uint8Array>>;
-  /** `null`: the record has none, and is never a repeat. */
+  /** Returns `null` if the record has no id. Such a record is never a duplicate. */
   readonly idOf: (record: StreamRecord<K, V>) => Uint8Array | null;
   readonly withinMs: number;
 };

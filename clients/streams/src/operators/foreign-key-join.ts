@@ -1,5 +1,5 @@
-// What the two sides of a foreign-key join write to each other. A row of the left table subscribes to a row of the right
-// one, which answers now and whenever it changes. Bytes as Kafka Streams has them.
+// Messages, store and processors of a foreign-key join. A left row subscribes to a right row, which
+// responds immediately and on every change. The formats are those of Kafka Streams.
 
 import { murmur3 } from "../../../../protocol/src/base/murmur3.ts";
 import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
@@ -12,25 +12,25 @@ import type { TableReader, TableView } from "./table.ts";
 const Instruction = {
   end: 0,
   endAndRespond: 1,
-  /** Also if there is no such row. */
+  /** Respond even if there is no such row. */
   respond: 2,
   respondIfPresent: 3,
 } as const;
 
 type Subscription = {
   readonly instruction: number;
-  /** Of the left row's value; `null`: the row was deleted. */
+  /** Hash of the left row's value, or `null` if the row was deleted. */
   readonly hash: Uint8Array | null;
   readonly leftKey: Uint8Array;
-  /** Of the left table, to which the answer goes. */
+  /** Partition of the left table, which receives the response. */
   readonly partition: number;
 };
 
 export type SubscriptionResponse<V> = {
-  /** Of the subscription: a row that has changed since does not need this answer any more. */
+  /** The subscription's hash. If the left row has changed since, the response is stale. */
   readonly hash: Uint8Array | null;
   readonly value: V | null;
-  /** Not in the bytes. */
+  /** Used for routing and not serialized. */
   readonly partition: number;
 };
 
@@ -55,7 +55,7 @@ export const subscriptionSerde: Serde<Subscription> = {
     const version = versionOf(bytes, SUBSCRIPTION_VERSION, "subscription");
     const at = version & NO_HASH ? 2 : 2 + HASH_BYTES;
     const end = bytes.byteLength - 4;
-    if (end < at) throw new RangeError(`a subscription has more than ${bytes.byteLength} bytes`);
+    if (end < at) throw new RangeError(`a subscription of ${bytes.byteLength} bytes is too short`);
     return {
       instruction: bytes[1]!,
       hash: version & NO_HASH ? null : bytes.subarray(2, at),
@@ -77,9 +77,9 @@ export function responseSerde<V>(values: Serde<V>): Serde<SubscriptionResponse<V
       return bytes;
     },
     deserialize(bytes) {
-      const version = versionOf(bytes, RESPONSE_VERSION, "answer");
+      const version = versionOf(bytes, RESPONSE_VERSION, "response");
       const at = version & NO_HASH ? 1 : 1 + HASH_BYTES;
-      if (bytes.byteLength < at) throw new RangeError("the answer ends within its hash");
+      if (bytes.byteLength < at) throw new RangeError("a subscription response is too short for its hash");
       const hasValue = bytes.byteLength > at;
       return {
         hash: version & NO_HASH ? null : bytes.subarray(1, at),
@@ -94,12 +94,11 @@ function versionOf(bytes: Uint8Array, known: number, what: string): number {
   const version = bytes[0] ?? -1;
   if ((version & ~NO_HASH) === known) return version;
   throw new RangeError(
-    `the first byte of a foreign-key join's ${what} is ${version}: another release wrote it`,
+    `a foreign-key join's ${what} has the unknown version byte ${version}; another release wrote it`,
   );
 }
 
-// Which rows of the left table wait for which row of the right one, in the order of the left keys' bytes.
-
+/** The left rows that subscribe to each right row, ordered by the left keys' bytes. */
 class SubscriptionStore {
   readonly #rows: Rows;
 
@@ -132,7 +131,7 @@ export function subscriptionStore(name: string): StoreDefinition<SubscriptionSto
   };
 }
 
-/** The length first, so that no other key begins with the same bytes. */
+/** Starts with the length, so that no other foreign key shares the prefix. */
 function rowKey(foreignKey: Uint8Array, leftKey: Uint8Array): Uint8Array {
   const key = Buffer.allocUnsafe(4 + foreignKey.byteLength + leftKey.byteLength);
   key.writeInt32BE(foreignKey.byteLength);
@@ -141,29 +140,29 @@ function rowKey(foreignKey: Uint8Array, leftKey: Uint8Array): Uint8Array {
   return key;
 }
 
-/** The least key that does not begin with these bytes. */
+/** Returns the smallest key after all keys with this prefix. */
 function afterAllWith(prefix: Uint8Array): Uint8Array {
   const next = Uint8Array.from(prefix);
-  // The length at the beginning is never all ones.
+  // The leading length is never all ones, so the loop ends.
   let last = next.byteLength - 1;
   while (next[last] === 0xff) last -= 1;
   next[last]! += 1;
   return next.subarray(0, last + 1);
 }
 
-// The left side of a foreign-key join: its updates subscribe to rows of the right table, and answers become joined rows.
+// ------------------------------------------------------------ left side: subscribes, and joins the responses
 
 type LeftSide<K, V, KF> = {
   readonly key: Serde<K>;
   readonly value: Serde<V>;
   readonly foreignKeySerde: Serde<KF>;
-  /** `null`: the row refers to none. */
+  /** Returns `null` if the row refers to no right row. */
   readonly foreignKey: (row: { readonly key: K; readonly value: V }) => KF | null;
-  /** Rows without a partner are in the joined table, too. */
+  /** Whether rows without a match are in the result. */
   readonly isLeft: boolean;
 };
 
-/** Kafka Streams' own. */
+/** Hash seed that Kafka Streams uses. */
 const SEED = 104_729;
 
 export class SubscriptionSender<K, V, KF> implements Processor<
@@ -203,7 +202,7 @@ export class SubscriptionSender<K, V, KF> implements Processor<
     }
     if (before === null || isSame) return this.#send(record, after, Instruction.respondIfPresent);
     this.#send(record, before, Instruction.end);
-    // If the new partner is not there, what was joined with the old one has to go.
+    // Respond even without a row, so that the result of the old match is deleted.
     this.#send(record, after, Instruction.respond);
   }
 
@@ -239,7 +238,7 @@ type ResolverOptions<K, V, VF, VOut> = {
   readonly join: (left: V | null, right: VF | null, key: K) => VOut | null;
 };
 
-/** An answer for a value that the row does not have any more is left alone: another one is on its way. */
+/** Joins responses with their left rows. Ignores stale responses, since a newer one will follow. */
 export class ResponseJoin<K, V, VF, VOut> implements Processor<
   K,
   SubscriptionResponse<VF>,
@@ -272,15 +271,14 @@ export class ResponseJoin<K, V, VF, VOut> implements Processor<
       if (hash === null || response.hash === null) return hash === response.hash;
       return Buffer.compare(hash, response.hash) === 0;
     };
-    // A subscription that Kafka Streams has written has the hash of the text in the store.
+    // A subscription written by Kafka Streams has the hash of the stored text.
     const canonical = canonicalSerde(serde);
     if (!isHashedBy(canonical) && (canonical === serde || !isHashedBy(serde))) return;
     this.#context.forward({ key, value: join(value, response.value, key), timestamp, headers });
   }
 }
 
-// The right side of a foreign-key join: it keeps the subscriptions of left rows, and answers them now and whenever a row
-// changes.
+// ------------------------------------------------------------ right side: stores subscriptions, and responds
 
 type Subscribed<KF> = StreamRecord<KF | null, Subscription>;
 
@@ -318,7 +316,7 @@ export class SubscriptionReceiver<KF> implements Processor<
   }
 }
 
-/** Answers a subscription with what its row is now. */
+/** Responds to a new subscription with the current right row. */
 export class SubscriptionJoin<KF, VF> implements Processor<
   KF | null,
   Subscription,
@@ -353,7 +351,7 @@ export class SubscriptionJoin<KF, VF> implements Processor<
   }
 }
 
-/** Tells all subscribers of a row that it has changed. */
+/** Sends a changed right row to all its subscribers. */
 export class ForeignTableJoin<KF, VF> implements Processor<
   KF,
   Change<VF>,

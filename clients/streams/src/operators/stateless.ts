@@ -1,11 +1,10 @@
-// Operators that look at one record at a time. Null keys and null values reach their functions.
+// Operators that handle one record at a time. Their functions also receive null keys and values.
 
 import { withNumberTexts } from "../json-numbers.ts";
 import type { Processor, ProcessorContext, StreamRecord } from "../processor.ts";
 
 type Forward = (record: StreamRecord, context: ProcessorContext) => void;
 
-/** A processor that keeps nothing. */
 export function stateless(process: Forward): () => Processor {
   return () => {
     let given: ProcessorContext;
@@ -24,10 +23,10 @@ export function filtering(test: (record: StreamRecord) => boolean): () => Proces
   });
 }
 
-/** Who returns a value alone would lose it. */
+/** Catches functions that return a bare value, which would otherwise be lost silently. */
 export function checkPair(pair: unknown): void {
   if (typeof pair === "object" && pair !== null && ("key" in pair || "value" in pair)) return;
-  throw new TypeError(`the function has to return { key, value }, not ${inspected(pair)}`);
+  throw new TypeError(`the function must return { key, value }, not ${inspected(pair)}`);
 }
 
 function inspected(given: unknown): string {
@@ -35,7 +34,7 @@ function inspected(given: unknown): string {
   return text.length > 100 ? `${text.slice(0, 100)}...` : text;
 }
 
-/** What a function leaves out counts as `null`. */
+/** A missing key or value becomes `null`. */
 export function mapping(
   to: (record: StreamRecord) => { readonly key?: unknown; readonly value?: unknown },
 ): () => Processor {
@@ -97,7 +96,7 @@ export function peeking(look: (record: StreamRecord) => void): () => Processor {
   });
 }
 
-/** To the first child whose test holds. */
+/** Forwards each record to the first child whose test returns true. */
 export function branching(
   branches: readonly { readonly name: string; readonly test: (record: StreamRecord) => boolean }[],
 ): () => Processor {

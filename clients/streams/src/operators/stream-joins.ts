@@ -1,6 +1,9 @@
-// One side of a join of two streams. A record meets those of the other side that are near enough in time, and each pair
-// is joined when its second record comes. In left and outer joins those without a partner wait until none can come. A
-// record that has gone on alone is removed from its store, so that a late partner can't give it a second result.
+// Processors for stream-stream and stream-table joins.
+//
+// In a stream-stream join, each side matches its records against the other side's store, so a pair
+// is emitted when its second record arrives. In left and outer joins, unmatched records wait until
+// their window closes. A record emitted as unmatched is removed from its store, so a late match
+// can't give it a second result.
 
 import type { OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { RecordBuffer } from "../state/buffer-stores.ts";
@@ -8,7 +11,7 @@ import type { JoinStore, Side, UnmatchedStore } from "../state/join-stores.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { TableReader, TableView } from "./table.ts";
 
-/** A right record belongs to a left one from so long before it until so long after it. */
+/** A right record matches from `beforeMs` before the left record until `afterMs` after it. */
 export type JoinWindow = {
   readonly beforeMs: number;
   readonly afterMs: number;
@@ -17,14 +20,17 @@ export type JoinWindow = {
 
 export type Joiner<K, L, R, V> = (left: L, right: R, key: K) => V;
 
-/** Keeps the records of a side for the other one. */
+/** Stores one side's records for the other side to look up. */
 export class JoinWindowing<K, V> implements Processor<K, V, K, V> {
   readonly #definition: StoreDefinition<JoinStore<K, V>>;
   readonly #isOuter: boolean;
   #context!: OperatorContext<K, V>;
   #store!: JoinStore<K, V>;
 
-  /** `isOuter`: stores each record before it goes on, because the join may remove it at once. */
+  /**
+   * With `isOuter`, stores each record before forwarding it, because the join may remove it
+   * immediately.
+   */
   constructor(definition: StoreDefinition<JoinStore<K, V>>, isOuter: boolean) {
     this.#definition = definition;
     this.#isOuter = isOuter;
@@ -49,15 +55,15 @@ export type StreamJoinSide<K, V> = {
   readonly joiner: Joiner<K, unknown, unknown, V>;
   /** The other side's records. */
   readonly partners: StoreDefinition<JoinStore<K, unknown>>;
-  /** Left out in inner joins. */
+  /** Undefined for inner joins. */
   readonly unmatched: StoreDefinition<UnmatchedStore<K, unknown, unknown>> | undefined;
-  /** Records of this side go on without a partner if they find none. */
+  /** Whether this side's unmatched records are emitted. */
   readonly isOuter: boolean;
 };
 
 export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
   readonly #options: StreamJoinSide<K, V>;
-  /** From a record of this side: how far its partners may lie before and after it. */
+  /** The window as seen from a record of this side. */
   readonly #beforeMs: number;
   readonly #afterMs: number;
   #context!: OperatorContext<K, V>;
@@ -108,7 +114,8 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
     if (key === null || value === null) return this.#context.drop("it has no key or no value");
     if (timestamp === this.#unmatched?.streamTimeMs) this.#sendClosed();
     if (this.#sendPairs(record) || !isOuter) return;
-    // Kafka Streams leaves out the grace here, and so reports "no partner" while one can still come.
+    // Kafka Streams ignores the grace period here, and so emits a record as unmatched while a match
+    // can still arrive.
     const isLate = timestamp + this.#afterMs + window.graceMs < this.#unmatched!.streamTimeMs;
     if (isLate) this.#sendUnmatched(record);
     else this.#unmatched!.add(this.#options.side, record);
@@ -132,7 +139,7 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
     return hasPartner;
   }
 
-  /** Those of both sides whose partners could not come any more without being late. */
+  /** Emits the unmatched records of both sides whose windows have closed. */
   #sendClosed(): void {
     const { beforeMs, afterMs, graceMs } = this.#options.window;
     const openMs = this.#unmatched!.streamTimeMs - graceMs;
@@ -153,8 +160,9 @@ export class StreamJoin<K, V> implements Processor<K, unknown, K, V> {
   }
 }
 
-// A stream joined with itself, with one store instead of two. What comes out, and in which order, is the same.
-
+/**
+ * Joins a stream with itself using one store instead of two. The output and its order are the same.
+ */
 export class SelfJoin<K, V, R> implements Processor<K, V, K, R> {
   readonly #definition: StoreDefinition<JoinStore<K, V>>;
   readonly #window: JoinWindow;
@@ -177,7 +185,7 @@ export class SelfJoin<K, V, R> implements Processor<K, V, K, R> {
     this.#store = context.store(this.#definition);
   }
 
-  /** The record gets into the store after this. */
+  /** The record is added to the store after this call. */
   process(record: StreamRecord<K, V>): void {
     const { key, value, timestamp, headers } = record;
     if (key === null || value === null) return this.#context.drop("it has no key or no value");
@@ -195,7 +203,8 @@ export class SelfJoin<K, V, R> implements Processor<K, V, K, R> {
     for (const other of this.#store.partnersOf(key, { fromMs, toMs: timestamp + afterMs })) {
       send(value, other.value, other.timestamp);
     }
-    // As if the record were in the store by now: it is the last of its time, if it is not too old to be kept.
+    // Act as if the record were already stored, as the last one at its timestamp, unless it has
+    // expired.
     const streamTimeMs = Math.max(timestamp, this.#store.recordTimeMs);
     const keptMs = Math.max(0, streamTimeMs - (beforeMs + afterMs + graceMs) + 1);
     let hasMetItself = timestamp < keptMs;
@@ -211,16 +220,16 @@ export class SelfJoin<K, V, R> implements Processor<K, V, K, R> {
   }
 }
 
-// Gives each record of a stream the row that a table has for it.
+// ------------------------------------------------------------ stream-table joins
 
 type StreamTableJoining<K, V, KT, VT, VOut> = {
   readonly table: TableView<KT, VT>;
-  /** By which key the row is looked up; `null`: by none. */
+  /** Returns the key to look up, or `null` for none. */
   readonly keyOf: (record: StreamRecord<K, V>) => KT | null;
   readonly join: (value: V, row: VT | null, key: K) => VOut;
-  /** Records without a row go on alone. */
+  /** Whether records without a row are emitted. */
   readonly isLeft: boolean;
-  /** Where records wait for late updates of the table, and for how long. */
+  /** Buffer in which records wait `graceMs` for late table updates. */
   readonly waiting?: {
     readonly buffer: StoreDefinition<RecordBuffer<K, V>>;
     readonly graceMs: number;
@@ -263,7 +272,7 @@ export class StreamTableJoin<K, V, KT, VT, VOut> implements Processor<K, V, K, V
     else this.#wait(record, key, this.#buffer);
   }
 
-  /** Then come those whose time is over. */
+  /** Buffers the record, then joins all records whose grace period is over. */
   #wait(record: StreamRecord<K, V>, key: KT, buffer: RecordBuffer<K, V>): void {
     const { graceMs } = this.#options.waiting!;
     const overMs = Math.max(buffer.latestMs, record.timestamp) - graceMs;

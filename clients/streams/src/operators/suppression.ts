@@ -1,4 +1,5 @@
-// Holds a table's updates back: until their window closes, or for so long that several of a key become one.
+// Holds back a table's updates until their window closes or a delay has passed, keeping only the
+// latest per key.
 
 import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -6,14 +7,14 @@ import type { SuppressionStore } from "../state/buffer-stores.ts";
 import { StreamsError } from "../streams-error.ts";
 
 export type SuppressionRules<K> = {
-  /** The moment from which an update waits. */
+  /** Returns the time from which an update's delay is measured. */
   readonly timeOf: (record: StreamRecord<K>) => number;
   readonly waitMs: number;
   readonly maxRecords: number;
   readonly maxBytes: number;
-  /** What a full buffer does: sends its first update early, or stops the application. */
+  /** Whether a full buffer emits its oldest update early or stops the application. */
   readonly whenFull: "emit" | "stop";
-  /** A deleted row has never been seen downstream, so nobody has to hear of it. */
+  /** Drops deletes, because downstream has never seen the row. */
   readonly dropsDeletes: boolean;
 };
 
@@ -51,7 +52,7 @@ export class Suppression<K, V> implements Processor<K, Change<V>, K, Change<V>> 
       dueMs: () => (this.#store.firstMs ?? Infinity) + this.#rules.waitMs,
       pass: (streamTimeMs) => this.#advance(streamTimeMs),
     });
-    // Updates that come out of a cache know better what was there, in Kafka Streams, too.
+    // As in Kafka Streams, updates from a cache don't use the initial aggregate as their old value.
     const { store, initial } = this.#table;
     if (store !== undefined && context.updatesOf(store) === undefined) this.#initial = initial;
   }
@@ -85,7 +86,7 @@ export class Suppression<K, V> implements Processor<K, Change<V>, K, Change<V>> 
   #tooMuch(): StreamsError {
     const { size, byteLength } = this.#store;
     return new StreamsError(
-      `suppress holds ${size} updates in ${byteLength} bytes back, more than it may: raise maxRecords or maxBytes`,
+      `the suppress buffer is full with ${size} updates in ${byteLength} bytes; raise maxRecords or maxBytes`,
     );
   }
 }

@@ -1,4 +1,5 @@
-// Puts rows into the store of a table, and tells those behind it what has changed.
+// Processors for tables (source, row-by-row mapping, and join by key), and the views through which
+// operators look up a table's rows.
 
 import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { KeyValueStore, TimedValue } from "../state/key-value-store.ts";
@@ -7,11 +8,14 @@ import type { VersionedStore, VersionedStoreDefinition } from "../state/versione
 import { isVersioned } from "../state/versioned-store.ts";
 
 interface TableWriter<K, V> {
-  /** `null` deletes. */
+  /** A `null` value deletes the row. */
   write(row: StreamRecord<K, V | null>): void;
 }
 
-/** `skipsAbsent`: who deletes a row that is not there tells nobody. */
+/**
+ * Stores rows and forwards the changes. With `skipsAbsent`, deleting a missing row forwards
+ * nothing.
+ */
 function tableWriter<K, V>(
   context: OperatorContext<K, Change<V>>,
   definition: StoreDefinition<KeyValueStore<K, V>>,
@@ -49,14 +53,13 @@ function versionWriter<K, V>(
   };
 }
 
-// Where tables begin: each record is an update of the row with its key.
-
+/** Turns each record into an update of the row with its key. */
 export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
   readonly #store: StoreDefinition<KeyValueStore<K, V>> | undefined;
   #context!: OperatorContext<K, Change<V>>;
   #writer: TableWriter<K, V> | undefined;
 
-  /** Without a store for tables whose rows nobody looks up. */
+  /** `store` is undefined if nothing looks up this table's rows. */
   constructor(store: StoreDefinition<KeyValueStore<K, V>> | undefined) {
     this.#store = store;
   }
@@ -74,20 +77,20 @@ export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
   }
 }
 
-// A table that is made row by row of another one: filtered, mapped, transformed.
 
-/** `null` for no row, on both sides. */
+/** `null` means no row, as both argument and result. */
 export type RowMapper<K, V, V2> = (key: K, value: V | null) => V2 | null;
 
 type TableMappingOptions<K, V, V2> = {
   readonly open: (context: OperatorContext) => RowMapper<K, V, V2>;
-  /** Where its rows are kept, if they are. */
+  /** Undefined if the table isn't materialized. */
   readonly store: StoreDefinition<KeyValueStore<K, V2>> | undefined;
   readonly sendsOldValues: boolean;
-  /** An update that neither had a row before nor has one now goes no further. */
+  /** Drops updates whose old and new values are both `null`. */
   readonly skipsAbsent: boolean;
 };
 
+/** Derives a table row by row, for `filter`, `mapValues` and `transformValues`. */
 export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change<V2>> {
   readonly #options: TableMappingOptions<K, V, V2>;
   #context!: OperatorContext<K, Change<V2>>;
@@ -120,18 +123,17 @@ export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change
   }
 }
 
-// One side of a join of two tables: each of its updates looks up the other side's row of the same key. The other side has
-// such an operator, too.
 
 type TableJoinOptions<K, V, V2, VOut> = {
   readonly other: TableView<K, V2>;
-  /** `null`: there is no joined row. */
+  /** Returns `null` for no joined row. */
   readonly join: (own: V | null, other: V2 | null, key: K) => VOut | null;
-  /** Without a row on the other side there is nothing to say. */
+  /** Emits nothing if the other side has no row. */
   readonly needsOther: boolean;
   readonly sendsOldValues: () => boolean;
 };
 
+/** One side of a table-table join. Each update looks up the other side's row for the same key. */
 export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Change<VOut>> {
   readonly #options: TableJoinOptions<K, V, V2, VOut>;
   readonly #sendsOldValues: boolean;
@@ -151,7 +153,8 @@ export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Cha
   process({ key, value: change, timestamp, headers }: StreamRecord<K, Change<V>>): void {
     if (change.isOutOfOrder) return this.#context.drop("the table has a later value of its key");
     const { join, needsOther } = this.#options;
-    // Not what the other side has by now: updates that wait in its cache come later, and need to know what they change.
+    // Use the forwarded row, not the current one: updates in the other side's cache arrive later
+    // and must see consistent old values.
     const row = this.#other.getForwarded(key);
     const other = row === undefined ? null : row.value;
     if (other === null && (needsOther || (change.newValue === null && change.oldValue === null))) {
@@ -164,23 +167,26 @@ export class TableJoin<K, V, V2, VOut> implements Processor<K, Change<V>, K, Cha
   }
 }
 
-// How operators look up rows of a table that an operator before them keeps.
+// ------------------------------------------------------------ looking up rows of an upstream table
 
 export interface TableReader<K, V> {
   get(key: K): TimedValue<V> | undefined;
-  /** As the table's updates have told it so far: with a cache some of them wait for the next commit. */
+  /**
+   * The row as of the last forwarded update. With a cache, later updates may be waiting for a
+   * commit.
+   */
   getForwarded(key: K): TimedValue<V> | undefined;
-  /** Only of versioned tables: what was valid at that time. */
+  /** Versioned tables only: the row as of that timestamp. */
   getAsOf?(key: K, timestamp: number): TimedValue<V> | undefined;
 }
 
 export type TableView<K, V> = {
-  /** Names of those that it reads. */
+  /** Names of the stores that it reads. */
   readonly stores: readonly string[];
   readonly open: (context: OperatorContext) => TableReader<K, V>;
 };
 
-/** What is kept by key, whatever the key is: windows have stores of their own. */
+/** Any store with lookups by key, including window stores. */
 export type KeptByKey<K, V> = Pick<KeyValueStore<K, V>, "get">;
 
 export function viewOfStore<K, V>(definition: StoreDefinition<KeptByKey<K, V>>): TableView<K, V> {
@@ -197,7 +203,7 @@ export function viewOfStore<K, V>(definition: StoreDefinition<KeptByKey<K, V>>):
         getForwarded(key) {
           const change = updates.pending!(key);
           if (change === undefined) return store.get(key);
-          // The update that waits comes with the later timestamp of both.
+          // The pending update will carry the later of the two timestamps.
           return change.oldValue === null ? undefined : { value: change.oldValue, timestamp: -1 };
         },
       };
@@ -210,7 +216,7 @@ function readerOfVersions<K, V>(store: VersionedStore<K, V>): TableReader<K, V> 
   return { get, getForwarded: get, getAsOf: (key, timestamp) => store.getAsOf(key, timestamp) };
 }
 
-/** Each row becomes another one, or none. */
+/** View that maps each row to another row or to none. */
 export function mappedView<K, V, V2>(
   view: TableView<K, V>,
   openMapper: (context: OperatorContext) => (key: K, value: V) => V2 | null,
@@ -235,7 +241,7 @@ export function mappedView<K, V, V2>(
   };
 }
 
-/** What two tables have of a key, put together. */
+/** View that joins two tables' rows for a key. */
 export function joinedView<K, V1, V2, V>(
   left: TableView<K, V1>,
   right: TableView<K, V2>,

@@ -1,4 +1,4 @@
-// Aggregates of tumbling, hopping and unlimited windows: a record belongs to each window that its timestamp lies in.
+// Processors for windowed aggregations: time windows, sessions, and sliding windows.
 
 import type { Change, OperatorContext, Processor, StreamRecord } from "../processor.ts";
 import type { StoredRow, TimedValue } from "../state/key-value-store.ts";
@@ -6,6 +6,10 @@ import type { SessionWindows, SlidingWindows, TimeWindows, Windowed } from "../w
 import type { Next, WindowTable } from "./window-results.ts";
 import { WindowResults } from "./window-results.ts";
 
+/**
+ * Tumbling, hopping and unlimited windows. A record updates every window that contains its
+ * timestamp.
+ */
 export class WindowAggregation<K, V, A> implements Processor<K, V, Windowed<K>, Change<A>> {
   readonly #windows: TimeWindows;
   readonly #next: Next<K, V, A>;
@@ -49,11 +53,11 @@ function firstStart({ sizeMs, advanceMs }: TimeWindows, timestamp: number): numb
   return least - (least % advanceMs);
 }
 
-// Aggregates of sessions: a record joins all sessions of its key that are near enough, and makes them one.
 
-/** What two sessions come to that turn out to be one. */
+/** Combines the aggregates of two sessions that a record connects. */
 export type Merge<K, A> = (earlier: A, later: A, key: K) => A | null;
 
+/** Merges a record with all sessions of its key that are within the gap. */
 export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>, Change<A>> {
   readonly #windows: SessionWindows;
   readonly #next: Next<K, V, A>;
@@ -88,7 +92,7 @@ export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     const end = near.reduce((latest, session) => Math.max(latest, session.key.end), timestamp);
     const merged = { key, start, end };
     if (!this.#results.isOpen(merged, record)) return;
-    // A session that is only the moment of this record stays the row that it was.
+    // A session that starts and ends at this record's timestamp keeps its row.
     const isMoment = start === end;
     for (const session of isMoment ? [] : near) {
       this.#results.set(session.key, session, null, record);
@@ -118,23 +122,29 @@ export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
   }
 }
 
-// Aggregates of sliding windows. Each holds records that lie no further apart than the difference, both ends included.
-// One window ends at each record; another begins right after a record if later ones fall into it. So a record changes
-// the windows around it, and can make three new ones: after the record before it, up to itself, and after itself.
 
 type Window<K, A> = StoredRow<Windowed<K>, A>;
 
-/** What the windows around a record tell of its neighbours. */
+/** What a scan of the windows around a record found. */
 type NearbyWindows<K, A> = {
   readonly starts: ReadonlySet<number>;
-  /** The timestamp of the record before it, if that is known. */
+  /** Timestamp of the previous record, if known. */
   readonly previousMs: number | undefined;
-  /** The newest window that ends before the record: it has what the window up to the record begins with. */
+  /**
+   * Newest window that ends before the record. The window that ends at the record starts from its
+   * aggregate.
+   */
   readonly before: Window<K, A> | undefined;
-  /** It has what comes after the record, if anything does. */
+  /** A window that holds the records after this one, if there are any. */
   readonly after: TimedValue<A> | undefined;
 };
 
+/**
+ * Sliding windows hold records at most `differenceMs` apart, both ends included. One window ends at
+ * each record, and another starts right after a record if later ones fall into it. A record
+ * therefore updates the windows around it and creates up to three: after the previous record,
+ * ending at itself, and after itself.
+ */
 export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>, Change<A>> {
   readonly #differenceMs: number;
   readonly #next: Next<K, V, A>;
@@ -167,7 +177,7 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
   #process(record: StreamRecord<K, V>): void {
     const { key, timestamp } = record;
     const around = this.#changeAround(record);
-    // There has been a record at this moment: all its windows are there.
+    // A record with this timestamp has already created all the windows.
     if (around === undefined) return;
     const { starts, previousMs, before, after } = around;
     const begins = timestamp - this.#differenceMs;
@@ -182,7 +192,7 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     this.#follow(record, after, starts);
   }
 
-  /** Adds the record to the windows that it lies in, the newest first. */
+  /** Adds the record to the windows that contain it, newest first. */
   #changeAround(record: StreamRecord<K, V>): NearbyWindows<K, A> | undefined {
     const { key, timestamp } = record;
     const fromMs = Math.max(0, timestamp - 2 * this.#differenceMs);
@@ -206,7 +216,10 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     return { starts, previousMs, before: undefined, after };
   }
 
-  /** No window begins before 0: one from there on takes all records that are too early for a window of their own. */
+  /**
+   * No window starts before 0, so the window at 0 takes all records that are too early for their
+   * own.
+   */
   #processEarly(record: StreamRecord<K, V>): void {
     const { key, timestamp } = record;
     const starts = new Set<number>();
@@ -227,7 +240,7 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     this.#change(first?.key ?? this.#window(key, 0), first, record);
   }
 
-  /** The window after a record, if it is missing and something lies in it. */
+  /** Creates the window after a record, if it's missing and would hold records. */
   #follow(
     { key, timestamp, headers }: StreamRecord<K, V>,
     after: TimedValue<A> | undefined,
@@ -242,7 +255,9 @@ export class SlidingAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     return { key, start, end: start + this.#differenceMs };
   }
 
-  /** A new window may begin with the `aggregate` of an older one that it has all records of. */
+  /**
+   * A new window can start from the `aggregate` of an older window whose records it all contains.
+   */
   #change(
     key: Windowed<K>,
     before: TimedValue<A> | undefined,

@@ -1,5 +1,5 @@
-// What the aggregations of all kinds of windows have in common: their own stream time, when a window is closed, and where
-// results go, at once or when their window closes.
+// Logic shared by all windowed aggregations: the operator's stream time, closing windows, reporting
+// late records, and emitting results on every update or on close.
 
 import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
 import type { Change, OperatorContext, RecordPlace, StreamRecord, Updates } from "../processor.ts";
@@ -9,24 +9,29 @@ import type { StoreDefinition } from "../state/store-definition.ts";
 import type { WindowStore } from "../state/window-store.ts";
 import type { Windowed } from "../windows.ts";
 
-/** The aggregate after this record; `before` is undefined for the first of a window. `null` deletes it. */
+/**
+ * Returns the aggregate after this record, or `null` to delete it. `before` is undefined for a
+ * window's first record.
+ */
 export type Next<K, V, A> = (before: A | undefined, record: StreamRecord<K, V>) => A | null;
 
-/** `update`: each result. `close`: the last one of each window, once no record can change it any more. */
+/** `update` emits every result. `close` emits only the final result of each window. */
 export type Emit = "update" | "close";
 
 export type WindowTable<K, A> = {
   readonly store: StoreDefinition<WindowStore<K, A>>;
-  /** The stream time from which on a window takes no more records. */
+  /** Returns the stream time at which a window stops accepting records. */
   readonly closesAt: ClosesAt;
   readonly emit: Emit;
-  /** For how long after its end a window takes records. */
+  /** How long a window accepts records after its end. */
   readonly graceMs: number;
-  /** For how long after its time the store has a window. */
+  /** How long the store keeps a window. */
   readonly retentionMs: number;
-  /** A session's result has the time of its end, others that of the latest record. */
+  /**
+   * A session's result has the session's end as its timestamp. Other results have that of their
+   * latest record.
+   */
   readonly isSession: boolean;
-  /** The record is one of the operator's. */
   onLate?(late: LateRecord): void;
 };
 
@@ -37,7 +42,7 @@ export class WindowResults<K, A> {
   readonly #updates: Updates<Windowed<K>, A>;
   readonly #final: FinalResults<K, A> | undefined;
   #streamTimeMs: number;
-  /** The last time that no record has brought. */
+  /** Latest stream time that was reached without a record. */
   #passedMs: number | undefined;
 
   constructor(context: OperatorContext<Windowed<K>, Change<A>>, table: WindowTable<K, A>) {
@@ -59,7 +64,10 @@ export class WindowResults<K, A> {
     });
   }
 
-  /** Before a record changes anything: what it closes is sent while the store still has it. */
+  /**
+   * Call before applying a record, so that the windows it closes are emitted before the store
+   * expires them.
+   */
   advance({ timestamp, headers }: StreamRecord): void {
     this.#advance(timestamp, headers);
   }
@@ -72,11 +80,11 @@ export class WindowResults<K, A> {
     }
   }
 
-  /** If not, the record is late for it, and counted as dropped. */
+  /** If the window is closed, also counts the record as dropped and reports it as late. */
   isOpen(window: LateRecord["window"], record: StreamRecord): boolean {
     const lateMs = this.#streamTimeMs - this.#table.closesAt(window);
     if (lateMs < 0) return true;
-    this.#context.drop("it is late: its window is closed");
+    this.#context.drop("its window has closed");
     if (this.#table.onLate !== undefined) {
       reportLate(this.#context, { record, window, lateMs }, (late) => this.#table.onLate?.(late));
     }
@@ -108,28 +116,31 @@ export class WindowResults<K, A> {
   }
 }
 
-// Records that come too late for a window, and whoever wants to hear of them.
-
+/** A record that arrived after its window closed, as passed to `onLate`. */
 export type LateRecord<K = unknown, V = unknown> = {
+  /** The late record. */
   readonly record: StreamRecord<K, V>;
-  /** The one that it has missed. A record may miss several, and be in time for others. */
+  /** The window that it missed. A record can miss some windows and be on time for others. */
   readonly window: { readonly start: number; readonly end: number };
-  /** How long the window had been closed, by the time of the records. */
+  /** Stream time in milliseconds since the window closed. */
   readonly lateMs: number;
-  /** The same in words. */
+  /** A readable explanation, for logs. */
   readonly reason: string;
-  /** Where it was read. */
+  /** Topic, partition and offset that the record was read from. */
   readonly place: RecordPlace | undefined;
-  /** Writes the record to the application's `deadLetterTopic`, as it was read and with the reason. Only until `onLate` returns. */
+  /**
+   * Writes the original record and the reason to the application's `deadLetterTopic`. Must be
+   * called before `onLate` returns.
+   */
   toDeadLetter(): void;
 };
 
 export type LateOption<K, V> = {
-  /** Hears of each record that is dropped because its window is closed. */
+  /** Called for each record that is dropped because its window has closed. */
   readonly onLate?: (late: LateRecord<K, V>) => void;
 };
 
-/** Timestamps may be no milliseconds at all, and too large for a date. */
+/** Timestamps may be in another unit and too large for a Date. */
 function dateOf(timeMs: number): string {
   const date = new Date(timeMs);
   return Number.isNaN(date.getTime()) ? String(timeMs) : date.toISOString();
@@ -142,7 +153,7 @@ function reportLate(
 ): void {
   const { start, end } = window;
   const times = `from ${dateOf(start)} to ${dateOf(end)}`;
-  const reason = `it came ${lateMs} ms after its window ${times} was closed`;
+  const reason = `the record arrived ${lateMs} ms after its window ${times} closed`;
   let isInCallback = true;
   const toDeadLetter = (): void => {
     if (!isInCallback) throw new Error("toDeadLetter() was called after onLate had returned");
@@ -154,21 +165,23 @@ function reportLate(
   isInCallback = false;
 }
 
-// Which windows have not been closed yet, for those who want one result for each: in the order in which they close, then
-// of their starts, then of their keys' bytes. It is made anew from the store when a task starts.
 
 type OpenWindow<K> = { readonly key: Windowed<K>; readonly closesMs: number; readonly id: string };
 
 export type ClosesAt = (window: { readonly start: number; readonly end: number }) => number;
 
+/**
+ * Tracks open windows for `emit: "close"`, ordered by closing time, then start, then key bytes.
+ * Rebuilt from the store when a task starts.
+ */
 class FinalResults<K, A> {
   readonly #store: WindowStore<K, A>;
   readonly #table: WindowTable<K, A>;
   readonly #context: Pick<OperatorContext, "emitIntervalMs" | "wallTimeMs">;
   readonly #open = new OrderedHeap<OpenWindow<K>>(isBefore);
-  /** Windows that close up to this stream time have had their result. */
+  /** Windows that close at or before this stream time have been emitted. */
   emittedUntilMs: number;
-  /** What the clock showed then. */
+  /** Wall-clock time of the last check. */
   #checkedAtMs = -Infinity;
 
   constructor(
@@ -184,18 +197,18 @@ class FinalResults<K, A> {
     for (const { key } of store.all()) if (table.closesAt(key) > this.emittedUntilMs) this.add(key);
   }
 
-  /** A window that has just been made. */
+  /** Registers a new window. */
   add(key: Windowed<K>): void {
     const id = textOf(this.#store.keyBytes(key));
     this.#open.push({ key, closesMs: this.#table.closesAt(key), id });
   }
 
-  /** When the next window closes; Infinity: none is open. */
+  /** Closing time of the next window, or Infinity if none is open. */
   get dueMs(): number {
     return this.#open.peek()?.closesMs ?? Infinity;
   }
 
-  /** True: `closed` has some. `isNow`: whenever it was last looked. */
+  /** Returns true if `closed` has results. `isNow` ignores the emit interval. */
   hasClosed(streamTimeMs: number, isNow = this.#context.emitIntervalMs === 0): boolean {
     const next = this.#open.peek();
     if (!isNow && !this.#isCheckDue(next, streamTimeMs)) return false;
@@ -203,26 +216,26 @@ class FinalResults<K, A> {
     return next !== undefined && next.closesMs <= this.emittedUntilMs;
   }
 
-  /** Not before the interval is over, unless the store is about to forget a window. */
+  /** True once the interval has passed, or earlier if the store is about to expire a window. */
   #isCheckDue(next: OpenWindow<K> | undefined, streamTimeMs: number): boolean {
     const { wallTimeMs, emitIntervalMs } = this.#context;
     const { isSession, retentionMs } = this.#table;
     const keptMs = next && (isSession ? next.key.end : next.key.start) + retentionMs;
     const isExpiring = keptMs !== undefined && keptMs <= streamTimeMs;
-    // A clock may be set back.
+    // The wall clock can move backward.
     if (Math.abs(wallTimeMs - this.#checkedAtMs) < emitIntervalMs && !isExpiring) return false;
     this.#checkedAtMs = wallTimeMs;
     return true;
   }
 
-  /** Takes out those that were closed at the last look. One that was deleted meanwhile is left out. */
+  /** Removes and yields the windows that were closed at the last check, skipping deleted ones. */
   *closed() {
     let last: OpenWindow<K> | undefined;
     for (;;) {
       const next = this.#open.peek();
       if (next === undefined || next.closesMs > this.emittedUntilMs) return;
       this.#open.pop();
-      // One that was deleted and made again has been added twice.
+      // A window that was deleted and recreated is in the heap twice.
       const isSame = last !== undefined && !isBefore(last, next);
       last = next;
       const row = isSame ? undefined : this.#store.get(next.key);
@@ -236,11 +249,15 @@ function isBefore(a: OpenWindow<unknown>, b: OpenWindow<unknown>): boolean {
   return a.key.start === b.key.start ? a.id < b.id : a.key.start < b.key.start;
 }
 
-// Up to which stream time windows have been closed, kept for the next life of a task: a late record must not open them again,
-// and those behind it are still owed a result. Kafka Streams keeps the same under the same name, as the latest end of such a
-// window.
 
-/** `timeOf`: undefined for nothing to keep. Returns what was kept: -1 for a new task, `undefined` where nothing was. */
+/**
+ * Persists the stream time up to which windows are closed, so that after a restart late records
+ * can't reopen them and later windows still get their result. Kafka Streams stores the same under
+ * the same name, as the latest end of a closed window.
+ *
+ * `timeOf` returns undefined for nothing to store. Returns the stored time, -1 for a new task, or
+ * undefined if none was stored.
+ */
 function keepClosedTime<K, A>(
   context: Pick<OperatorContext, "keepTime">,
   { store, graceMs }: WindowTable<K, A>,

@@ -1,6 +1,8 @@
-// What a task's state needs of whatever keeps it: reads by key and by range, and commits that happen as a whole or not at
-// all, in their order. Keys are texts of one character a byte, which compare as the bytes do and can be looked up.
-// Behind it are memory, a file (disk/), and the simulator's twin of that.
+// The interface between a task's state and its storage, and the in-memory implementation. The
+// others are SQLite (disk/) and the simulator's twin.
+//
+// A backend reads by key and by range, and applies commits atomically and in order. Keys are
+// strings with one character per byte, so they sort like the bytes and work as Map keys.
 
 import type { Outcome } from "../../../../protocol/src/base/outcome.ts";
 import { success } from "../../../../protocol/src/base/outcome.ts";
@@ -14,66 +16,66 @@ export const EVERYTHING = "\u0100";
 
 export type StoredValue = { readonly value: Uint8Array; readonly timestamp: number };
 
-/** `null`: the row is deleted. */
+/** A `null` value deletes the row. */
 export type RowWrite = { readonly value: Uint8Array | null; readonly timestamp: number };
 
 /** The rows of one store, as of the last commit. */
 export interface StoredRows {
   get(key: string): StoredValue | undefined;
-  /** The first `countMax` rows of the range, or of a descending one the last, in its order. */
+  /** Returns at most `countMax` rows, in the range's direction. */
   range(range: TextRange, countMax: number): [string, StoredValue][];
 }
 
 export type StoreChanges = {
   readonly store: string;
-  /** Rows with lesser keys go, before others are written. */
+  /** Rows with smaller keys are deleted before the writes are applied. */
   readonly deletedBelow: string;
   readonly written: Iterable<readonly [key: string, written: RowWrite]>;
 };
 
 export type StateBatch = {
   readonly stores: readonly StoreChanges[];
-  /** Replaces that of the commit before. */
+  /** Replaces the previous commit's header. */
   readonly header: string;
 };
 
 export interface StateBackend {
-  /** Of the last commit; undefined: there was none yet. */
+  /** Header of the last commit, or undefined if there hasn't been one. */
   readonly header: string | undefined;
-  /** For how long nothing had been written when it was opened; left out: for a moment. */
+  /** Time between the last write and opening. Default: 0. */
   readonly idleMs?: number | undefined;
-  /** Stores are there as soon as somebody asks for them. */
+  /** Creates the store on first use. */
   rowsOf(store: string): StoredRows;
   /**
-   * After a power cut the state is that after one of the last commits, never something between two. A fault means that
-   * nothing has happened: ENOSPC may pass.
+   * Atomic: after a power loss, the state is that of a recent commit. A failure changes nothing,
+   * and ENOSPC can be retried.
    */
   commit(batch: StateBatch): Outcome<void>;
   /**
-   * Much of what follows is in the changelogs anyway: from now on a power cut may take the whole state, if that is faster.
-   * Safe to call more than once.
+   * Starts a bulk restore. The backend may trade durability for speed, so that a power loss
+   * discards the whole state. Safe to call more than once.
    */
   beginRestore(): void;
-  /** All is there, and soon it is as safe as ever. */
+  /** Ends the bulk restore. Normal durability returns shortly afterward. */
   endRestore(): void;
   close(): void;
 }
 
-/** The back ends of an application's tasks. */
+/** The backends of an application's tasks. */
 export interface StateDirectory {
-  /** Of the process that has its state here, after a restart, too. */
+  /** Id of the process that owns the directory, stable across restarts. */
   readonly processId?: string;
-  /** Other threads have state there, too. */
+  /** Set if other threads use the directory too. */
   readonly isShared?: boolean;
   open(taskId: string): StateBackend;
-  /** Those with state there, open or not. */
+  /** Tasks that have state here, open or not. */
   taskIds(): string[];
-  /** Its state is gone for good. It must not be open. */
+  /** Deletes a task's state, which must not be open. */
   remove(taskId: string): void;
   close(): void;
 }
 
-// State that ends with its process.
+// ------------------------------------------------------------ in memory
 
 class MemoryTable implements StoredRows {
   readonly rows = new SortedMap<CompactValue>();
@@ -119,7 +121,7 @@ export class MemoryBackend implements StateBackend {
   close(): void {}
 }
 
-/** It outlives what is opened there: a task that comes back to this process finds its state. */
+/** Keeps the state of closed tasks, so that a task that returns to this process finds it. */
 export class MemoryStateDirectory implements StateDirectory {
   readonly #tasks = new Map<string, MemoryBackend>();
 

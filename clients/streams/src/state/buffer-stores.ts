@@ -1,5 +1,5 @@
-// An update of a table, or a record, that is held back, with where it came from: the bytes that Kafka Streams has in the
-// changelogs of its buffers.
+// Stores that hold records back: the buffer of `suppress`, and the grace buffer of stream-table
+// joins. Both use the row format that Kafka Streams has in the changelogs of its buffers.
 
 import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
 import type { Change, RecordPlace, StreamRecord } from "../processor.ts";
@@ -20,19 +20,22 @@ type BufferedUpdate = {
   readonly timestamp: number;
   readonly place: RecordPlace | undefined;
   readonly headers: StreamRecord["headers"];
-  /** What went on last of this key; before that, what its aggregate began with, where Kafka Streams writes that. */
+  /**
+   * Last value forwarded for this key. Before the first, it's the initial aggregate where Kafka
+   * Streams writes that.
+   */
   readonly sentValue: Uint8Array | null;
-  /** Something has gone on. */
+  /** True if `sentValue` was really forwarded. */
   readonly wasSent: boolean;
   readonly oldValue: Uint8Array | null;
   readonly newValue: Uint8Array | null;
-  /** From when on it is held. */
+  /** Time from which the update is held. */
   readonly timeMs: number;
 };
 
-/** Instead of the old value's length: it equals the one that went on last. */
+/** Written instead of the old value's length if it equals `sentValue`. */
 const SAME = -2;
-/** Behind the rest, where Kafka Streams no longer looks: the value has been sent. */
+/** Marks `wasSent`. It comes last, where Kafka Streams ignores it. */
 const SENT = Uint8Array.of(1);
 
 function encodeUpdate(update: BufferedUpdate): Uint8Array {
@@ -74,8 +77,8 @@ function timestampOfUpdate(row: Uint8Array): number {
 }
 
 /**
- * Rows were once written without the mark, and no value that an aggregate began with. Their records are told by their
- * timestamps: those of the updates.
+ * Upgrades rows from an earlier format, which had no SENT mark and no initial aggregates. Their
+ * changelog records have the same timestamp as the update.
  */
 function withMark(row: Uint8Array, writtenMs: number): Uint8Array {
   if (timestampOfUpdate(row) !== writtenMs) return row;
@@ -83,20 +86,26 @@ function withMark(row: Uint8Array, writtenMs: number): Uint8Array {
   return sentValue === null || wasSent ? row : Buffer.concat([row, SENT]);
 }
 
-// The latest update of each key that is held back, in the order in which they may go on. The order is in memory, and made
-// anew from the rows when a task starts.
+// ------------------------------------------------------------ suppress
 
 type Update<K, V> = StreamRecord<K, Change<V>>;
 
+/**
+ * The latest held-back update of each key, in emit order. The order is kept in memory and rebuilt
+ * from the rows when a task starts.
+ */
 export interface SuppressionStore<K, V> {
-  /** How many keys are held back, and in how many bytes. */
+  /** Number of buffered keys. */
   readonly size: number;
   readonly byteLength: number;
-  /** The time by which the first one is in order; undefined: there is none. */
+  /** Buffer time of the first update, or undefined if the buffer is empty. */
   readonly firstMs: number | undefined;
-  /** The latest timestamp of an update; -1 before the first. */
+  /** Highest timestamp of any update, or -1 before the first. */
   readonly recordTimeMs: number;
-  /** A key that is held back already keeps its turn. `initial`: what a row is taken to have been before it was there. */
+  /**
+   * A key that is already buffered keeps its position. `initial` supplies the old value of a new
+   * row.
+   */
   hold(
     timeMs: number,
     update: Update<K, V>,
@@ -104,13 +113,13 @@ export interface SuppressionStore<K, V> {
     initial?: () => V,
   ): void;
   takeFirst(): Update<K, V> | undefined;
-  /** What those who got the last update of this key know; undefined: it is not held back. */
+  /** The value that downstream last saw for this key, or undefined if the key isn't buffered. */
   sentValueOf(key: K): { readonly value: V | null } | undefined;
 }
 
 type Serdes<K, V> = { readonly key: Serde<K>; readonly value: Serde<V> };
 
-/** Kafka Streams' mark for the third version of such rows. */
+/** Header with which Kafka Streams marks version 3 of this format. */
 const VERSION = { key: "v", value: Uint8Array.of(3) };
 
 const layout: KeyLayout = {
@@ -192,7 +201,7 @@ class SuppressedRows<K, V> implements SuppressionStore<K, V> {
     this.#rows.put(entry.key, null, this.#rows.latestMs);
     const held = decodeUpdate(row.value);
     const { timestamp, headers } = held;
-    // Those behind it have never heard of the values in between.
+    // Downstream never saw the values in between.
     const change = { newValue: this.#valueOf(held.newValue), oldValue: this.#sentValueOf(held) };
     return { key: this.#serdes.key.deserialize(entry.key), value: change, timestamp, headers };
   }
@@ -224,16 +233,19 @@ function sizeOf({ key, value }: Pick<Row, "key" | "value">): number {
   return key.byteLength + value.byteLength;
 }
 
-// Records of a stream that wait, in the order of their timestamps. Rows as Kafka Streams has them in the changelogs of such
-// buffers.
+// ------------------------------------------------------------ grace period of stream-table joins
 
+/** Buffered records of a stream, in timestamp order. */
 export interface RecordBuffer<K, V> {
-  /** The latest timestamp of a record that has been here; -1 before the first. */
+  /** Highest timestamp ever buffered, or -1 before the first. */
   readonly latestMs: number;
-  /** The timestamp of the first one; Infinity: there is none. */
+  /** Timestamp of the first record, or Infinity if the buffer is empty. */
   readonly firstMs: number;
   add(record: StreamRecord<K, V>, place: RecordPlace | undefined): void;
-  /** Those up to this time, which are taken out. `latestMs`: what time it is, if no record has said so. */
+  /**
+   * Removes and returns the records up to `untilMs`. Pass `latestMs` if stream time advanced
+   * without a record.
+   */
   take(untilMs: number, latestMs?: number): StreamRecord<K, V>[];
 }
 
@@ -248,7 +260,7 @@ export function recordBuffer<K, V>(
   };
 }
 
-/** A zero, the timestamp, the key, and a number that tells equal ones apart. */
+/** A row key is a zero byte, the timestamp, the key, and a sequence number. */
 const KEY_AT = 1 + TIME_BYTES;
 const NUMBER_BYTES = 4;
 

@@ -1,11 +1,12 @@
-// What the caches of an application may hold, all of them together. Who adds to it beyond that lets go of what it has itself.
+// Memory budgets shared by all caches of an application. A cache that pushes the total over budget
+// evicts its own entries.
 
-/** Kafka Streams counts an entry with a short key as about so many bytes. */
+/** Approximate size that Kafka Streams counts for an entry with a short key. */
 const ENTRY_BYTES = 100;
 
 export class CacheBudget {
   readonly #bytesMax: number;
-  /** Held now, about. */
+  /** Approximate bytes in use. */
   #bytes = 0;
 
   constructor(bytesMax: number) {
@@ -29,7 +30,7 @@ export class CacheBudget {
   }
 }
 
-/** Of an entry with this value, as far as that can be told at once. */
+/** Estimates an entry's size without serializing the value. */
 export function entryBytes(value: unknown): number {
   if (typeof value === "number") return ENTRY_BYTES;
   if (typeof value === "string") return ENTRY_BYTES + value.length;
@@ -37,13 +38,13 @@ export function entryBytes(value: unknown): number {
 }
 
 export type CacheBudgets = {
-  /** Results that wait for a commit. */
+  /** For table updates that wait for a commit. */
   readonly results: CacheBudget;
-  /** Values that stores keep as they are. */
+  /** For deserialized values in stores. */
   readonly values: CacheBudget;
 };
 
-/** Undefined: there are no caches. */
+/** Returns undefined if caching is off. */
 export function cacheBudgets(bytesMax: number): CacheBudgets | undefined {
   if (bytesMax === 0) return undefined;
   return { results: new CacheBudget(bytesMax), values: new CacheBudget(bytesMax) };

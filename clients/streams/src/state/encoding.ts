@@ -1,8 +1,11 @@
-// Bytes as texts of one character a byte: they compare as the bytes do, and a map finds them.
+// Byte-level encodings that the stores share.
 
 import type { RecordHeader } from "../processor.ts";
 import type { StoredValue } from "./backend.ts";
 
+/**
+ * Returns a string with one character per byte, which sorts like the bytes and works as a Map key.
+ */
 export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
 }
@@ -11,12 +14,15 @@ export function bytesOf(text: string): Uint8Array {
   return Buffer.from(text, "latin1");
 }
 
-// Values that stay in memory for long. A small buffer is several times as large as what is in it, or keeps a slab alive
-// that it shares with others; a text of one character a byte is neither.
+// ------------------------------------------------------------ long-lived values
 
 const TEXT_BYTES_MAX = 256;
 const ENTRY_BYTES = 120;
 
+/**
+ * Short values are kept as strings. A small buffer takes several times its content in memory, or
+ * keeps a shared slab alive.
+ */
 export type CompactValue = { readonly value: string | Uint8Array; readonly timestamp: number };
 
 export function compactValue(value: Uint8Array, timestamp: number): CompactValue {
@@ -28,18 +34,18 @@ export function storedValue({ value, timestamp }: CompactValue): StoredValue {
   return { value: typeof value === "string" ? bytesOf(value) : value, timestamp };
 }
 
-/** With its key, about. */
+/** Approximate memory use, including the key. */
 export function compactBytes(key: string, { value }: CompactValue): number {
   return ENTRY_BYTES + key.length + value.length;
 }
 
-// Timestamps as the eight big-endian bytes that keys of windows have: earlier ones sort before later ones.
+// ------------------------------------------------------------ timestamps, big-endian so that they sort
 
 export const TIME_BYTES = 8;
 
 const HIGH = 2 ** 32;
 
-/** Byte by byte: this is done several times for each record, and a DataView costs more than the eight stores. */
+/** Writes byte by byte: this runs several times per record, and creating a DataView costs more. */
 export function writeTime(to: Uint8Array, at: number, ms: number): void {
   writeUint32(to, at, Math.floor(ms / HIGH));
   writeUint32(to, at + 4, ms % HIGH);
@@ -60,13 +66,16 @@ export function readUint32(from: Uint8Array, at: number): number {
   return ((from[at]! << 24) | (from[at + 1]! << 16) | (from[at + 2]! << 8) | from[at + 3]!) >>> 0;
 }
 
-// Bytes and texts one after the other, each behind its length as an int32; -1 stands for `null`. Kafka Streams writes the
-// rows of some of its stores like this.
+// ------------------------------------------------------------ length-prefixed fields
 
 type Bytes = Uint8Array | null;
 
 const INT32_BYTES = 4;
 
+/**
+ * Writes each field after its int32 length, with -1 for `null`, as Kafka Streams does in some
+ * stores.
+ */
 export class LengthPrefixedWriter {
   readonly #parts: Uint8Array[] = [];
 
@@ -122,7 +131,7 @@ export class LengthPrefixedReader {
     return Number(this.#take(8).readBigInt64BE());
   }
 
-  /** Below 0 the number has a meaning that only the caller knows. */
+  /** Returns the bytes, or a negative length for the caller to interpret. */
   counted(): Uint8Array | number {
     const length = this.int32();
     return length < 0 ? length : this.#take(length);
@@ -144,7 +153,7 @@ export class LengthPrefixedReader {
   #take(length: number): Buffer {
     const end = this.#at + length;
     if (end > this.#bytes.byteLength) {
-      throw new RangeError(`a row of ${this.#bytes.byteLength} bytes ends before its contents do`);
+      throw new RangeError(`a row of ${this.#bytes.byteLength} bytes is shorter than its fields`);
     }
     const taken = this.#bytes.subarray(this.#at, end);
     this.#at = end;

@@ -1,5 +1,4 @@
-// The records of one side of a join, by key and time. Several of the same key and time are all kept, in the order in
-// which they came.
+// Stores for stream-stream joins: each side's records, and the records that are still unmatched.
 
 import { OrderedHeap } from "../../../../protocol/src/base/ordered-heap.ts";
 import type { RecordHeader, StreamRecord } from "../processor.ts";
@@ -19,14 +18,17 @@ import type { TimeRange } from "./segmented-rows.ts";
 import { KeysInSegments, SegmentedRows } from "./segmented-rows.ts";
 import type { Row, Rows, StoreDefinition } from "./store-definition.ts";
 
+/**
+ * One side's records by key and time. Duplicates of a key and time are all kept, in arrival order.
+ */
 export interface JoinStore<K, V> {
-  /** A `null` is not kept. */
+  /** Ignores `null` values. */
   add(key: K, value: V | null, timestamp: number): void;
   /** Removes all records with this key and timestamp. */
   remove(key: K, timestamp: number): void;
-  /** In the order of their timestamps. */
+  /** Returns the key's records in the range, in timestamp order. */
   partnersOf(key: K, range: TimeRange): Iterable<TimedValue<V>>;
-  /** The latest timestamp that was added; -1 before the first. */
+  /** Highest timestamp added, or -1 before the first. */
   readonly recordTimeMs: number;
 }
 
@@ -54,7 +56,7 @@ class JoinRows<K, V> implements JoinStore<K, V> {
   readonly #keys: KeysInSegments;
   readonly #key: Serde<K>;
   readonly #value: Serde<V>;
-  /** Up to here there may be rows that were written before a restart. */
+  /** Rows up to this time may be from before a restart. */
   readonly #restoredMs: number;
   #sequence = 0;
 
@@ -80,7 +82,7 @@ class JoinRows<K, V> implements JoinStore<K, V> {
     this.#rows.put(rowKey, this.#value.serialize(value), timestamp);
   }
 
-  /** Records of before a restart came before those of after it. */
+  /** Continues after the restored rows' sequence number, so that new records sort after them. */
   #resumeSequence(keyBytes: Uint8Array, timestamp: number): void {
     const range = { fromMs: timestamp, toMs: timestamp, isDescending: true };
     for (const { key } of this.#rows.ofKey(keyBytes, range)) {
@@ -102,24 +104,26 @@ class JoinRows<K, V> implements JoinStore<K, V> {
   }
 }
 
-// Records of a left or outer join that have found no partner yet, in the order of their times. It also keeps the join's
-// stream time, which both sides move.
 
 export type Side = "left" | "right";
 type Unmatched<K, V> = StreamRecord<K, V> & { readonly side: Side };
 
+/**
+ * Records of a left or outer join that have no match yet, in time order. Also holds the join's
+ * stream time, which both sides advance.
+ */
 export interface UnmatchedStore<K, L, R> {
   readonly streamTimeMs: number;
-  /** All records of each side. Each side's operator sets the store that it has: that of its partners. */
+  /** Each side's processor registers the store that it has, which is the other side's. */
   setJoinStore(side: Side, store: JoinStore<K, unknown>): void;
   joinStoreOf(side: Side): JoinStore<K, unknown>;
   advance(timestamp: number): void;
-  /** The time of the first one that waits; Infinity: none does. */
+  /** Timestamp of the side's first unmatched record, or Infinity if there is none. */
   firstMs(side: Side): number;
   add(side: Side, record: StreamRecord<K, L | R>): void;
-  /** All of this key and time: they have a partner now. */
+  /** Removes all records with this key and timestamp, once they have a match. */
   remove(side: Side, key: K, timestamp: number): void;
-  /** Takes out those of before these times, the oldest first, of equal ones the right side's. */
+  /** Removes and returns the records before these times, oldest first and right before left. */
   takeBefore(leftMs: number, rightMs: number): Iterable<Unmatched<K, L | R>>;
 }
 
@@ -141,11 +145,11 @@ export function unmatchedStore<K, L, R>(
   };
 }
 
-/** A row's value begins so: a list whose entries have their lengths before them. */
+/** First byte of a row's value, marking a list of length-prefixed entries. */
 const LIST = Uint8Array.of(1);
 const SIDES = ["right", "left"] as const;
 
-/** `id` compares as the row's key does. */
+/** `id` sorts like the row key. */
 type QueuedRow = { readonly id: string; readonly rowKey: Uint8Array };
 
 const newHeap = (): OrderedHeap<QueuedRow> => new OrderedHeap((a, b) => a.id < b.id);
@@ -155,7 +159,7 @@ type Entry = { readonly value: Uint8Array; readonly headers: readonly RecordHead
 class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
   readonly #rows: Rows;
   readonly #serdes: UnmatchedStoreOptions<K, L, R>;
-  /** In the order of their rows, those of each side for themselves: one may have to wait longer than the other. */
+  /** One heap per side, because the sides can have different waiting times. */
   readonly #waiting = { left: newHeap(), right: newHeap() };
   readonly #joinStores: Partial<Record<Side, JoinStore<K, unknown>>> = {};
   streamTimeMs: number;
@@ -223,7 +227,7 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
     for (let next = waiting.peek(); next !== undefined; next = waiting.peek()) {
       if (readTime(next.rowKey, 0) >= beforeMs) return;
       waiting.pop();
-      // Most have found a partner by now.
+      // Most records have been matched and removed by now.
       const row = this.#rows.get(next.rowKey);
       if (row === undefined) continue;
       this.#rows.put(row.key, null, this.streamTimeMs);
@@ -246,7 +250,7 @@ class UnmatchedRows<K, L, R> implements UnmatchedStore<K, L, R> {
   }
 }
 
-/** Headers follow the entries, where Kafka Streams, which does not keep them, no longer looks. */
+/** Headers come after the entries, where Kafka Streams, which doesn't store them, ignores them. */
 function encodeEntries(side: Side, entries: readonly Entry[]): Uint8Array {
   const writer = new LengthPrefixedWriter().raw(LIST).int32(entries.length);
   const sideByte = Uint8Array.of(SIDES.indexOf(side));

@@ -1,4 +1,4 @@
-// Values by key, each with the timestamp of the record that it came from.
+// The key-value store, and its cache of deserialized values.
 
 import type { CacheBudget } from "./cache-budget.ts";
 import { entryBytes } from "./cache-budget.ts";
@@ -8,34 +8,47 @@ import { canonicalSerde } from "../serdes.ts";
 import type { Row, Rows, StoreDefinition } from "./store-definition.ts";
 import { RowCounts } from "./store-definition.ts";
 
+/** A stored value with its record's timestamp, in milliseconds since 1970. */
 export type TimedValue<V> = { readonly value: V; readonly timestamp: number };
 export type StoredRow<K, V> = TimedValue<V> & { readonly key: K };
 export type KeyRange<K> = {
+  /** First key, inclusive. Default: the first in the store. */
   readonly from?: K;
-  /** It is part of the range. */
+  /** Last key, inclusive. Default: the last in the store. */
   readonly to?: K;
+  /** Iterates from the last key to the first. Default: false. */
   readonly isDescending?: boolean;
 };
 
-/** For those who may look and not touch. */
+/** The read methods of a key-value store. */
 interface ReadableKeyValueStore<K, V> {
+  /** Returns the key's value and timestamp, or undefined if it has none. */
   get(key: K): TimedValue<V> | undefined;
-  /** In the order of the keys' bytes. */
+  /** Iterates over the rows in a range, or all rows, ordered by the keys' bytes. */
   range(range?: KeyRange<K>): Iterable<StoredRow<K, V>>;
 }
 
+/** A store of values by key. Get one with `context.store(definition)`. */
 export interface KeyValueStore<K, V> extends ReadableKeyValueStore<K, V> {
-  /** `null` deletes. */
+  /** Sets the key's value. `null` deletes it. */
   put(key: K, value: V | null, timestamp: number): void;
 }
 
 type KeyValueStoreOptions<K, V> = {
+  /** Serde for the keys. */
   readonly key: Serde<K>;
+  /** Serde for the values. */
   readonly value: Serde<V>;
-  /** Without a changelog the store begins empty wherever its task is started. */
+  /**
+   * Whether to back the store with a changelog topic. Without one, it's empty whenever its task
+   * starts. Default: true.
+   */
   readonly hasChangelog?: boolean;
 };
 
+/**
+ * Defines a key-value store. Pass the result to a processor's `stores` and to `context.store()`.
+ */
 export function keyValueStore<K, V>(
   name: string,
   options: KeyValueStoreOptions<K, V>,
@@ -89,7 +102,7 @@ class KeyValueRows<K, V> implements KeyValueStore<K, V> {
     if (this.#cache === undefined) return this.#write(key, value, timestamp);
     if (this.#canCache(key, value)) return this.#cache.put(key, value, timestamp);
     this.#cache.flush();
-    // Others may have the bytes of a key that is not plain.
+    // A key that isn't plain may have the same bytes as a cached one.
     if (this.#key.isPlain?.(key) === true) this.#cache.delete(key);
     else this.#cache.clear();
     this.#write(key, value, timestamp);
@@ -124,37 +137,40 @@ class KeyValueRows<K, V> implements KeyValueStore<K, V> {
   }
 }
 
-/** There are many of them, and their number alone is bounded. */
+/** The cache counts entries at a fixed size, so it skips long strings. */
 function isLong(value: unknown): boolean {
   return typeof value === "string" && value.length > 100;
 }
 
-/** The least key that comes after this one. */
+/** Returns the smallest key after this one. */
 export function successorOf(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.byteLength + 1);
   next.set(key);
   return next;
 }
 
-// Values that a store keeps as they are for a while: they become bytes once for each commit, not for each record. Two
-// halves, as in recent-rows.ts.
 
-/** None of them is long. */
+/** Fixed size per entry, since long values aren't cached. */
 const VALUE_BYTES = entryBytes(0);
-/** Where other stores take all the room, too. */
+/** A cache may grow to this size even if other stores use up the budget. */
 const GENERATION_SIZE_MIN = 1_000;
 
 export type CachedValue<K, V> = {
   readonly key: K;
-  /** `null`: there is no such row. */
+  /** `null` caches the absence of a row. */
   value: V | null;
   timestamp: number;
   isWritten: boolean;
 };
 
+/**
+ * Write-back cache that serializes a value once per commit instead of once per record. It has two
+ * generations: a hit moves a value to the young one, and when the budget is exceeded the old one is
+ * dropped.
+ */
 export class ValueCache<K, V> {
   readonly #write: (cached: CachedValue<K, V>) => void;
-  /** For the younger halves of all stores. */
+  /** Shared by the young generations of all stores. */
   readonly #budget: CacheBudget;
   readonly #counts: RowCounts;
   #young = new Map<K, CachedValue<K, V>>();
@@ -180,7 +196,7 @@ export class ValueCache<K, V> {
     return cached;
   }
 
-  /** What was read. */
+  /** Caches a value that was read from the store. */
   keep(key: K, value: V | null, timestamp: number): void {
     this.#add({ key, value, timestamp, isWritten: true });
   }
@@ -195,7 +211,7 @@ export class ValueCache<K, V> {
       cached.timestamp = timestamp;
     }
     if (!cached.isWritten) {
-      // The others are counted as they are written.
+      // Count a put that replaces an unwritten one. The others are counted when they're written.
       this.#counts.countPut();
       return;
     }
@@ -203,7 +219,7 @@ export class ValueCache<K, V> {
     this.#unwritten.push(cached);
   }
 
-  /** One that the younger half does not have. */
+  /** Adds an entry that isn't in the young generation. */
   #add(cached: CachedValue<K, V>): void {
     this.#young.set(cached.key, cached);
     this.#last = cached;
@@ -230,7 +246,7 @@ export class ValueCache<K, V> {
     this.#last = undefined;
   }
 
-  /** Somebody else has changed the rows. */
+  /** Call when the rows have changed underneath the cache. */
   clear(): void {
     this.#budget.release(this.#young.size * VALUE_BYTES);
     this.#young = new Map();

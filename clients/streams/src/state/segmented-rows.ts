@@ -1,8 +1,9 @@
-// Rows that have a time in their key and are kept for so long only. Each row lies in the segment of its time, so that
-// what is too old is one range at the beginning, which is forgotten whole. What is too old but still there is hidden.
+// Rows that have a time in their key and expire. Keys start with the time's segment, so expired
+// rows form one range at the front and are deleted together. Expired rows that still exist are
+// hidden.
 //
-//   segment int64 | key | time int64 | rest          the row's key
-//                    key | time int64 | rest          the changelog's, as Kafka Streams writes it
+//   segment int64 | key | time int64 | rest     row key
+//                   key | time int64 | rest     changelog key, as in Kafka Streams
 
 import { TIME_BYTES, readTime, writeTime } from "./encoding.ts";
 import type { KeyLayout, Row, Rows } from "./store-definition.ts";
@@ -11,13 +12,15 @@ const SEGMENT_BYTES = TIME_BYTES;
 const SEGMENT_MS_MIN = 60_000;
 
 export type TimeRange = {
+  /** Earliest time in milliseconds since 1970, inclusive. Default: 0. */
   readonly fromMs?: number;
-  /** It is part of the range. */
+  /** Latest time in milliseconds since 1970, inclusive. Default: no limit. */
   readonly toMs?: number;
+  /** Iterates from newest to oldest. Default: false. */
   readonly isDescending?: boolean;
 };
 
-/** `tailBytes`: how long the time and the rest are together. */
+/** `tailBytes` is the combined size of the time and the rest. */
 export class KeysInSegments implements KeyLayout {
   readonly retentionMs: number;
   readonly tailBytes: number;
@@ -37,7 +40,7 @@ export class KeysInSegments implements KeyLayout {
     return this.#segmentMs === Infinity ? 0 : Math.floor(timeMs / this.#segmentMs);
   }
 
-  /** The rest is left to the caller; it begins at `restOf(row key)`. */
+  /** The caller fills in the rest, starting at `restOf(rowKey)`. */
   rowKeyOf(key: Uint8Array, timeMs: number): Uint8Array {
     const written = Buffer.allocUnsafe(SEGMENT_BYTES + key.byteLength + this.tailBytes);
     writeTime(written, 0, this.segmentOf(timeMs));
@@ -73,24 +76,25 @@ export class KeysInSegments implements KeyLayout {
 export class SegmentedRows {
   readonly #rows: Rows;
   readonly #keys: KeysInSegments;
-  /** The latest time in a key. */
+  /** Highest time in any key. */
   #latestMs: number;
   #firstSegment = 0;
 
-  /** `spanMs`: how far the time in a key may lie before that of its latest record. */
+  /** `spanMs` is how much earlier than its latest record a key's time can be. */
   constructor(rows: Rows, keys: KeysInSegments, spanMs = 0) {
     this.#rows = rows;
     this.#keys = keys;
-    // After a restart only the records' time is known: rather too much is found than too little.
+    // After a restart only record timestamps are known. Underestimate, so that no live row is
+    // hidden.
     this.#latestMs = Math.max(-1, rows.latestMs - spanMs);
   }
 
-  /** Of the records that the rows are made of. */
+  /** Highest timestamp of any record written. */
   get recordTimeMs(): number {
     return this.#rows.latestMs;
   }
 
-  /** Rows of this time and later ones are there. */
+  /** Earliest time that hasn't expired. */
   get #leastMs(): number {
     return Math.max(0, this.#latestMs - this.#keys.retentionMs + 1);
   }
@@ -99,7 +103,7 @@ export class SegmentedRows {
     return this.#keys.timeOf(rowKey) < this.#leastMs ? undefined : this.#rows.get(rowKey);
   }
 
-  /** False: it is too old to be kept. */
+  /** Returns false if the row has already expired. */
   put(rowKey: Uint8Array, value: Uint8Array | null, timestamp: number): boolean {
     const timeMs = this.#keys.timeOf(rowKey);
     this.advance(timeMs);
@@ -119,11 +123,11 @@ export class SegmentedRows {
     this.#rows.forget({ to });
   }
 
-  /** Those of one key, in the order of their times. */
+  /** Returns one key's rows in time order. */
   *ofKey(key: Uint8Array, { fromMs = 0, toMs, isDescending }: TimeRange): Iterable<Row> {
     const keys = this.#keys;
     const firstMs = Math.max(fromMs, this.#leastMs);
-    // A sliding window can begin right after the latest record.
+    // A sliding window can start right after the latest record.
     const newestMs = Math.max(this.#latestMs, this.#rows.latestMs + 1);
     const lastMs = Math.min(toMs ?? Infinity, newestMs);
     if (firstMs > lastMs) return;
@@ -136,12 +140,12 @@ export class SegmentedRows {
         bound.fill(0, keys.restOf(bound));
       }
       const range = { from, to, isDescending: isDescending === true };
-      // Between two rows of a key there may be those of longer keys that begin alike.
+      // Rows of longer keys with the same prefix can sort in between.
       for (const row of this.#rows.range(range)) if (row.key.byteLength === length) yield row;
     }
   }
 
-  /** In the order of segments, then of keys. */
+  /** Ordered by segment, then key. */
   *all(): Iterable<Row> {
     const leastMs = this.#leastMs;
     for (const row of this.#rows.range({})) if (this.#keys.timeOf(row.key) >= leastMs) yield row;

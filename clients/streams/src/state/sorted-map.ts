@@ -1,19 +1,19 @@
-// Values by text: found as fast as in a map, and read in order. The order is kept from the first range on that
-// somebody reads, in pieces that are short enough to put a key into; most stores never need it.
+// A Map with string keys and range reads. The sorted index is built on the first range read, since
+// most stores never need it, and is split into short pieces so that inserts stay cheap.
 
 const PIECE_KEYS_MAX = 512;
 
 export type TextRange = {
-  /** The first key of the range. */
+  /** Inclusive. */
   readonly from?: string | undefined;
-  /** The first key behind it. */
+  /** Exclusive. */
   readonly to?: string | undefined;
   readonly isDescending?: boolean | undefined;
 };
 
 export class SortedMap<V> implements Iterable<[string, V]> {
   readonly #values = new Map<string, V>();
-  /** None of them is empty, but for the only one. */
+  /** No piece is empty, unless it's the only one. */
   #pieces: string[][] | undefined;
 
   get size(): number {
@@ -24,7 +24,7 @@ export class SortedMap<V> implements Iterable<[string, V]> {
     return this.#values.get(key);
   }
 
-  /** In the order in which the keys came. */
+  /** Iterates in insertion order. */
   [Symbol.iterator](): IterableIterator<[string, V]> {
     return this.#values.entries();
   }
@@ -39,7 +39,7 @@ export class SortedMap<V> implements Iterable<[string, V]> {
     if (this.#values.delete(key) && this.#pieces !== undefined) this.#remove(this.#pieces, key);
   }
 
-  /** The first ones of the range; of a descending one those at its end. */
+  /** Returns at most `countMax` entries, in the range's direction. */
   range({ from, to, isDescending = false }: TextRange, countMax = Infinity): [string, V][] {
     const pieces = (this.#pieces ??= piecesOf([...this.#values.keys()].sort()));
     const found: [string, V][] = [];
@@ -67,7 +67,7 @@ export class SortedMap<V> implements Iterable<[string, V]> {
     const piece = pieces[at]!;
     piece.splice(firstNotBelow(piece, key), 0, key);
     if (piece.length <= PIECE_KEYS_MAX) return;
-    // Keys that come in order leave full pieces behind.
+    // Split the last piece at its end, so that ascending inserts leave full pieces.
     const isLast = at === pieces.length - 1;
     pieces.splice(at + 1, 0, piece.splice(isLast ? PIECE_KEYS_MAX - 1 : PIECE_KEYS_MAX >>> 1));
   }
@@ -87,7 +87,7 @@ function piecesOf(keys: readonly string[]): string[][] {
   return pieces.length === 0 ? [[]] : pieces;
 }
 
-/** The last piece that begins at the key or before it; the first one if there is none. */
+/** Index of the last piece that starts at or before the key, or 0. */
 function pieceOf(pieces: readonly string[][], key: string): number {
   let low = 0;
   let high = pieces.length;

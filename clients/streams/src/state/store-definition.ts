@@ -1,53 +1,60 @@
-// A store as a topology names it. Each task opens one of its own over the rows that it is given.
+// What every store is built on: its definition in a topology, the byte rows beneath it, and how
+// rows map to changelog records.
 
 import type { CacheBudget } from "./cache-budget.ts";
 import type { RecordHeader } from "../processor.ts";
 import { StreamsError } from "../streams-error.ts";
 
-/** The topic that a store can be restored from, named `<application id>-<store>-changelog`. */
+/** Settings of a store's changelog topic, `<application id>-<store>-changelog`. */
 type Changelog = {
   readonly cleanupPolicy: "compact" | "delete" | "compact,delete";
-  /** For how long rows are needed at least; left out: for ever. */
+  /** Minimum retention. Default: unlimited. */
   readonly retentionMs?: number;
   readonly settings?: Readonly<Record<string, string>>;
-  /** Its records have the time at which they leave, and never the row's own: that is in their value. */
+  /** Records get the send time as their timestamp, never the row's, which is in the value. */
   readonly isStampedWhenSent?: boolean;
-  /** Of each of its records. */
+  /** Headers added to every record. */
   readonly headers?: readonly RecordHeader[];
 };
 
-/** For stores whose rows lie in another order than their changelog's keys would give. */
+/** Maps between rows and changelog records, for stores that order their rows differently. */
 export type KeyLayout = {
-  /** Names the order. Rows that were written in another one are restored from the changelog. */
+  /** Identifies the row order. If it changes, the store is restored from its changelog. */
   readonly rowOrder: string;
-  /** Names what is in the changelog's keys beside the key. Stores that differ in it cannot read each other's changelog. */
+  /**
+   * Identifies what follows the key in changelog keys. Stores that differ in it can't share a
+   * changelog.
+   */
   readonly keyFormat?: string;
   rowKey(changelogKey: Uint8Array, timestamp: number): Uint8Array;
   changelogKey(rowKey: Uint8Array): Uint8Array;
-  /** Left out: values are the same in both. */
+  /** Default: the same value in both. */
   rowValue?(changelogValue: Uint8Array | null, timestamp: number): Uint8Array | null;
   changelogValue?(rowValue: Uint8Array | null): Uint8Array | null;
-  /** Left out: that of the changelog's record. */
+  /** Default: the changelog record's timestamp. */
   rowTimestamp?(changelogValue: Uint8Array | null): number;
 };
 
 type StoreContext = {
   readonly rows: Rows;
-  /** Of the task. */
+  /** The task's stream time. */
   readonly streamTimeMs: () => number;
 };
 
+/**
+ * Describes a store, as returned by `keyValueStore()` and the like. Each task opens its own
+ * instance.
+ */
 export interface StoreDefinition<S = unknown> {
+  /** Store name, unique within the topology. */
   readonly name: string;
-  /** Left out: the store is lost with its task. */
+  /** Without a changelog, the store's contents are lost with its task. */
   readonly changelog?: Changelog | undefined;
-  /** Left out: rows and changelog have the same keys. */
+  /** Default: rows and changelog records have the same keys. */
   readonly layout?: KeyLayout;
   open(environment: StoreContext): S;
 }
 
-// What all stores are made of: rows in the order of their keys' bytes, each with the timestamp of its value. A store's
-// changelog topic has the same keys, values and timestamps.
 
 export type Row = {
   readonly key: Uint8Array;
@@ -56,14 +63,14 @@ export type Row = {
 };
 
 export type RowRange = {
-  /** The first key of the range. */
+  /** Inclusive. */
   readonly from?: Uint8Array;
-  /** The first key behind it. */
+  /** Exclusive. */
   readonly to?: Uint8Array;
   readonly isDescending?: boolean;
 };
 
-/** How often a store was asked for rows, and told of one. */
+/** Read and write counts for a store's metrics. */
 export class RowCounts {
   #gets = 0;
   #puts = 0;
@@ -85,27 +92,33 @@ export class RowCounts {
   }
 }
 
-/** Rows may be written while a range is being read: it shows what was there when it began. */
+/**
+ * A store's rows, ordered by key bytes. Writing during a range read is safe: the read sees the rows
+ * as of its start.
+ */
 export interface Rows {
   get(key: Uint8Array): Row | undefined;
   range(range: RowRange): Iterable<Row>;
-  /** `null` deletes. */
+  /** A `null` value deletes the row. */
   put(key: Uint8Array, value: Uint8Array | null, timestamp: number): void;
-  /** Deletes what is too old to matter: the changelog is not told, since its topic forgets by itself. */
+  /** Deletes expired rows without writing to the changelog, whose own retention removes them. */
   forget(range: RowRange): void;
-  /** The latest timestamp that was ever put, also by deletes, before a restart too; -1 at first. */
+  /** Highest timestamp ever written, including deletes and earlier runs. -1 at first. */
   readonly latestMs: number;
-  /** Whoever answers without the rows counts that here. */
+  /** A store that serves requests from its cache counts them here. */
   readonly counts?: RowCounts;
-  /** For those who look from outside: stores write what they hold back. */
+  /** Flushes the stores' caches into the rows, for queries from outside. */
   settle?(): void;
-  /** For values that the store keeps as they are; undefined: writes must not wait in it. */
+  /** Budget for caching deserialized values. Undefined if writes must not be cached. */
   readonly valueBudget?: CacheBudget | undefined;
-  /** Whom to tell when writes must not wait in the store any longer, and when what it remembers is void. */
+  /**
+   * Registers a store's cache, so that it's flushed before a commit and cleared when the rows
+   * change.
+   */
   holdBack?(events: { flush(): void; clear(): void }): void;
 }
 
-// A store's rows as records of its changelog, and back.
+// ------------------------------------------------------------ changelog records
 
 export type ChangelogRecord = {
   readonly key: Uint8Array;
@@ -127,7 +140,7 @@ export function changelogRecordOf(
   };
 }
 
-/** The inverse. */
+/** The inverse of `changelogRecordOf`. */
 export function rowOf({ layout }: StoreDefinition, record: ChangelogRecord): ChangelogRecord {
   if (layout === undefined) return record;
   const { key, value, timestamp } = record;
@@ -138,8 +151,7 @@ export function rowOf({ layout }: StoreDefinition, record: ChangelogRecord): Cha
   };
 }
 
-// Stores as those see them who ask from outside of the topology: they may look and not touch.
-
+/** Opens a store for queries from outside the topology. Writes throw. */
 export function openReadOnly<S>(
   definition: StoreDefinition<S>,
   rows: Rows,
@@ -154,13 +166,13 @@ export function openReadOnly<S>(
 
 function readOnly(rows: Rows, store: string): Rows {
   const refuse = (): never => {
-    throw new StreamsError(`${store} can be read here, and not written: that is for processors`);
+    throw new StreamsError(`the store ${store} is read-only here; only processors can write to it`);
   };
   return {
     get: (key) => rows.get(key),
     range: (range) => rows.range(range),
     put: refuse,
-    // What is too old may be forgotten later.
+    // Expired rows are removed later, by the task.
     forget: () => {},
     get latestMs() {
       return rows.latestMs;

@@ -1,5 +1,5 @@
-// The rows of one store as its task sees them: what was written since the last commit, over what was committed and is not
-// saved yet, over what the back end has.
+// One store's rows as its task sees them, in three layers: uncommitted writes, over committed but
+// unsaved writes, over the backend.
 
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import type { CacheBudget } from "./cache-budget.ts";
@@ -12,20 +12,23 @@ import type { ChangelogRecord, Row, RowRange, Rows, StoreDefinition } from "./st
 import { changelogRecordOf, RowCounts, rowOf } from "./store-definition.ts";
 
 const MISSING: RowWrite = { value: null, timestamp: -1 };
-/** Bytes that were cut out of a larger buffer than this are copied, or a small row keeps a fetched batch alive. */
+/**
+ * Slices of buffers larger than this are copied, so that a small row doesn't keep a fetched batch
+ * alive.
+ */
 const SHARED_BYTES_MAX = 65_536;
 
 type StoreEvents = {
-  /** For its changelog. */
+  /** Called with each changelog record. */
   changed(store: string, record: ChangelogRecord): void;
-  /** After each write: more waits in memory. */
+  /** Called after each write. */
   grown(): void;
 };
 
 type StoreCache = { flush(): void; clear(): void };
 
 type StoreRowsOptions = {
-  /** Undefined: each write is sent at once. */
+  /** If undefined, each write goes to the changelog immediately. */
   readonly valueBudget: CacheBudget | undefined;
   readonly latestMs: number;
   readonly byteCounter: ByteCounter;
@@ -41,10 +44,10 @@ export class StoreRows implements Rows {
   #isFlushed = true;
   readonly #caches: StoreCache[] = [];
   readonly counts = new RowCounts();
-  /** Records of its changelog that were read. */
+  /** Number of changelog records restored. */
   restoredCount = 0;
   latestMs: number;
-  /** As of the last commit. */
+  /** `latestMs` as of the last commit. */
   committedMs: number;
 
   constructor(
@@ -125,9 +128,9 @@ export class StoreRows implements Rows {
     for (const cache of this.#caches) cache.flush();
   }
 
-  // ------------------------------------------------------------ for the task's state
+  // ------------------------------------------------------------ for TaskState
 
-  /** Of several writes of a key the latest. */
+  /** Sends the latest write of each key to the changelog. */
   flush(): void {
     this.settle();
     if (this.#isFlushed) return;
@@ -143,7 +146,10 @@ export class StoreRows implements Rows {
     this.#events.changed(definition.name, changelogRecordOf(definition, key, value, timestamp));
   }
 
-  /** From the changelog, where it comes after all that is committed here. Values stay the parts of a fetch that they are. */
+  /**
+   * Applies changelog records that follow the committed rows. Values aren't copied out of the fetch
+   * buffer.
+   */
   restore(records: readonly ChangelogRecord[]): void {
     for (const cache of this.#caches) cache.clear();
     this.restoredCount += records.length;
@@ -164,7 +170,7 @@ export class StoreRows implements Rows {
     this.committedMs = this.latestMs;
   }
 
-  /** The back end has all that is committed. */
+  /** True if the backend has all committed writes. */
   get isSaved(): boolean {
     return this.#committed.isEmpty;
   }
@@ -184,7 +190,7 @@ export class StoreRows implements Rows {
     this.latestMs = this.committedMs;
   }
 
-  /** All of it, as if it had never been. */
+  /** Deletes all rows, including committed ones. */
   reset(): void {
     this.discard();
     this.#committed.forgetBelow(EVERYTHING);
@@ -198,24 +204,27 @@ function owned(value: Uint8Array): Uint8Array {
   return isSmallPart ? new Uint8Array(value) : value;
 }
 
-// Writes to a store that the back end does not have yet, over what lies below: the latest of each key, and up to which
-// key everything is gone.
+// ------------------------------------------------------------ write buffers
 
-/** A write that has not left for the changelog still has to. */
+/** `isSent` is false until the write has been sent to the changelog. */
 type Write = RowWrite & { isSent: boolean };
 
-/** What an entry costs beside its bytes, about. */
+/** Approximate overhead of an entry. */
 const ENTRY_BYTES = 200;
 
 const GONE: RowWrite = { value: null, timestamp: -1 };
 
-/** Bytes that wait in memory, in all overlays of a task. */
+/** Bytes held by all write buffers of a task. */
 export type ByteCounter = { bytes: number };
 
+/**
+ * Writes that the backend doesn't have yet: the latest per key, and a bound below which all keys
+ * are deleted.
+ */
 class WriteBuffer {
   readonly #byteCounter: ByteCounter;
   #writes = new SortedMap<Write>();
-  /** Of the rows that lie below, those before this key are gone. */
+  /** Rows in lower layers with smaller keys are deleted. */
   deletedBelow = "";
   bytes = 0;
 
@@ -227,7 +236,7 @@ class WriteBuffer {
     return this.#writes.size === 0 && this.deletedBelow === "";
   }
 
-  /** Undefined: what lies below counts. */
+  /** Returns undefined if the lower layer decides. */
   get(key: string): RowWrite | undefined {
     const write = this.#writes.get(key);
     return write ?? (key < this.deletedBelow ? GONE : undefined);
@@ -262,7 +271,7 @@ class WriteBuffer {
     return [...this.#writes].filter(([, { isSent }]) => !isSent);
   }
 
-  /** What was written above it. */
+  /** Merges in the writes of the layer above. */
   absorb(upper: WriteBuffer): void {
     if (upper.deletedBelow !== "") this.forgetBelow(upper.deletedBelow);
     for (const [key, write] of upper.#writes) this.put(key, write);
@@ -279,14 +288,14 @@ class WriteBuffer {
   }
 }
 
-// Ranges that are read through overlays: what was written there takes the place of what lies below.
+// ------------------------------------------------------------ range reads
 
 type Entry = readonly [key: string, written: RowWrite];
 
 const FIRST_PAGE_ROWS = 32;
 const PAGE_ROWS = 512;
 
-/** Page by page, so that a large store can be read while it is being written to. */
+/** Reads in pages, so that a large store can be written to during the scan. */
 function* storedIn(rows: StoredRows, range: TextRange): Iterable<Entry> {
   let rest = range;
   let countMax = FIRST_PAGE_ROWS;
@@ -300,7 +309,7 @@ function* storedIn(rows: StoredRows, range: TextRange): Iterable<Entry> {
   }
 }
 
-/** As it is now, whatever is written while it is read. Deleted rows are entries, too. */
+/** Merges a snapshot of the buffer's writes into `lower`. Deleted rows are included. */
 function* withBufferedWrites(
   buffer: WriteBuffer,
   lower: Iterable<Entry>,

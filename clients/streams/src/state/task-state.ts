@@ -1,12 +1,12 @@
-// All stores of a task. What is put there leaves for the changelogs, and waits in memory until its commit is final; then it
-// goes to the back end together with the offsets up to which it is in the changelogs. So whatever ends a process, the state
-// it leaves is behind, never ahead, and only the missing part of the changelogs is read again.
+// All stores of a task. Writes go to the changelogs and stay in memory until their commit is final.
+// Then they're saved to the backend together with their changelog offsets. After any crash, local
+// state may be behind but is never ahead, and only the missing part of the changelogs is read.
 //
-//   task.flush(); state.flush();            // everything is on its way
-//   ... all is delivered, or the transaction is committed ...
-//   state.commit(nextOffsets);              // or state.discard()
+//   task.flush(); state.flush();    // send everything
+//   ... wait for delivery, or commit the transaction ...
+//   state.commit(nextOffsets);      // or state.discard()
 //
-// No record may be processed in between. The back end gets several commits at once when they come fast.
+// No record may be processed in between. Frequent commits are saved to the backend together.
 
 import type { CacheBudgets } from "./cache-budget.ts";
 import { StreamsError } from "../streams-error.ts";
@@ -18,19 +18,22 @@ import { StoreRows } from "./store-rows.ts";
 
 const DEFAULT_BYTES_MAX = 16 * 1024 * 1024;
 const SAVE_EVERY_MS = 1_000;
-/** A store that lacks more than this lacks much. */
+/** Restoring more than this switches the backend to a bulk restore. */
 const BULK_RESTORE_BYTES = 64 * 1024 * 1024;
 
 type TaskStateOptions = {
   readonly stores: readonly StoreDefinition[];
   readonly backend: StateBackend;
-  /** For the store's changelog, in the task's partition. */
+  /** Called with each record for a store's changelog. */
   readonly changed: (store: string, record: ChangelogRecord) => void;
-  /** Of several puts of a key only the latest leaves for the changelog, and only when `flush` is called; left out: all do. */
+  /**
+   * With a cache, only each key's latest write goes to the changelog, on `flush`. Without one,
+   * every write does.
+   */
   readonly cache?: CacheBudgets | undefined;
-  /** So much may wait for a commit. */
+  /** Limit on buffered writes. Default: 16 MiB. */
   readonly bytesMax?: number;
-  /** More than that waits: a commit is due. */
+  /** Called when the limit is reached, to request a commit. */
   readonly full?: () => void;
   readonly warn?: (message: string) => void;
   readonly nowMs?: () => number;
@@ -40,7 +43,7 @@ export type StoreUsage = {
   readonly store: string;
   readonly gets: number;
   readonly puts: number;
-  /** Records of its changelog that were read. */
+  /** Number of changelog records restored. */
   readonly restoredCount: number;
 };
 
@@ -50,15 +53,17 @@ export class TaskState {
   readonly #bytesMax: number;
   readonly #stores = new Map<string, StoreRows>();
   readonly #checkpoints: Map<string, StoreCheckpoint>;
-  /** In the back end, and not in the topology any more. */
+  /** Stores in the backend that the topology no longer has. */
   readonly #abandoned: string[];
-  /** Stores that were not written to for long before they were opened, until they are restored. */
+  /** Stores that were idle for longer than tombstones are kept, until they're restored. */
   readonly #old: Set<string>;
   readonly #byteCounter: ByteCounter = { bytes: 0 };
   #isFull = false;
-  /** Nothing was ever saved: a power cut has nothing to take that a restore would not bring. */
+  /**
+   * True if nothing had been saved before this restore, so a power loss can't lose earlier state.
+   */
   #isNew: boolean;
-  /** Of changelogs, since the last save: rows are parts of them, and keep them in memory. */
+  /** Size of the fetch buffers that unsaved restored rows keep alive. */
   #fetchedBytes = 0;
   #lastFetched: ArrayBufferLike | undefined;
   #restoredBytes = 0;
@@ -83,7 +88,7 @@ export class TaskState {
       };
       const rows = new StoreRows(definition, backend, events, given);
       this.#stores.set(definition.name, rows);
-      // Nobody knows what such rows lack.
+      // Without an offset, there's no way to know which records the rows lack.
       if (checkpoint?.nextOffset === undefined) this.forget(definition.name);
     }
     this.#abandoned = [...this.#checkpoints.keys()].filter((name) => !this.#stores.has(name));
@@ -95,7 +100,7 @@ export class TaskState {
     return [...this.#stores.keys()];
   }
 
-  /** A store of these names has something. */
+  /** True if any of these stores has a row. */
   hasRows(stores: readonly string[]): boolean {
     return stores.some((store) => !this.#rowsOf(store).isEmpty);
   }
@@ -119,12 +124,14 @@ export class TaskState {
 
   // ------------------------------------------------------------ commits
 
-  /** What has not left for the changelogs leaves now. */
+  /** Sends all unsent writes to the changelogs. */
   flush(): void {
     for (const rows of this.#stores.values()) rows.flush();
   }
 
-  /** `nextOffsets`: by store, behind the last record of its changelog. Left out are those that got none. */
+  /**
+   * `nextOffsets` has the offset after the last changelog record, for each store that wrote any.
+   */
   commit(nextOffsets: ReadonlyMap<string, number>): void {
     for (const rows of this.#stores.values()) rows.commit();
     for (const [store, nextOffset] of nextOffsets) this.#checkpoint(store, { nextOffset });
@@ -133,15 +140,15 @@ export class TaskState {
     if (isDue || this.#byteCounter.bytes > this.#bytesMax / 4) this.save();
   }
 
-  /** What was put since the last commit never was. */
+  /** Discards all writes since the last commit. */
   discard(): void {
     for (const rows of this.#stores.values()) rows.discard();
     this.#isFull = false;
   }
 
   /**
-   * Takes what is committed to the back end. Where that has no room now, it goes on waiting in memory: a commit does
-   * not fail for it.
+   * Saves committed writes to the backend. If that fails, they stay in memory and the commit still
+   * stands.
    */
   save(): void {
     this.#savedMs = this.#nowMs();
@@ -166,11 +173,14 @@ export class TaskState {
     if (this.#saveError === detail) return;
     this.#saveError = detail;
     this.#options.warn?.(
-      `the state of a task cannot be saved, and waits in memory until it can: ${detail}`,
+      `can't save a task's state; keeping it in memory and retrying: ${detail}`,
     );
   }
 
-  /** False: so much waits for the back end that no more records may be processed, or restored, until `save` has worked. */
+  /**
+   * False if saving has failed and the buffer is full. Processing and restoring must wait until
+   * `save` succeeds.
+   */
   get hasRoom(): boolean {
     return this.#saveError === "" || this.#waitingBytes < this.#bytesMax;
   }
@@ -195,25 +205,25 @@ export class TaskState {
     this.#checkpoints.set(store, { latestMs: -1, ...before, rowOrder, keyFormat, ...changes });
   }
 
-  /** What is not committed is lost. */
+  /** Discards uncommitted writes. */
   close(): void {
-    // From now on nobody can tell how old they are.
+    // Saving resets the file's age, so the next open couldn't detect that these stores are stale.
     for (const store of this.#old) this.forget(store);
     this.discard();
     this.save();
     this.#backend.close();
   }
 
-  // ------------------------------------------------------------ restoring, and standing by
+  // ------------------------------------------------------------ restoring and standbys
 
-  /** Which offset of the store's changelog comes next; undefined: all of it has to be read. */
+  /** Next changelog offset to read, or undefined to read it all. */
   nextOffsetOf(store: string): number | undefined {
     return this.#checkpoints.get(store)?.nextOffset;
   }
 
   /**
-   * Where to read on in a changelog of these bounds. A store begins anew if what it lacks is there no more. Throws a
-   * StreamsError where the changelog is not the one that the store was written with.
+   * Returns the offset to restore from. Clears the store if the records it lacks are gone. Throws a
+   * StreamsError if the changelog isn't the one that the store was written with.
    */
   restoreFrom(store: string, changelog: ChangelogBounds): number {
     const { topicId, startOffset } = changelog;
@@ -224,7 +234,7 @@ export class TaskState {
     return nextOffset ?? startOffset;
   }
 
-  /** Read from the changelog, where they come behind all that is committed here. */
+  /** Applies changelog records that follow the committed rows. */
   restore(store: string, records: readonly ChangelogRecord[], nextOffset: number): void {
     this.#rowsOf(store).restore(records);
     this.#checkpoint(store, { nextOffset });
@@ -234,7 +244,7 @@ export class TaskState {
     this.save();
   }
 
-  /** Rows of one fetch keep all of it in memory. */
+  /** Any row from a fetch keeps that whole buffer in memory. */
   #countFetched(records: readonly ChangelogRecord[]): void {
     for (const { value } of records) {
       if (value === null || value.buffer === this.#lastFetched) continue;
@@ -244,7 +254,7 @@ export class TaskState {
     }
   }
 
-  /** Everything that was missing. */
+  /** Call once all stores have caught up. */
   restored(): void {
     if (this.#fetchedBytes > 0) this.save();
     this.#isNew = false;
@@ -252,24 +262,27 @@ export class TaskState {
     this.#backend.endRestore();
   }
 
-  /** The store begins anew. */
+  /** Clears a store and its checkpoint. */
   forget(store: string): void {
     this.#rowsOf(store).reset();
     this.#checkpoints.set(store, { latestMs: -1 });
   }
 }
 
-// What a back end keeps beside the rows of a task: for each store how far its changelog is in them.
+// ------------------------------------------------------------ checkpoints
 
+/**
+ * How much of its changelog a store contains. The backend saves it in its header, with the rows.
+ */
 type StoreCheckpoint = {
-  /** Behind the last record of the changelog that is in the rows. */
+  /** Offset after the last changelog record in the store. */
   readonly nextOffset?: number | undefined;
-  /** Of the changelog: another topic of the same name has another. */
+  /** Id of the changelog topic, to detect one that was deleted and recreated. */
   readonly topicId?: string | undefined;
-  /** As the store's layout names them. */
+  /** From the store's layout. */
   readonly rowOrder?: string | undefined;
   readonly keyFormat?: string | undefined;
-  /** The latest timestamp that was ever put. */
+  /** Highest timestamp ever written. */
   readonly latestMs: number;
 };
 
@@ -279,7 +292,9 @@ function headerText(checkpoints: ReadonlyMap<string, StoreCheckpoint>): string {
   return JSON.stringify({ format: FORMAT, stores: Object.fromEntries(checkpoints) });
 }
 
-/** Of a later release, or not ours: nothing is known then, and the stores are restored from their changelogs. */
+/**
+ * Returns no checkpoints for an unknown format, so the stores are restored from their changelogs.
+ */
 function readHeader(text: string | undefined): Map<string, StoreCheckpoint> {
   if (text === undefined) return new Map();
   const header = parsed(text);
@@ -288,8 +303,8 @@ function readHeader(text: string | undefined): Map<string, StoreCheckpoint> {
 }
 
 /**
- * Undefined: the rows are in another order than the store's, and have to be restored. Throws where its changelog, too, is
- * that of another kind of store.
+ * Returns undefined if the row order has changed and the store must be restored. Throws if the
+ * changelog belongs to another kind of store.
  */
 function usableCheckpoint(
   { name, layout }: StoreDefinition,
@@ -298,7 +313,7 @@ function usableCheckpoint(
   if (checkpoint === undefined || checkpoint.nextOffset === undefined) return undefined;
   if (checkpoint.keyFormat !== layout?.keyFormat) {
     throw new StreamsError(
-      `the store ${name} was one of another kind: its rows had ${checkpoint.keyFormat ?? "nothing"} beside their keys, and now have ${layout?.keyFormat ?? "nothing"}. Give it another name, or reset the application`,
+      `the store ${name} has changed its kind: its rows had ${checkpoint.keyFormat ?? "nothing"} after their keys, and now have ${layout?.keyFormat ?? "nothing"}. Give it another name, or reset the application`,
     );
   }
   return checkpoint.rowOrder === layout?.rowOrder ? checkpoint : undefined;
@@ -314,22 +329,24 @@ function parsed(
   }
 }
 
-// From where a store is restored, given what its state and its changelog know of each other.
 
 type ChangelogBounds = {
   readonly startOffset: number;
-  /** Behind its last record. */
+  /** Offset after the last record. */
   readonly endOffset: number;
-  /** Left out by brokers that have none. */
+  /** Undefined if the broker has no topic ids. */
   readonly topicId?: string | undefined;
 };
 
-/** Kafka's default of `delete.retention.ms`: a compacted changelog tells of a row that was deleted for so long only. */
+/**
+ * Kafka's default `delete.retention.ms`. A compacted changelog may drop tombstones after this long.
+ */
 const TOMBSTONE_RETENTION_MS = 86_400_000;
 
 /**
- * Undefined: from the start, and without the rows that are there. `isOld`: they may have been deleted, and the changelog may
- * not tell that any more. Throws where the changelog has lost records.
+ * Returns the offset to resume a restore from, or undefined to clear the store and start over.
+ * `isOld` means that tombstones the store needs may be gone. Throws if the changelog has lost
+ * records.
  */
 function resumeOffset(
   store: string,
@@ -337,19 +354,19 @@ function resumeOffset(
   changelog: ChangelogBounds,
   isOld: boolean,
 ): number | undefined {
-  // What was deleted from the front may have been the end of rows that are still here.
+  // Records deleted from the front may have included tombstones for rows that are still here.
   if (nextOffset === undefined || nextOffset < changelog.startOffset) return undefined;
   const isOther =
     topicId !== undefined && changelog.topicId !== undefined && topicId !== changelog.topicId;
   if (!isOther && nextOffset <= changelog.endOffset) {
-    // The end of a transaction has an offset, too.
+    // A transaction marker takes up one offset.
     const lacksRecords = nextOffset + 1 < changelog.endOffset;
     return isOld && lacksRecords ? undefined : nextOffset;
   }
   const what = isOther
-    ? "is another topic than the one that its local state was written with"
-    : `ends at offset ${changelog.endOffset}, and its local state has it up to ${nextOffset}`;
+    ? "isn't the topic that its local state was written with"
+    : `ends at offset ${changelog.endOffset}, but its local state is at offset ${nextOffset}`;
   throw new StreamsError(
-    `the changelog of the store ${store} ${what}: it was deleted, or has lost records. To go on with what it has now, remove the local state of this task; to compute the store from its inputs again, reset the application`,
+    `the changelog of the store ${store} ${what}: it was deleted or has lost records. To continue with what it has now, remove the local state of this task; to recompute the store from its inputs, reset the application`,
   );
 }

@@ -1,5 +1,5 @@
-// Values by key with their past: what was valid at a moment can be looked up for as long as the history goes back. Each
-// version is a row of its own, deletes too.
+// The versioned store, which can look up a key's value as of a past time. Every version, including
+// a delete, is its own row.
 
 import type { Duration } from "../check-options.ts";
 import { checkStore, millisecondsOf } from "../check-options.ts";
@@ -9,13 +9,22 @@ import type { KeyRange, KeyValueStore, StoredRow, TimedValue } from "./key-value
 import { successorOf } from "./key-value-store.ts";
 import type { Row, Rows, StoreDefinition } from "./store-definition.ts";
 
-/** `value` is `null` where the row was deleted. */
+/** `value` is `null` if the version is a delete. */
 type Version<V> = { readonly value: V | null; readonly timestamp: number };
 
+/**
+ * A key-value store that also keeps earlier versions of each value. `get` and `range` return the
+ * newest.
+ */
 export interface VersionedStore<K, V> extends KeyValueStore<K, V> {
+  /**
+   * Returns the value that was valid at `timestamp`. Before the history starts, finds only a value
+   * that is still current.
+   */
   getAsOf(key: K, timestamp: number): TimedValue<V> | undefined;
+  /** Returns the newest version, even if it's a delete. */
   newest(key: K): Version<V> | undefined;
-  /** An update with this timestamp would not be kept. */
+  /** True if `timestamp` is before the start of the history. */
   isTooOld(timestamp: number): boolean;
 }
 
@@ -25,12 +34,15 @@ export type VersionedStoreDefinition<K, V> = StoreDefinition<VersionedStore<K, V
 
 const DAY_MS = 86_400_000;
 
+/**
+ * Defines a versioned store. Pass the result to a processor's `stores` and to `context.store()`.
+ */
 export function versionedStore<K, V>(
   name: string,
   given: {
     readonly key: Serde<K>;
     readonly value: Serde<V>;
-    /** For how long what is not valid any more can be looked up. */
+    /** How long replaced versions can still be looked up, in stream time. */
     readonly history: Duration;
   },
 ): VersionedStoreDefinition<K, V> {
@@ -41,7 +53,7 @@ export function versionedStore<K, V>(
     historyMs,
     changelog: {
       cleanupPolicy: "compact",
-      // What the history needs must not be compacted away.
+      // Compaction must not remove versions that are within the history.
       settings: { "min.compaction.lag.ms": String(historyMs + DAY_MS) },
     },
     layout: versionLayout,
@@ -61,7 +73,7 @@ export function historyOf<K, V>(
   return isVersioned(store) ? store.historyMs : undefined;
 }
 
-/** After so many updates so many rows are looked at, whether their time is over. */
+/** Every SWEEP_EVERY updates, SWEEP_ROWS rows are checked for expiry. */
 const SWEEP_EVERY = 1024;
 const SWEEP_ROWS = 4096;
 
@@ -71,7 +83,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
   readonly #value: Serde<V>;
   readonly #historyMs: number;
   #putCount = 0;
-  /** Where the next look at old rows begins. */
+  /** Key at which the next sweep starts. */
   #sweepFrom: Uint8Array | undefined;
 
   constructor(rows: Rows, key: Serde<K>, value: Serde<V>, historyMs: number) {
@@ -93,7 +105,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
     const written = this.#key.serialize(key);
     const version = this.#newestUntil(written, timestamp);
     if (version === undefined || !this.isTooOld(timestamp)) return present(version);
-    // Before the history only what is still valid today is known for sure.
+    // Before the history starts, only a version that is still current is known to be right.
     const newest = this.#newestUntil(written, Number.MAX_SAFE_INTEGER);
     return newest?.timestamp === version.timestamp ? present(version) : undefined;
   }
@@ -116,7 +128,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
       ...(to !== undefined && { to: versionKey(successorOf(this.#key.serialize(to)), 0) }),
       isDescending,
     };
-    // Ascending, the newest version of a key is its last one; descending, its first.
+    // A key's newest version is its last row when ascending, and its first when descending.
     let last: Row | undefined;
     for (const row of this.#rows.range(range)) {
       const isNextKey = last === undefined || !isSameKey(last, row);
@@ -145,7 +157,7 @@ class VersionedRows<K, V> implements VersionedStore<K, V> {
     return { value: written === null ? null : this.#value.deserialize(written), timestamp };
   }
 
-  /** Forgets versions that were over before the history begins, some at a time. */
+  /** Deletes some of the versions that were replaced before the history starts. */
   #sweep(): void {
     const beginMs = this.#rows.latestMs - this.#historyMs;
     const old: Row[] = [];
@@ -174,20 +186,20 @@ function isSameKey(a: Row, b: Row): boolean {
   return Buffer.compare(a.key.subarray(0, -8), b.key.subarray(0, -8)) === 0;
 }
 
-/** The next version was valid when the history began, or the row was deleted by then. */
+/** True if the version was replaced, or is a delete, by the start of the history. */
 function isOver(row: Row, next: Row | undefined, beginMs: number): boolean {
   if (next !== undefined && isSameKey(row, next)) return timeOfVersion(next.key) <= beginMs;
   return timeOfVersion(row.key) <= beginMs && versionLayout.changelogValue(row.value) === null;
 }
 
-// How the versions of a row are kept: behind each other by time, and the keys in the order of their bytes. The changelog
-// has the key and the value alone, since its records have timestamps anyway.
+// Row layout: sorted by key bytes, then time. The changelog has only the key and value, since its
+// records have timestamps.
 
 const ESCAPED_ZERO = 0xff;
-/** Two zeros that end the key, and the timestamp. */
+/** Two zero bytes that end the key, then the timestamp. */
 const TAIL_BYTES = 2 + 8;
 
-/** A zero in the key is followed by 0xff, so that the two zeros behind it come before whatever a longer key has there. */
+/** Escapes a zero in the key as 00 ff, so that the terminating zeros sort before any longer key. */
 export function versionKey(key: Uint8Array, timestamp: number): Uint8Array {
   const zeros = countZeros(key);
   const written = Buffer.allocUnsafe(key.byteLength + zeros + TAIL_BYTES);

@@ -1,4 +1,4 @@
-// Values by key and window, for as long as windows are of interest. A session store is the same for sessions.
+// Window and session stores: values by key and window, kept for a retention period.
 
 import type { Duration } from "../check-options.ts";
 import { checkStore, millisecondsOf } from "../check-options.ts";
@@ -13,32 +13,47 @@ import { KeysInSegments, SegmentedRows } from "./segmented-rows.ts";
 
 type Entry<K, V> = StoredRow<Windowed<K>, V>;
 
-/** For those who may look and not touch. */
+/** The read methods of a window or session store. */
 export interface ReadableWindowStore<K, V> {
+  /** Returns the value and timestamp for a key and window, or undefined if there is none. */
   get(key: Windowed<K>): TimedValue<V> | undefined;
-  /** The windows of a key that begin in this time (sessions: that end in it), in this order. */
+  /**
+   * Iterates in time order over a key's windows that start in the range, or its sessions that end
+   * in it.
+   */
   windowsOf(key: K, range?: TimeRange): Iterable<Entry<K, V>>;
+  /** Iterates over all windows that haven't expired. */
   all(): Iterable<Entry<K, V>>;
 }
 
+/** A store of values by key and window, or by key and session. */
 export interface WindowStore<K, V> extends ReadableWindowStore<K, V> {
-  /** `null` deletes. */
+  /** Sets a window's value. `null` deletes it. A window that has expired is ignored. */
   put(key: Windowed<K>, value: V | null, timestamp: number): void;
-  /** The latest timestamp of a record that was put; -1 before the first. */
+  /** Highest timestamp written, in milliseconds. -1 before the first. */
   readonly recordTimeMs: number;
-  /** The bytes by which windows of the same time are in order. */
+  /** Returns the serialized key, which orders windows with the same times. */
   keyBytes(key: Windowed<K>): Uint8Array;
 }
 
 export type WindowStoreOptions<K, V> = {
+  /** Serde for the keys, without their windows. */
   readonly key: Serde<K>;
+  /** Serde for the values. */
   readonly value: Serde<V>;
-  /** For how long after its time a window can be looked up. */
+  /** How long a window is kept after its start, or a session after its end, in stream time. */
   readonly retention: Duration;
-  /** Without a changelog the store begins empty wherever its task is started. */
+  /**
+   * Whether to back the store with a changelog topic. Without one, it's empty whenever its task
+   * starts. Default: true.
+   */
   readonly hasChangelog?: boolean;
 };
 
+/**
+ * Defines a store for windows of length `size`. Pass the result to a processor's `stores` and to
+ * `context.store()`.
+ */
 export function windowStore<K, V>(
   name: string,
   { size, ...options }: WindowStoreOptions<K, V> & { readonly size: Duration },
@@ -46,7 +61,7 @@ export function windowStore<K, V>(
   checkStore("windowStore", name, options);
   const sizeMs = size === Infinity ? size : millisecondsOf(size, `the size of windows in ${name}`);
   return defined(name, options, {
-    // A sequence number follows, which is 0 where each window has one value.
+    // A sequence number follows the time. It's always 0, since each window has one value.
     tailBytes: TIME_BYTES + 4,
     spanMs: sizeMs,
     timeOf: ({ start }) => start,
@@ -55,6 +70,9 @@ export function windowStore<K, V>(
   });
 }
 
+/**
+ * Defines a store for sessions. Pass the result to a processor's `stores` and to `context.store()`.
+ */
 export function sessionStore<K, V>(
   name: string,
   options: WindowStoreOptions<K, V>,
@@ -71,10 +89,10 @@ export function sessionStore<K, V>(
 
 type Times = { readonly start: number; readonly end: number };
 
-/** How a window's times lie in a key. */
+/** How a window's times are encoded in a key. */
 type Format = {
   readonly tailBytes: number;
-  /** How far the time that is in the key may lie before that of a record. */
+  /** How much earlier than a record's timestamp the key's time can be. */
   readonly spanMs: number;
   readonly timeOf: (times: Times) => number;
   readonly writeRest: (to: Uint8Array, at: number, times: Times) => void;
@@ -111,7 +129,7 @@ class WindowRows<K, V> implements WindowStore<K, V> {
   readonly #key: Serde<K>;
   readonly #value: Serde<V>;
   readonly #format: Format;
-  /** Who has looked a window up puts it next. */
+  /** Caches the last row key, since a `get` is usually followed by a `put` of the same window. */
   #last: { readonly key: Windowed<K>; readonly rowKey: Uint8Array } | undefined;
 
   constructor(

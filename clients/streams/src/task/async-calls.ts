@@ -1,13 +1,13 @@
-// Calls of functions that take their time, for one operator of a task: so many at once, those of equal keys one after the
-// other. What comes of them is taken when the task is at work, never in between, so a commit finds nothing half done.
+// The async calls of one operator in a task, with limited concurrency and in order within a lane.
+// The task collects results only while it's processing, so a commit never sees one half applied.
 
 import type { RecordPlace } from "../processor.ts";
 import type { SourceRecord } from "./environment.ts";
 
 export type CallOptions = {
-  /** So many at once. */
+  /** Most concurrent calls. */
   readonly concurrency: number;
-  /** What has not ended by then has failed. */
+  /** Time after which a call fails. */
   readonly timeoutMs: number;
 };
 
@@ -18,11 +18,11 @@ export type Cause = {
 };
 
 export type AsyncCall = {
-  /** Those of one lane run one after the other; undefined: it waits for nobody. */
+  /** Calls in the same lane run one at a time. Undefined means no ordering. */
   readonly lane: unknown;
   readonly cause: Cause;
   readonly run: () => unknown;
-  /** Called with the result when the task is at work. */
+  /** Called with the result, during the task's processing. */
   readonly ended: (result: unknown) => void;
 };
 
@@ -43,19 +43,19 @@ export class AsyncCalls {
   #ended: EndedCall[] = [];
   #waiting = 0;
 
-  /** `wake`: there is something to take. */
+  /** `wake` is called when a result is ready. */
   constructor(options: CallOptions, nowMs: () => number, wake: () => void) {
     this.#options = options;
     this.#nowMs = nowMs;
     this.#wake = wake;
   }
 
-  /** Calls whose end has not been taken. */
+  /** Calls that are queued, running, or finished but not collected. */
   get inFlight(): number {
     return this.#waiting + this.#running.size + this.#ended.length;
   }
 
-  /** More records would only wait. */
+  /** True if more records would only queue up. */
   get isFull(): boolean {
     return this.inFlight >= this.#options.concurrency * 2;
   }
@@ -70,7 +70,7 @@ export class AsyncCalls {
     this.#begin();
   }
 
-  /** In the order in which they have ended. */
+  /** Returns the finished calls, in completion order. */
   take(): readonly EndedCall[] {
     this.#expire();
     const ended = this.#ended;
@@ -78,7 +78,7 @@ export class AsyncCalls {
     return ended;
   }
 
-  /** Nobody wants to know any more. */
+  /** Abandons all calls and ignores their results. */
   drop(): void {
     this.#lanes.clear();
     this.#ready.length = 0;
@@ -111,7 +111,7 @@ export class AsyncCalls {
   }
 
   #end(call: Running, ended: EndedCall): void {
-    // It was given up before.
+    // The call has timed out or was abandoned.
     if (!this.#running.delete(call)) return;
     this.#ended.push(ended);
     this.#next(call.lane);
@@ -130,7 +130,7 @@ export class AsyncCalls {
     const { timeoutMs } = this.#options;
     for (const call of [...this.#running]) {
       if (nowMs < call.deadlineMs) continue;
-      const reason = new RangeError(`the function has not ended within ${timeoutMs} ms`);
+      const reason = new RangeError(`the function didn't finish within ${timeoutMs} ms`);
       this.#end(call, { ...call, ok: false, reason });
     }
   }

@@ -1,13 +1,13 @@
-// What a task is given by whoever runs it: the runtime, the test driver, or a simulated world.
+// What a task needs from its runner: an application, the test driver, or the simulator.
 
 import type { CacheBudgets } from "../state/cache-budget.ts";
 import type { RecordHeader, RecordPlace } from "../processor.ts";
 import type { Rows, StoreDefinition } from "../state/store-definition.ts";
 
 export type OutgoingStreamRecord = {
-  /** With the application's id in front if it is one of its internal topics. */
+  /** Full topic name, including the application id for internal topics. */
   readonly topic: string;
-  /** Left out: it follows from `partitionBytes`, or from the key. */
+  /** Default: chosen by `partitionBytes` or the key. */
   readonly partition?: number;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
@@ -18,17 +18,21 @@ export type OutgoingStreamRecord = {
 
 export interface Collector {
   send(record: OutgoingStreamRecord): void;
-  /** For functions that choose a partition. */
+  /** For `partitionOf` functions. */
   partitionCount(topic: string): number;
 }
 
-/** `operator`: where it happened. */
+/** A failure, as passed to `onFailure`. */
 export type Failure = {
+  /** The value that was thrown. */
   readonly reason: unknown;
+  /** The stage that failed. */
   readonly kind: "deserialization" | "processing" | "punctuation" | "production";
+  /** Name of the operator that failed. */
   readonly operator: string;
+  /** Topic, partition and offset of the input record. Undefined in a punctuator. */
   readonly place: RecordPlace | undefined;
-  /** As it was read. */
+  /** The input record's original bytes. */
   readonly source: SourceRecord | undefined;
 };
 
@@ -43,30 +47,30 @@ export type SourceRecord = {
 export type TaskEnvironment = {
   readonly applicationId: string;
   readonly taskId: string;
-  /** Where an earlier life of the task has ended; left out: this is the first. */
+  /** Stream time of the task's previous run, if any. */
   readonly streamTimeMs?: number;
-  /** The times that its operators kept then, by name. */
+  /** Times that operators stored in the previous run, by name. */
   readonly keptTimes?: ReadonlyMap<string, number> | undefined;
   readonly collector: Collector;
   readonly wallTimeMs: () => number;
-  /** The rows of one of the task's stores. What is put there goes to the store's changelog, too. */
+  /** Returns a store's rows. Writes to them also go to the changelog. */
   readonly rowsOf: (store: StoreDefinition) => Rows;
-  /** By name: those of global tables, which are filled by whoever runs the task. */
+  /** Global stores by name. The runner keeps them up to date. */
   readonly globalStores?: ReadonlyMap<string, unknown>;
-  /** Results wait there for the next commit, where later ones of the same key take their place; undefined: none waits. */
+  /** Undefined if caching is off. */
   readonly cache: CacheBudgets | undefined;
-  /** Final results of windows are looked for no more often than this; left out: whenever time goes on. */
+  /** Minimum time between checks for final window results. Default: 0. */
   readonly emitIntervalMs?: number;
-  /** What becomes of a record that fails: `continue` drops it. */
+  /** Decides how to handle a failed record. `continue` drops it. */
   readonly failed: (failure: Failure) => "continue" | "fail";
-  /** The record is kept in the topic of dead letters. Throws where there is none. */
+  /** Sends the record to the dead-letter topic. Throws if there is none. */
   readonly sendDeadLetter?: (failure: Failure) => void;
-  /** A record was not processed, for this reason. */
+  /** Called for each dropped record. */
   readonly dropped: (reason: string, operator: string, place: RecordPlace | undefined) => void;
-  /** A call of a function that takes its time has ended: `finishCalls` goes on with it. */
+  /** Called when an async call has finished. The runner then calls `finishCalls`. */
   readonly callEnded?: () => void;
-  /** Never goes back; left out: the wall's. */
+  /** Default: `wallTimeMs`. */
   readonly monotonicMs?: () => number;
-  /** A processor asks for a commit soon. */
+  /** Called when a processor requests a commit. */
   readonly commitWanted: () => void;
 };

@@ -1,5 +1,5 @@
-// What becomes of records that fail, the same in applications and in the test driver: the application stops, or goes on
-// without them. Either way they can be kept in a topic of dead letters, with the headers that Kafka Streams gives them.
+// Handles records that fail, in applications and in the test driver: either stop or skip them. In
+// both cases they can go to a dead-letter topic, with the headers that Kafka Streams adds.
 
 import type { Rule } from "../../../node/src/api/given-options.ts";
 import type { RecordHeader } from "../processor.ts";
@@ -9,16 +9,22 @@ import type { Failure, OutgoingStreamRecord, TaskEnvironment } from "./environme
 export type Verdict = "continue" | "fail";
 
 export type ErrorOptions = {
-  /** `continue`: without the record. `fail`: the application stops, and comes back to it. Left out: `fail`. */
+  /**
+   * What to do when a record fails: `continue` skips it, and `fail` stops the application, which
+   * retries the record on its next start. A function can decide for each record. Default: `fail`.
+   */
   readonly onFailure?: Verdict | ((failure: Failure) => Verdict) | undefined;
-  /** Gets each record that fails as it was read, and late ones if `onLate` says so. */
+  /**
+   * Topic that receives the original bytes of each failed record, and of late records that `onLate`
+   * sends there. Default: none.
+   */
   readonly deadLetterTopic?: string | undefined;
 };
 
-/** One of these words, or a function that returns one. */
+/** Option rule that accepts one of these words or a function. */
 export function aVerdict(...words: readonly unknown[]): Rule {
   return {
-    wanted: `${words.join(", ")} or a function that says so`,
+    wanted: `${words.join(", ")} or a function that returns one of them`,
     fits: (value) => typeof value === "function" || words.includes(value),
   };
 }
@@ -28,7 +34,10 @@ const PREFIX = "__streams.errors.";
 export function errorPolicy(
   { onFailure = "fail", deadLetterTopic }: ErrorOptions,
   send: (record: OutgoingStreamRecord) => void,
-  /** For the letter of a record that stops the application: what was sent before it may be given up. */
+  /**
+   * Sends the dead letter of a record that stops the application, when regular writes may be
+   * aborted.
+   */
   sendLast = send,
 ): Required<Pick<TaskEnvironment, "failed" | "sendDeadLetter">> {
   const keep = (topic: string, failure: Failure, verdict: Verdict): void => {
@@ -46,13 +55,13 @@ export function errorPolicy(
     sendDeadLetter(failure) {
       if (deadLetterTopic !== undefined) return keep(deadLetterTopic, failure, "continue");
       throw new StreamsError(
-        `${failure.operator} has a dead letter and nowhere to keep it: name a topic, as { deadLetterTopic }`,
+        `${failure.operator} has a dead letter but no topic to send it to; set deadLetterTopic`,
       );
     },
   };
 }
 
-/** Undefined: no record is to blame. */
+/** Returns undefined if the failure has no input record. */
 function deadLetter(topic: string, failure: Failure): OutgoingStreamRecord | undefined {
   const { source, place, reason } = failure;
   if (source === undefined || place === undefined) return undefined;

@@ -1,5 +1,5 @@
-// Results that wait for the next commit: of several updates of a key only the latest goes on, with the value that the
-// row had before the first.
+// Caches a table's updates until the next commit. Only the latest update of each key is forwarded,
+// with the old value from before the first.
 
 import type { CacheBudget } from "../state/cache-budget.ts";
 import { entryBytes } from "../state/cache-budget.ts";
@@ -8,7 +8,7 @@ import { textOf } from "../state/encoding.ts";
 
 type Update<K, V> = StreamRecord<K, Change<V>>;
 
-/** Changed in place: a record that is gone at once costs less than one that stays. */
+/** Updated in place, because short-lived records are cheaper to collect than retained ones. */
 type CacheEntry<K, V> = {
   readonly id: unknown;
   readonly key: K;
@@ -17,7 +17,7 @@ type CacheEntry<K, V> = {
   timestamp: number;
   headers: Update<K, V>["headers"];
   bytes: number;
-  /** Counts up with each update of any key. */
+  /** Orders entries by their last update. */
   sequence: number;
 };
 
@@ -56,12 +56,12 @@ export class RecordCache<K, V> implements Updates<K, V> {
     return entry && { newValue: entry.newValue, oldValue: entry.oldValue };
   }
 
-  /** Everything that waits, and what comes of it meanwhile. */
+  /** Forwards all entries, including those added while flushing. */
   flush(): void {
     while (this.#entries.size > 0) this.#send(this.#entries.size);
   }
 
-  /** Nobody is to hear of it. */
+  /** Discards all entries without forwarding them. */
   clear(): void {
     for (const { bytes } of this.#entries.values()) this.#budget.release(bytes);
     this.#entries.clear();
@@ -72,13 +72,13 @@ export class RecordCache<K, V> implements Updates<K, V> {
       const { key, newValue, oldValue, timestamp, headers } = entry;
       if (!this.#entries.delete(entry.id)) continue;
       this.#budget.release(entry.bytes);
-      // A row that has come and gone since the last commit never was.
+      // Skip a row that was created and deleted since the last commit.
       if (newValue === null && oldValue === null) continue;
       this.#forward({ key, value: { newValue, oldValue }, timestamp, headers });
     }
   }
 
-  /** Those that were updated longest ago, in this order. */
+  /** Returns the least recently updated entries, oldest first. */
   #oldest(count: number): CacheEntry<K, V>[] {
     let oldest = [...this.#entries.values()];
     if (count < oldest.length) {

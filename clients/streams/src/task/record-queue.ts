@@ -1,5 +1,5 @@
-// What was read of one partition and waits to be processed. The record at its head has been decoded already, since
-// its timestamp decides which queue of a task is next.
+// Fetched records of one partition that wait to be processed. The head is already deserialized,
+// because its timestamp decides which of a task's queues goes next.
 
 import type { RecordPlace, StreamRecord } from "../processor.ts";
 import type { SourceNode } from "../topology/nodes.ts";
@@ -8,16 +8,16 @@ import type { SourceRecord } from "./environment.ts";
 export type Head = { readonly record: StreamRecord; readonly source: SourceRecord };
 
 export type QueueEvents = {
-  /** The record is skipped when this returns, and whoever reads it stops when it throws. */
+  /** Return to skip the record, or throw to stop processing. */
   failed(reason: unknown, place: RecordPlace, source: SourceRecord): void;
   dropped(reason: string, place: RecordPlace): void;
 };
 
-/** Programs in JavaScript also return a Date, a fraction or digits as text. */
+/** JavaScript callers may also return a Date, a fraction, or a numeric string. */
 function wholeMilliseconds(time: number | Date | string): number {
   const ms = Math.floor(Number(time));
   if (typeof time === "number" || !Number.isNaN(ms)) return ms;
-  throw new TypeError(`timestampOf has to return milliseconds since 1970, not "${String(time)}"`);
+  throw new TypeError(`timestampOf must return milliseconds since 1970, not "${String(time)}"`);
 }
 
 export class RecordQueue {
@@ -30,11 +30,11 @@ export class RecordQueue {
   readonly #later: (readonly SourceRecord[])[] = [];
   #size = 0;
   #head: Head | undefined;
-  /** Of the records that have been at the head. */
+  /** Highest timestamp of any record that has reached the head. */
   timeMs = -1;
-  /** Of those that were taken. */
+  /** Highest timestamp of any record taken. */
   takenTimeMs = -1;
-  /** Behind the last record that was taken or skipped. */
+  /** Offset after the last record that was taken or skipped. */
   nextOffset: number | undefined;
 
   constructor(topic: string, partition: number, node: SourceNode, events: QueueEvents) {
@@ -44,12 +44,12 @@ export class RecordQueue {
     this.#events = events;
   }
 
-  /** The head included. */
+  /** Includes the head. */
   get size(): number {
     return this.#size + (this.#head === undefined ? 0 : 1);
   }
 
-  /** Goes on where it was left: this is the latest timestamp that was taken. */
+  /** Restores the partition time after a restart. */
   resume(timeMs: number): void {
     this.timeMs = timeMs;
     this.takenTimeMs = timeMs;
@@ -75,7 +75,7 @@ export class RecordQueue {
     return head;
   }
 
-  /** Everything that was not taken. */
+  /** Drops all queued records. */
   clear(): void {
     this.#later.length = 0;
     this.#waiting = [];

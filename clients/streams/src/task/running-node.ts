@@ -1,4 +1,5 @@
-// An operator at work in a task: it gets records, keeps to its processor, and hands on what comes of them.
+// A topology node running in a task. It passes records to its processor, serves as the processor's
+// context, and forwards the results. The processor for sinks is here too.
 
 import { aNumberFrom, checkEntry, oneOf } from "../../../node/src/api/given-options.ts";
 import type {
@@ -17,12 +18,12 @@ import type { StoreDefinition } from "../state/store-definition.ts";
 import type { RepartitionTopic, SinkNode } from "../topology/nodes.ts";
 import type { Failure, TaskEnvironment } from "./environment.ts";
 
-/** The task that the operator works in. */
+/** The task that a node runs in. */
 export interface NodeHost {
   readonly environment: TaskEnvironment;
   readonly place: RecordPlace | undefined;
   readonly streamTimeMs: number;
-  /** Returns when the record is to be dropped, and throws when the application has to stop. */
+  /** Returns to drop the record, or throws to stop the application. */
   failed(kind: Failure["kind"], reason: unknown, operator: string): void;
   updatesFrom<K, V>(
     node: RunningNode,
@@ -34,9 +35,8 @@ export interface NodeHost {
   keepTime(name: string, timeOf: () => number | undefined): number | undefined;
   waitForTime(operator: string, listener: TimeListener): void;
   sendDeadLetter(reason: Error, operator: string): void;
-  /** The name that a store is kept under. */
+  /** Resolves a store's name, which may be a legacy name. */
   storeNameOf(name: string): string;
-  /** One that every instance has whole. */
   globalStore(name: string): unknown;
   schedule(
     time: PunctuationTime,
@@ -59,7 +59,7 @@ export class RunningNode implements OperatorContext {
   readonly #stores: ReadonlyMap<string, unknown>;
   readonly #failureKind: Failure["kind"];
   readonly #children: RunningNode[] = [];
-  /** So that the usual case walks no list. */
+  /** Fast path for the usual case of a single child. */
   #only: RunningNode | undefined;
 
   constructor(
@@ -97,7 +97,7 @@ export class RunningNode implements OperatorContext {
     }
   }
 
-  // ------------------------------------------------------------ for its processor
+  // ------------------------------------------------------------ processor context
 
   forward(record: StreamRecord, child?: string): void {
     if (child !== undefined) return this.#childNamed(child).receive(record);
@@ -117,10 +117,10 @@ export class RunningNode implements OperatorContext {
     const store = this.#stores.get(name) ?? this.#host.globalStore(name);
     if (store === undefined) {
       throw new RangeError(
-        `${this.name} asks for the store ${definition.name}: connect them first`,
+        `${this.name} isn't connected to the store ${definition.name}; add it to the processor's stores`,
       );
     }
-    // What `open` of this very definition has returned.
+    // Safe: this definition's `open` created the store.
     return store as S;
   }
 
@@ -197,12 +197,11 @@ export class RunningNode implements OperatorContext {
   }
 }
 
-// The end of a topology: records become bytes again and leave for their topics.
-
+/** Serializes records and sends them to their topics. */
 export class SinkProcessor implements Processor {
   readonly #node: SinkNode;
   readonly #environment: TaskEnvironment;
-  /** With the application's id in front if it is one of its own. */
+  /** Full topic name, or undefined if it's chosen per record. */
   readonly #topic: string | undefined;
 
   constructor(

@@ -1,6 +1,6 @@
-// A part of a topology at work for one partition number: it takes the records of its partitions by their timestamps,
-// leads each through the operators, and tells how far it has come. It does no I/O, so that the runtime, the test driver
-// and the simulator run the same code.
+// A task runs one subtopology for one partition number. It takes records from its queues in
+// timestamp order, passes each through the operators, and runs their timers. It does no I/O, so
+// applications, the test driver and the simulator all run the same code.
 
 import { MinHeap } from "../../../../protocol/src/base/heap.ts";
 import type {
@@ -29,11 +29,11 @@ const SKIP_HINT =
 
 export class Task implements NodeHost {
   readonly environment: TaskEnvironment;
-  /** By name; what processors call their store. */
+  /** Open stores, by name. */
   readonly stores = new Map<string, unknown>();
-  /** The latest timestamp that was processed. */
+  /** Highest timestamp processed. */
   streamTimeMs: number;
-  /** How far records were behind it, added up. */
+  /** Sum of how far records were behind stream time. */
   latenessMs = 0;
   place: RecordPlace | undefined;
   readonly #topology: Topology;
@@ -48,7 +48,7 @@ export class Task implements NodeHost {
   readonly #timeListeners = new TimeListeners();
   #source: SourceRecord | undefined;
 
-  /** `nodes`: those of its subtopology. */
+  /** `nodes` are the names of the subtopology's nodes. */
   constructor(topology: Topology, nodes: readonly string[], environment: TaskEnvironment) {
     this.#topology = topology;
     this.environment = environment;
@@ -87,7 +87,7 @@ export class Task implements NodeHost {
 
   // ------------------------------------------------------------ records
 
-  /** `topic`: without the application's id if it is one of its own. */
+  /** `topic` is the name in the topology, without the application id. */
   addPartition(topic: string, partition: number, node = this.#sourceOf(topic)): RecordQueue {
     const queue = new RecordQueue(topic, partition, node, {
       failed: (reason, place, source) => {
@@ -96,7 +96,7 @@ export class Task implements NodeHost {
         try {
           this.failed("deserialization", reason, node.name);
         } finally {
-          // It is not to blame for what comes next, such as a timer of a processor.
+          // Reset, so that a later failure, such as in a punctuator, isn't blamed on this record.
           this.place = undefined;
           this.#source = undefined;
         }
@@ -124,7 +124,7 @@ export class Task implements NodeHost {
     return false;
   }
 
-  /** The record with the least timestamp at the head of a queue. False: there is none. */
+  /** Processes the queue head with the lowest timestamp. Returns false if all queues are empty. */
   processNext(): boolean {
     let next: RecordQueue | undefined;
     let leastMs = Infinity;
@@ -169,7 +169,7 @@ export class Task implements NodeHost {
     return this.#byWallTime.run(this.environment.wallTimeMs());
   }
 
-  /** When somebody next wants to be called; Infinity: nobody does. */
+  /** Time of the next wall-clock punctuation, or Infinity. */
   get nextWallTimeMs(): number {
     return this.#byWallTime.nextMs;
   }
@@ -178,12 +178,12 @@ export class Task implements NodeHost {
     this.#timeListeners.add(operator, listener);
   }
 
-  /** The stream time at which something next happens by itself; Infinity: nothing does. */
+  /** Stream time at which the next result or punctuation is due, or Infinity. */
   get dueMs(): number {
     return Math.min(this.#timeListeners.dueMs, this.#byStreamTime.nextMs);
   }
 
-  /** Stream time goes on to here without a record. `operators`: only for these. */
+  /** Advances stream time without a record, for all operators or only the given ones. */
   passTime(streamTimeMs: number, operators?: ReadonlySet<string>): void {
     this.streamTimeMs = Math.max(this.streamTimeMs, streamTimeMs);
     this.#timeListeners.pass(this.streamTimeMs, () => this.flush(), operators);
@@ -192,7 +192,7 @@ export class Task implements NodeHost {
 
   // ------------------------------------------------------------ commits
 
-  /** Before a commit: what waits in caches goes on, those of earlier operators first. */
+  /** Flushes the caches before a commit, upstream ones first. */
   flush(): void {
     for (const cache of this.#caches) cache.flush();
   }
@@ -212,11 +212,11 @@ export class Task implements NodeHost {
   }
 
   updatesOf<K, V>({ name }: StoreDefinition): Updates<K, V> | undefined {
-    // Whoever names the store knows what is in it.
+    // Safe: the caller knows the store's types.
     return this.#cachesByStore.get(name) as Updates<K, V> | undefined;
   }
 
-  // ------------------------------------------------------------ functions that take their time
+  // ------------------------------------------------------------ async calls
 
   call(node: RunningNode, { concurrency, timeoutMs, ...call }: CallRequest): void {
     let calls = this.#calls.get(node);
@@ -228,20 +228,19 @@ export class Task implements NodeHost {
     calls.add({ ...call, cause: { place: this.place, source: this.#source } });
   }
 
-  /** Of records that were taken, and have not come to their end. */
   get callsInFlight(): number {
     let count = 0;
     for (const calls of this.#calls.values()) count += calls.inFlight;
     return count;
   }
 
-  /** Records have to wait until some calls have ended. */
+  /** True if records must wait for async calls to finish. */
   get isBlocked(): boolean {
     for (const calls of this.#calls.values()) if (calls.isFull) return true;
     return false;
   }
 
-  /** What has ended goes on. False: nothing has. */
+  /** Forwards the results of finished calls. Returns false if there were none. */
   finishCalls(): boolean {
     let hasEnded = false;
     for (const [node, calls] of this.#calls) {
@@ -264,7 +263,7 @@ export class Task implements NodeHost {
     return keptTimes === undefined ? -1 : keptTimes.get(name);
   }
 
-  /** For its next life, beside its place in its input. */
+  /** Operator times to commit with the offsets, for the task's next run. */
   get keptTimes(): ReadonlyMap<string, number> {
     const kept = new Map<string, number>();
     for (const [name, timeOf] of this.#keptTimes) {
@@ -288,7 +287,7 @@ export class Task implements NodeHost {
     for (const node of this.#nodes.values()) node.close();
   }
 
-  // ------------------------------------------------------------ what goes wrong
+  // ------------------------------------------------------------ errors
 
   sendDeadLetter(reason: Error, operator: string): void {
     const { place } = this;
@@ -297,7 +296,7 @@ export class Task implements NodeHost {
   }
 
   failed(kind: Failure["kind"], reason: unknown, operator: string): void {
-    // One that an operator further on has met, and that was judged there.
+    // A downstream operator has already applied the error policy.
     if (reason instanceof StreamsError) throw reason;
     const { place } = this;
     const verdict = this.environment.failed({
@@ -327,14 +326,14 @@ function passOn(): { init(context: RunningNode): void; process(record: StreamRec
   };
 }
 
-// Calls that are due as time goes on. After a jump there is one call, not one for each interval that was skipped.
 
 type Due = { readonly everyMs: number; readonly call: Punctuator; isEnded: boolean };
 
+/** Scheduled punctuators. After a jump in time each runs once, not once per missed interval. */
 class Punctuations {
   readonly #due = new MinHeap<Due>();
 
-  /** Returns what ends it. */
+  /** Returns a function that cancels the schedule. */
   add(firstMs: number, everyMs: number, call: Punctuator): () => void {
     if (!(everyMs >= 1))
       throw new RangeError(`a schedule needs at least 1 ms between two calls, not ${everyMs}`);
@@ -345,12 +344,12 @@ class Punctuations {
     };
   }
 
-  /** Infinity: nothing will be. */
+  /** Infinity if nothing is scheduled. */
   get nextMs(): number {
     return this.#due.peekKey() ?? Infinity;
   }
 
-  /** True when something was called. */
+  /** Returns true if any punctuator ran. */
   run(nowMs: number): boolean {
     let hasRun = false;
     for (;;) {
@@ -359,7 +358,7 @@ class Punctuations {
       const due = this.#due.pop()!;
       if (due.isEnded) continue;
       const missed = Math.floor((nowMs - dueMs) / due.everyMs);
-      // Before the call, which may end it.
+      // Reschedule first, since the call may cancel it.
       this.#due.push(dueMs + (missed + 1) * due.everyMs, due);
       due.call(nowMs);
       hasRun = true;
@@ -367,10 +366,10 @@ class Punctuations {
   }
 }
 
-// The operators of a task that hold something back until time has gone on, in the order in which records reach them.
 
 type NamedTimeListener = TimeListener & { readonly operator: string };
 
+/** Operators that hold back output until stream time advances, in topological order. */
 class TimeListeners {
   readonly #timeListeners: NamedTimeListener[] = [];
 
@@ -378,12 +377,12 @@ class TimeListeners {
     this.#timeListeners.push({ operator, dueMs, pass });
   }
 
-  /** The stream time at which the first of them has something; Infinity: none has. */
+  /** Earliest stream time at which one has output, or Infinity. */
   get dueMs(): number {
     return this.#timeListeners.reduce((least, { dueMs }) => Math.min(least, dueMs()), Infinity);
   }
 
-  /** `settle`: what earlier ones have sent reaches the next one first. */
+  /** `settle` flushes upstream output before each operator's time advances. */
   pass(streamTimeMs: number, settle: () => void, operators: ReadonlySet<string> | undefined): void {
     for (const { operator, pass } of this.#timeListeners) {
       if (operators?.has(operator) === false) continue;
@@ -393,10 +392,11 @@ class TimeListeners {
   }
 }
 
-// What time it is for a task that nothing comes for. Once its input has been silent for so long, time goes on with the
-// clock from where the last record has left it. So it stays that much behind the clock, and a record that was held up for
-// less is not late.
-
+/**
+ * Advances the stream time of a task without input. After `afterMs` of silence, stream time follows
+ * the clock from where the last record left it. It stays `afterMs` behind, so a record delayed by
+ * less than that isn't late.
+ */
 export class Silence {
   readonly #task: Task;
   readonly #afterMs: number;
@@ -411,13 +411,13 @@ export class Silence {
     this.end();
   }
 
-  /** Something has come. */
+  /** Call when a record has been processed. */
   end(): void {
     this.#sinceMs = this.#nowMs();
     this.#streamTimeMs = this.#task.streamTimeMs;
   }
 
-  /** The stream time by now, if something is due by then. */
+  /** The advanced stream time, or undefined if nothing is due by then. */
   get dueTimeMs(): number | undefined {
     const silentMs = this.#nowMs() - this.#sinceMs - this.#afterMs;
     if (silentMs < 0 || this.#streamTimeMs < 0) return undefined;

@@ -1,11 +1,5 @@
-// An application on several threads of a process. Each thread imports the module with the topology, and is a member of
-// the application's group by itself, so the cluster shares the tasks out among them as among processes.
-//
-//   const app = new ThreadedStreams(new URL("./topology.js", import.meta.url), { threads: 4, applicationId, brokers });
-//   await app.start();
-//
-// The module exports its topology by default. Options that are functions cannot be sent to a thread: it exports them
-// under `options`, and under `questions` what is asked of its stores.
+// Runs an application on several threads. Each thread imports the topology's module and joins the
+// group as a separate member, so tasks are spread over threads just as over processes.
 //
 // Runs on: main thread of other programs.
 
@@ -15,18 +9,23 @@ import type { Metric } from "../app/metrics.ts";
 import type { StreamsOptions, StreamsState } from "../app/streams.ts";
 import { StreamsError } from "../streams-error.ts";
 
+/**
+ * Options of `ThreadedStreams`. Options that are functions must be exported by the module as
+ * `options` instead, except for `onUncaughtError`.
+ */
 export type ThreadedOptions = StreamsOptions & {
+  /** Number of worker threads, from 1 to 1,024. */
   readonly threads: number;
-  /** What an error in one of the threads means: the thread is replaced, or, if left out, all of them stop. */
+  /** Decides what to do when a thread fails: replace it, or stop all threads. Default: stop. */
   readonly onUncaughtError?: (error: Error) => "replace-thread" | "stop";
 };
 
 type ThreadPorts = {
-  /** What each thread begins with. */
+  /** The threads' entry module. */
   readonly entry: URL;
-  /** Takes the state directory for this process. Its id is there, or made now. */
+  /** Locks the state directory and returns its process id, creating one if needed. */
   takeProcess(options: StreamsOptions): { readonly processId: string; close(): void };
-  /** The thread at the other end of the port. */
+  /** Returns a proxy for the thread at the other end of the port. */
   reach(port: MessagePort): StreamThread;
 };
 
@@ -51,17 +50,17 @@ export class StreamThreads {
   #error: Error | undefined;
   #isPaused = false;
 
-  /** @internal The package's class has one without ports. */
+  /** @internal The exported subclass supplies the ports. */
   constructor(module: URL, options: ThreadedOptions, ports: ThreadPorts) {
     const { threads, onUncaughtError = () => "stop", ...others } = options;
     if (typeof module?.href !== "string") {
-      throw new TypeError('the module has to be a URL: new URL("./topology.js", import.meta.url)');
+      throw new TypeError('the module must be a URL: new URL("./topology.js", import.meta.url)');
     }
     if (typeof onUncaughtError !== "function") {
-      throw new TypeError("onUncaughtError has to be a function");
+      throw new TypeError("onUncaughtError must be a function");
     }
     if (!Number.isInteger(threads) || threads < 1 || threads > THREADS_MAX) {
-      throw new TypeError(`threads has to be a number from 1 to ${THREADS_MAX}, not ${threads}`);
+      throw new TypeError(`threads must be a number from 1 to ${THREADS_MAX}, not ${threads}`);
     }
     for (const [name, value] of Object.entries(others)) {
       const found = functionIn(name, value);
@@ -78,15 +77,15 @@ export class StreamThreads {
     this.#finished.promise.catch(() => {});
   }
 
-  /** Why it stopped by itself. */
+  /** The error that stopped the application, if any. */
   get error(): Error | undefined {
     return this.#error;
   }
 
-  /** Resolves when all threads run. Rejects when one cannot: none is left running then. */
+  /** Resolves once all threads are running. If one can't start, stops them all and rejects. */
   async start(): Promise<void> {
     if (this.#process !== undefined) {
-      throw new StreamsError("an application is started once: make a new one to run it again");
+      throw new StreamsError("an application can be started only once; create a new one to run it again");
     }
     this.#process = this.#ports.takeProcess(this.#options);
     const numbers = Array.from({ length: this.#count }, (_, index) => index + 1);
@@ -102,7 +101,7 @@ export class StreamThreads {
     });
     this.#running.set(thread, running);
     if (this.#isPaused) void running.control.pause();
-    // One that ends instead says why by its end, and another may take its place.
+    // If the start fails, the thread exits with the error and may be replaced.
     const over = running.ended.then((error) => this.#hasEnded(thread, running, error));
     await Promise.race([running.control.start().catch(() => over), over]);
   }
@@ -115,7 +114,7 @@ export class StreamThreads {
     await this.close();
   }
 
-  /** That of the thread that is furthest from running. */
+  /** Returns `RUNNING` if all threads are running, and otherwise the state of one that isn't. */
   async state(): Promise<StreamsState> {
     if (this.#process === undefined) return "CREATED";
     const states = await this.#askAll((thread) => thread.state());
@@ -124,12 +123,15 @@ export class StreamThreads {
     return states.find((state) => state !== "RUNNING") ?? "RUNNING";
   }
 
-  /** Of all threads, one after the other. */
+  /** Returns the metrics of all threads. */
   async metrics(): Promise<Metric[]> {
     return (await this.#askAll((thread) => thread.metrics())).flat();
   }
 
-  /** Asks thread by thread what the module exports as `questions[name]`, until there is an answer. */
+  /**
+   * Calls the module's `questions[name](app, ...parameters)` on each thread, and returns the first
+   * result that isn't undefined.
+   */
   async ask(name: string, ...parameters: readonly unknown[]): Promise<unknown> {
     for (const running of this.#running.values()) {
       const answer = await replyOf(running, (thread) => thread.ask(name, parameters));
@@ -138,23 +140,24 @@ export class StreamThreads {
     return undefined;
   }
 
-  /** Records wait until `resume`. */
+  /** Stops processing on all threads until `resume()`. */
   async pause(): Promise<void> {
     this.#isPaused = true;
     await this.#askAll((thread) => thread.pause());
   }
 
+  /** Continues processing after `pause()`. */
   async resume(): Promise<void> {
     this.#isPaused = false;
     await this.#askAll((thread) => thread.resume());
   }
 
-  /** Resolves when it has ended, by `close`; rejects when an error has ended it. */
+  /** Resolves after `close()`. Rejects if an error stops the application. */
   finished(): Promise<void> {
     return this.#finished.promise;
   }
 
-  /** Each thread commits what is done and leaves the group. */
+  /** Commits finished work on every thread, leaves the group, and stops the threads. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -173,11 +176,12 @@ export class StreamThreads {
     else this.#finished.reject(this.#error);
   }
 
+  /** Calls `close()` at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
-  /** Without those that end meanwhile. */
+  /** Skips threads that exit before they reply. */
   async #askAll<T>(ask: (thread: StreamThread) => Promise<T>): Promise<T[]> {
     const threads = [...this.#running.values()];
     const replies = await Promise.all(threads.map((running) => replyOf(running, ask)));
@@ -185,7 +189,7 @@ export class StreamThreads {
   }
 }
 
-/** Undefined: the thread has ended, and will not answer. */
+/** Returns undefined if the thread exits before it replies. */
 async function replyOf<T>(
   { control, ended }: RunningThread,
   ask: (thread: StreamThread) => Promise<T>,
@@ -193,11 +197,11 @@ async function replyOf<T>(
   return await Promise.race([ask(control), ended.then(() => undefined)]);
 }
 
-/** The name of the first function in an option; undefined: it has none. */
+/** Returns the path of the first function in an option, if any. */
 function functionIn(name: string, value: unknown): string | undefined {
   if (typeof value === "function") return name;
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return undefined;
-  // Those of a class are not among its keys.
+  // A class instance's methods aren't among its own keys.
   const keys = name === "logger" ? ["debug", "info", "warn", "error"] : Object.keys(value);
   const parts = value as Readonly<Record<string, unknown>>;
   const key = keys.find((each) => typeof parts[each] === "function");
@@ -225,24 +229,22 @@ function startThread(ports: ThreadPorts, task: ThreadTask): RunningThread {
   return { worker, control, ended };
 }
 
-// What the thread that started an application and its worker threads say to one another.
-//
-// Runs on: main thread, worker threads.
+// ------------------------------------------------------------ the interface between the threads
 
-/** What a worker thread is started with. */
+/** Startup data of a worker thread. */
 export type ThreadTask = {
-  /** The module with the topology, as a URL. */
+  /** URL of the topology's module. */
   readonly module: string;
-  /** What can be sent; functions come from the module. */
+  /** Cloneable options only. Functions come from the module. */
   readonly options: Readonly<Record<string, unknown>>;
   readonly processId: string;
-  /** From 1 on. */
+  /** Thread number, starting at 1. */
   readonly thread: number;
 };
 
-/** A worker thread, as the one that started it sees it. */
+/** A worker thread, as its parent sees it. */
 export interface StreamThread {
-  /** Resolves when its tasks are being worked on. */
+  /** Resolves once the thread's tasks are running. */
   start(): Promise<void>;
   close(): Promise<void>;
   pause(): Promise<void>;

@@ -1,4 +1,5 @@
-// A topology as text, in the words and the order in which Kafka's Topology.describe() has them.
+// Renders a topology as text, in the format of Kafka's Topology.describe(), and as a Mermaid
+// flowchart.
 
 import type { Subtopology, TopologyNode } from "./nodes.ts";
 import { subtopologiesOf } from "./nodes.ts";
@@ -41,7 +42,10 @@ function headline(node: TopologyNode): string {
   }
 }
 
-/** Who comes before and after whom. Nodes with the most behind them are told first, then by name. */
+/**
+ * Parents and children of each node. Nodes with the most descendants are listed first, then by
+ * name.
+ */
 class Neighbors {
   readonly #after = new Map<string, string[]>();
   readonly #before = new Map<string, readonly string[]>();
@@ -73,9 +77,10 @@ class Neighbors {
   }
 }
 
-// A topology as a Mermaid flowchart, for documentation: GitHub, GitLab and many editors draw it. Topics are rounded, stores
-// are cylinders; sources and sinks are only the arrows from and to their topics.
-
+/**
+ * Topics are rounded boxes and stores are cylinders. Sources and sinks appear only as arrows from
+ * and to their topics.
+ */
 export function mermaidOf(topology: Topology): string {
   const chart = new Chart(topology);
   for (const { id, nodes, isGlobal } of topology.subtopologies()) {
@@ -101,7 +106,7 @@ class Chart {
   }
 
   addPart(id: string, title: string, nodes: readonly TopologyNode[]): void {
-    // One that only copies a topic has nothing inside.
+    // A subtopology that only copies a topic has nothing to put in a box.
     const hasBox = nodes.some((node) => node.kind === "processor");
     if (hasBox) this.#parts.push(`  subgraph ${id}["${title}"]`);
     for (const node of nodes) this.#addNode(node);
@@ -127,7 +132,7 @@ class Chart {
     return [...this.#parts, ...between, ""].join("\n");
   }
 
-  /** Of a source: its topics. */
+  /** Chart ids for a node's output. For a source, those of its topics. */
   #originsOf(name: string): readonly string[] {
     const node = this.#topology.nodes.get(name)!;
     if (node.kind !== "source") return [this.#idOf(`node ${name}`)];
@@ -142,7 +147,7 @@ class Chart {
     return id;
   }
 
-  /** In the part of the first one that uses it: all others are in the same. */
+  /** Drawn in the box of its first user, since all users are in the same subtopology. */
   #store(name: string): string {
     const isNew = !this.#ids.has(`store ${name}`);
     const id = this.#idOf(`store ${name}`);
@@ -159,7 +164,7 @@ class Chart {
   }
 }
 
-/** Mermaid has no other way to write a quotation mark in a quoted label. */
+/** Mermaid has no other way to escape a quote in a quoted label. */
 function escaped(name: string): string {
   return name.replaceAll('"', "#quot;");
 }

@@ -1,13 +1,20 @@
-// Gofka 0.1.0 numbered some stores and topics differently from Kafka Streams. An application that has state under those
-// names runs a copy of its topology that has them: in topics, on disk and beside committed offsets.
+// Gofka 0.1.0 numbered some stores and topics differently from Kafka Streams. An application with
+// state under those names runs a copy of its topology that uses them in topics, on disk, and in
+// offset metadata.
 
 import type { TopologyNode } from "./nodes.ts";
 import type { Topology } from "./topology.ts";
 
-/** Generated names end in ten digits. Derived names add to them: `-store`, `-repartition`. */
+/**
+ * Generated names end in ten digits. Derived names add a suffix, such as `-store` or
+ * `-repartition`.
+ */
 const GENERATED = /^.*-\d{10}/;
 
-/** Undefined: the program has given one of the legacy names to another store or topic, so 0.1.0 can't have run it. */
+/**
+ * Returns undefined if a legacy name collides with an explicit name, in which case 0.1.0 can't have
+ * run this topology.
+ */
 export function withLegacyNames(topology: Topology): Topology | undefined {
   const legacy = (name: string): string =>
     name.replace(GENERATED, (generated) => topology.legacyNames.get(generated) ?? generated);

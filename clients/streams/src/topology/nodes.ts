@@ -1,40 +1,52 @@
-// What a topology consists of: sources that read topics, processors, and sinks that write to topics.
+// The nodes of a topology (sources, processors and sinks), and how they divide into subtopologies.
 
 import type { Processor, RecordPlace, StreamRecord } from "../processor.ts";
 import type { Serde } from "../serdes.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
 import type { Topology } from "./topology.ts";
 
-/** `partitionTimeMs`: the latest timestamp of the partition so far; -1 before the first. */
+/**
+ * Extracts a record's event time in milliseconds. `partitionTimeMs` is the partition's highest
+ * timestamp so far, or -1.
+ */
 type TimestampOf = (record: StreamRecord & RecordPlace, partitionTimeMs: number) => number;
 
 export type SourceNode = {
   readonly kind: "source";
   readonly name: string;
+  /** Topics to read. */
   readonly topics: readonly string[];
-  /** Reads all topics whose names match. `topics` is empty then. */
+  /** Reads all topics whose names match. `topics` must be empty then. */
   readonly pattern?: RegExp | undefined;
+  /** Serde for reading keys. */
   readonly key: Serde<unknown>;
+  /** Serde for reading values. */
   readonly value: Serde<unknown>;
-  /** Left out: the record's own. A negative one means that the record is skipped. */
+  /**
+   * Returns a record's event time in milliseconds. A negative result drops the record. Default: the
+   * record's own timestamp.
+   */
   readonly timestampOf?: TimestampOf | undefined;
-  /** Where to begin without a committed offset; left out: what the application says. */
+  /** Where to start without a committed offset. Default: the application's `offsetReset`. */
   readonly offsetReset?: "earliest" | "latest" | undefined;
 };
 
 export type ProcessorNode = {
   readonly kind: "processor";
   readonly name: string;
+  /** Names of the nodes that it receives records from. */
   readonly parents: readonly string[];
+  /** Creates a processor. Called for each task, so return a new instance every time. */
   readonly create: () => Processor;
   /** Names of the stores that it uses. */
   readonly stores: readonly string[];
-  /** For so long a record may be with a function that takes its time. */
+  /** Longest time in milliseconds that an async call may take. Extends the transaction timeout. */
   readonly callTimeoutMs?: number | undefined;
 };
 
 /**
- * To which partitions a record goes. `undefined`: by its key. Several: it is sent to each. None: it is discarded.
+ * Chooses a record's partition. Return several to send it to each, an empty array to drop it, or
+ * undefined to partition by key.
  */
 export type PartitionOf = (
   record: StreamRecord,
@@ -45,41 +57,47 @@ export type PartitionOf = (
 export type SinkNode = {
   readonly kind: "sink";
   readonly name: string;
+  /** Names of the nodes that it receives records from. */
   readonly parents: readonly string[];
-  /** Topics that are chosen for each record have to be there. */
+  /** Topic name, or a function that chooses an existing topic for each record. */
   readonly topic: string | ((record: StreamRecord) => string);
+  /** Serde for writing keys. */
   readonly key: Serde<unknown>;
+  /** Serde for writing values. */
   readonly value: Serde<unknown>;
+  /** Chooses each record's partition. Default: by the hash of its key. */
   readonly partitionOf?: PartitionOf | undefined;
 };
 
 export type TopologyNode = SourceNode | ProcessorNode | SinkNode;
 
-/** A topic that the application makes for itself, so that equal keys meet in one partition. */
+/** An internal topic that brings equal keys into one partition. */
 export type RepartitionTopic = {
-  /** Without the application's id in front. */
+  /** Name without the application id. */
   readonly name: string;
-  /** Left out: as many as the topics have that the records come from. */
+  /** Default: the highest partition count upstream. */
   readonly partitionCount?: number | undefined;
 };
 
-/** A store that every instance has whole, read from all partitions of its topic. */
+/** A store that every instance holds in full, read from all partitions of its topic. */
 export type GlobalStore = {
   readonly source: string;
   readonly processor: string;
   readonly store: StoreDefinition;
 };
 
-// The parts of a topology that share nothing but topics. A task runs one of them for one partition number.
-
+/**
+ * A part of a topology that is connected to the rest only by topics. A task runs one subtopology
+ * for one partition number.
+ */
 export type Subtopology = {
   readonly id: number;
-  /** In the order in which they were added. */
+  /** Node names, in the order they were added. */
   readonly nodes: readonly string[];
   readonly isGlobal: boolean;
 };
 
-/** Numbered in the order of their first nodes, those of global stores too. */
+/** Numbers the subtopologies, including global ones, in the order of their first nodes. */
 export function subtopologiesOf(topology: Topology): Subtopology[] {
   const sets = new UnionFind();
   for (const node of topology.nodes.values()) {
@@ -110,7 +128,7 @@ function usersOfStores(topology: Topology): Map<string, string[]> {
   return users;
 }
 
-/** Who is joined to whom, by way of whomever. */
+/** Finds connected components. */
 class UnionFind {
   readonly #next = new Map<string, string>();
 

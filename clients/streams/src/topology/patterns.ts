@@ -1,5 +1,5 @@
-// Sources that read all topics whose names match a pattern. The runtime knows only lists of topics, so it runs a copy of the
-// topology that lists the matching ones.
+// Sources that read all topics matching a pattern. The runtime handles only lists of topics, so it
+// runs a copy of the topology that lists the matches.
 
 import { StreamsError } from "../streams-error.ts";
 import type { SourceNode } from "./nodes.ts";
@@ -25,7 +25,7 @@ export function sourcesMatching(
     ({ topics, pattern }) => pattern === undefined && topics.includes(topic),
   );
   if (isListed || isInternal(topology, topic, scope)) return [];
-  // `test` would continue behind the last match if the pattern has the flag g.
+  // `test` would continue after the previous match if the pattern has the g flag.
   return sources.filter(({ pattern }) => pattern !== undefined && topic.search(pattern) >= 0);
 }
 
@@ -54,7 +54,10 @@ function sourcesOf(topology: Topology): SourceNode[] {
   return [...topology.nodes.values()].filter((node) => node.kind === "source");
 }
 
-/** Topics of the brokers, and those in which the application would read its own writes without end. */
+/**
+ * Brokers' internal topics, and topics in which the application would read its own writes in a
+ * loop.
+ */
 function isInternal(topology: Topology, topic: string, scope: PatternScope): boolean {
   if (topic.startsWith("__") || topic === scope.deadLetterTopic) return true;
   const prefix = `${scope.applicationId}-`;

@@ -1,10 +1,4 @@
-// The graph that records go through, from sources by way of processors to sinks. The DSL builds one; who needs
-// something else builds it here, or adds to what the DSL has built.
-//
-//   const topology = new Topology();
-//   topology.addSource("orders", { topics: ["orders"], key: text, value: json<Order>() });
-//   topology.addProcessor("paid", { parents: ["orders"], create: () => new Paid() });
-//   topology.addSink("out", { parents: ["paid"], topic: "paid-orders", key: text, value: json<Order>() });
+// The `Topology` class: the graph of sources, processors, sinks and stores.
 
 import { checked, checkSerdes } from "../check-options.ts";
 import type { StoreDefinition } from "../state/store-definition.ts";
@@ -20,10 +14,10 @@ import type {
 } from "./nodes.ts";
 import { subtopologiesOf } from "./nodes.ts";
 
-/** Who has forgotten to build one is told. */
+/** Catches a builder passed without calling `build()`. */
 export function checkTopology(given: unknown): void {
   if (typeof given === "object" && given !== null && "subtopologies" in given) return;
-  throw new TypeError("this takes a topology: builder.build() makes it");
+  throw new TypeError("expected a topology; call builder.build() to get one");
 }
 
 function copyEntries<V>(from: ReadonlyMap<string, V>, to: Map<string, V>): void {
@@ -34,25 +28,42 @@ type NodeOptions<T extends TopologyNode> = Omit<T, "kind" | "name">;
 type ProcessorOptions = Omit<NodeOptions<ProcessorNode>, "stores"> &
   Partial<NodeOptions<ProcessorNode>>;
 
+/**
+ * The graph that records flow through, from sources through processors to sinks. `StreamsBuilder`
+ * creates one. You can also build one by hand, or add to a built one.
+ *
+ *     const topology = new Topology();
+ *     topology.addSource("orders", { topics: ["orders"], key: text, value: json() });
+ *     topology.addProcessor("paid", { parents: ["orders"], create: () => new Paid() });
+ *     topology.addSink("out", { parents: ["paid"], topic: "paid", key: text, value: json() });
+ */
 export class Topology {
+  /** Sources, processors and sinks, by name. */
   readonly nodes = new Map<string, TopologyNode>();
+  /** Store definitions, by name. */
   readonly stores = new Map<string, StoreDefinition>();
+  /** Stores that every instance holds in full. */
   readonly globalStores: GlobalStore[] = [];
+  /** Repartition topics, by name without the application id. */
   readonly repartitionTopics = new Map<string, RepartitionTopic>();
-  /** A store that is restored from the topic that it is made of, and has no changelog of its own. */
+  /** Source topic of each store that is restored from it instead of a changelog. */
   readonly sourceChangelogs = new Map<string, string>();
-  /** Sources whose topics must have equally many partitions. */
+  /** Groups of sources whose topics must have the same number of partitions. */
   readonly copartitioned: (readonly string[])[] = [];
   /**
    * Sources whose records are aggregated together. If their topics have different numbers of partitions, the records of
    * one key may end up in two rows.
    */
   readonly merged: (readonly string[])[] = [];
-  /** Name that Gofka 0.1.0 generated, for each generated name. */
+  /** The name that Gofka 0.1.0 generated, for each generated name. */
   readonly legacyNames = new Map<string, string>();
   /** In a copy with legacy names: the key in `stores` for each name that processors ask for. */
   readonly storeAliases = new Map<string, string>();
 
+  /**
+   * Adds a source that reads `topics`, or all topics that match `pattern`. A topic can have only
+   * one source.
+   */
   addSource(name: string, source: NodeOptions<SourceNode>): void {
     const where = `addSource("${name}")`;
     const { key, value } = checked(where, source, ["topics", "timestampOf", "offsetReset"]);
@@ -65,12 +76,13 @@ export class Topology {
       const other = this.#readerOf(topic);
       if (other === undefined) continue;
       throw new RangeError(
-        `the topic ${topic} is read by ${other} already: use that for ${name} too`,
+        `the topic ${topic} is already read by ${other}; use that source instead of ${name}`,
       );
     }
     this.#add({ kind: "source", name, ...source });
   }
 
+  /** Adds a processor. Its `parents` and `stores` must already be in the topology. */
   addProcessor(name: string, processor: ProcessorOptions): void {
     checked(`addProcessor("${name}")`, processor, ["parents", "create"]);
     const { stores = [], ...given } = processor;
@@ -79,6 +91,7 @@ export class Topology {
     this.#add({ kind: "processor", name, stores, ...given });
   }
 
+  /** Adds a sink that writes its parents' records to a topic. */
   addSink(name: string, sink: NodeOptions<SinkNode>): void {
     const where = `addSink("${name}")`;
     const { key, value } = checked(where, sink, ["parents", "partitionOf"]);
@@ -87,7 +100,7 @@ export class Topology {
     this.#add({ kind: "sink", name, ...sink });
   }
 
-  /** For the processors of these names. */
+  /** Adds a store and connects it to the named processors. */
   addStore(store: StoreDefinition, processors: readonly string[] = []): void {
     const known = this.stores.get(store.name);
     if (known !== undefined && known !== store) {
@@ -97,7 +110,7 @@ export class Topology {
     for (const name of processors) this.connect(name, store);
   }
 
-  /** Lets a processor use a store that others use as well; they are one subtopology then. */
+  /** Connects a processor to a store. Processors that share a store run in the same task. */
   connect(processor: string, store: StoreDefinition): void {
     const node = this.nodes.get(processor);
     if (node?.kind !== "processor") {
@@ -110,7 +123,9 @@ export class Topology {
     this.nodes.set(processor, { ...node, stores: [...node.stores, store.name] });
   }
 
-  /** Its source and its processor, which fills the store and nothing else, belong to no task. */
+  /**
+   * Adds a store that every instance holds in full, with the source and the processor that fill it.
+   */
   addGlobalStore(
     store: StoreDefinition,
     source: NodeOptions<SourceNode> & { readonly name: string },
@@ -124,12 +139,12 @@ export class Topology {
     this.globalStores.push({ source: name, processor: processor.name, store });
   }
 
-  /** The key in `stores` of the store that processors know by this name. */
+  /** Returns the key in `stores` for the name that processors use. */
   storeNameOf(name: string): string {
     return this.storeAliases.get(name) ?? name;
   }
 
-  /** Returns a copy with each node replaced. */
+  /** Returns a copy with each node passed through `replace`. */
   copy(replace: (node: TopologyNode) => TopologyNode): Topology {
     const copy = new Topology();
     for (const [name, node] of this.nodes) copy.nodes.set(name, replace(node));
@@ -198,12 +213,12 @@ export class Topology {
     return subtopologiesOf(this);
   }
 
-  /** As Kafka prints it: tools that draw such a text can draw this one. */
+  /** Returns the topology as text in Kafka's format, which Kafka Streams visualizers can read. */
   describe(): string {
     return describeTopology(this);
   }
 
-  /** As a picture for documentation. */
+  /** Returns the topology as a Mermaid flowchart, which GitHub, GitLab and many editors render. */
   toMermaid(): string {
     return mermaidOf(this);
   }
@@ -224,18 +239,18 @@ export class Topology {
 
   #checkParents(name: string, parents: readonly string[]): void {
     if (parents.length === 0)
-      throw new RangeError(`${name} needs a parent that it gets records from`);
+      throw new RangeError(`${name} needs at least one parent`);
     for (const parent of parents) {
       const node = this.nodes.get(parent);
       if (node === undefined)
-        throw new RangeError(`${name} names a parent that is not there: ${parent}`);
+        throw new RangeError(`${name} names a parent that doesn't exist: ${parent}`);
       if (node.kind === "sink")
-        throw new RangeError(`${parent} is a sink: nothing follows it, not ${name} either`);
+        throw new RangeError(`${parent} is a sink, so it can't be a parent of ${name}`);
     }
   }
 
   #checkStoreExists(store: string, processor: string): void {
     if (this.stores.has(store)) return;
-    throw new RangeError(`${processor} uses the store ${store}, which is not there: add it first`);
+    throw new RangeError(`${processor} uses the store ${store}, which doesn't exist; add it first`);
   }
 }

@@ -1,6 +1,6 @@
-// A task's state in a file of its own, written by the SQLite that is part of Node.js. A commit is one transaction. It is not
-// synced: after a power cut the file is as of one of the last commits, and the changelogs have the rest. While much is
-// restored (sync-mode.ts), a power cut costs the file.
+// A task's state in its own file, using Node's built-in SQLite. Each commit is one transaction and
+// isn't synced: after a power loss the file holds a recent commit, and the changelogs have the
+// rest. During a bulk restore (sync-mode.ts), a power loss discards the file.
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { Outcome } from "../../../../../protocol/src/base/outcome.ts";
@@ -21,7 +21,7 @@ import type { RestoreMarker } from "./sync-mode.ts";
 import { SyncMode } from "./sync-mode.ts";
 
 type SqliteBackendOptions = {
-  /** Left out: the file is synced while it is restored, too. */
+  /** Without a marker, bulk restores are synced like any other write. */
   readonly marker?: RestoreMarker;
   readonly idleMs?: number | undefined;
   readonly closed?: () => void;
@@ -36,7 +36,7 @@ export class SqliteBackend implements StateBackend {
   #isRestoring = false;
   readonly idleMs: number | undefined;
 
-  /** Throws where the file is in use, or damaged. */
+  /** Throws if the file is in use or corrupt. */
   constructor(
     database: DatabaseSync,
     recentBytesMax: number,
@@ -78,7 +78,7 @@ export class SqliteBackend implements StateBackend {
   commit({ stores, header }: StateBatch): Outcome<void> {
     const database = this.#database;
     try {
-      // Tables that are missing are made before, or they would go when the rest fails.
+      // Create missing tables outside the transaction, or a rollback would drop them.
       for (const { store } of stores) this.rowsOf(store);
       database.exec("BEGIN");
       for (const changes of stores) this.rowsOf(changes.store).write(changes);
@@ -90,7 +90,7 @@ export class SqliteBackend implements StateBackend {
     }
     for (const changes of stores) {
       const rows = this.rowsOf(changes.store);
-      // Nobody reads what is restored, until all is there.
+      // Don't cache restored rows: nothing reads them until the restore is done.
       if (this.#isRestoring) rows.forgetRecent();
       else rows.written(changes);
     }
@@ -112,7 +112,7 @@ export class SqliteBackend implements StateBackend {
     try {
       this.#database.exec("ROLLBACK");
     } catch {
-      // SQLite has done so itself.
+      // SQLite has already rolled back.
     }
   }
 
@@ -133,10 +133,10 @@ function faultOf(error: unknown): Outcome<never> {
   throw error;
 }
 
-// The rows of one store in its table, with those in memory that were in use lately.
 
 const NO_KEY = new Uint8Array(0);
 
+/** The table of one store, with a cache of recently used rows. */
 class SqliteRows implements StoredRows {
   readonly #recent: RecentRows;
   readonly #get: StatementSync;
@@ -146,11 +146,11 @@ class SqliteRows implements StoredRows {
   readonly #deleteAll: StatementSync;
   readonly #ranges: Readonly<Record<"up" | "upTo" | "down" | "downTo", StatementSync>>;
 
-  /** `table`: its name, which needs no quotes. */
+  /** `table` must be a name that needs no quoting. */
   constructor(database: DatabaseSync, table: string, recentBytesMax: number) {
     this.#recent = new RecentRows(recentBytesMax);
     const prepare = (sql: string): StatementSync => database.prepare(sql);
-    // Keys have an index of their own, so that new rows lie one behind the other, however large they are.
+    // A rowid table with a separate key index appends new rows sequentially, whatever their size.
     database.exec(`CREATE TABLE IF NOT EXISTS ${table} (
       key BLOB PRIMARY KEY NOT NULL, timestamp INTEGER NOT NULL, value BLOB NOT NULL)`);
     this.#get = prepare(`SELECT timestamp, value FROM ${table} WHERE key = ?`);
@@ -192,12 +192,12 @@ class SqliteRows implements StoredRows {
     ]);
   }
 
-  /** Within a transaction. */
+  /** Must run inside a transaction. */
   write({ deletedBelow, written }: StoreChanges): void {
     if (deletedBelow === EVERYTHING) this.#deleteAll.run();
     else if (deletedBelow !== "") this.#deleteBelow.run(bytesOf(deletedBelow));
     const rows = new Map(written);
-    // Neighbours lie in one page of the index.
+    // Sorted keys touch fewer index pages.
     for (const key of [...rows.keys()].sort()) {
       const { value, timestamp } = rows.get(key)!;
       if (value === null) this.#delete.run(bytesOf(key));
@@ -209,7 +209,7 @@ class SqliteRows implements StoredRows {
     this.#recent.clear();
   }
 
-  /** The transaction has ended well. */
+  /** Updates the cache after the transaction has committed. */
   written({ deletedBelow, written }: StoreChanges): void {
     if (deletedBelow !== "") this.#recent.clear();
     for (const [key, { value, timestamp }] of written) {
@@ -219,9 +219,10 @@ class SqliteRows implements StoredRows {
   }
 }
 
-// Rows that were read or written lately, so that a slower store is not asked again. Two halves: what is used moves to the
-// younger one, and when that is full the older one is let go as a whole.
-
+/**
+ * Approximate LRU cache with two generations. A hit moves a row to the young one; when that is
+ * full, the old one is dropped.
+ */
 class RecentRows {
   readonly #halfBytesMax: number;
   #young = new Map<string, CompactValue>();

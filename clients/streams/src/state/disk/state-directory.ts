@@ -1,4 +1,5 @@
-// The directory in which an application keeps the state of its tasks, a file for each. One process has it at a time.
+// The directory that holds an application's state, with one file per task. One process locks it at
+// a time.
 
 import * as fs from "node:fs";
 import { join, resolve } from "node:path";
@@ -16,22 +17,25 @@ const SUFFIX = ".sqlite";
 const DEFAULT_RECENT_BYTES_MAX = 8 * 1024 * 1024;
 
 export type StateDirectoryOptions = {
-  /** For a directory that has none yet. */
+  /** Used only if the directory has no process id yet. */
   readonly processId?: string;
-  /** Rows of each store that are kept in memory beside those that wait for a commit. */
+  /** Size of each store's row cache, in addition to uncommitted writes. Default: 8 MiB. */
   readonly recentBytesMax?: number;
-  /** A file was damaged, and is begun anew. */
+  /** Called when a corrupt file is replaced. */
   readonly warn?: (message: string) => void;
-  /** Left out: nobody can tell. */
+  /** Without it, bulk restores are synced. */
   readonly kernelAt?: BootIdAt;
 };
 
-/** An application has kept its state there. */
+/** True if an application has stored state at this path. */
 export function isStateDirectory(path: string): boolean {
   return fs.existsSync(join(path, OWNER_FILE));
 }
 
-/** For the process that runs the application. Throws where another one has the directory, or another application. */
+/**
+ * Locks the directory for this process. Throws if another process has it open or another
+ * application owns it.
+ */
 export function openStateDirectory(
   path: string,
   applicationId: string,
@@ -43,7 +47,7 @@ export function openStateDirectory(
   return new DiskStateDirectory(path, own, () => database.close());
 }
 
-/** For other threads of that process. */
+/** Opens a directory that another thread of this process has locked. */
 export function joinStateDirectory(
   path: string,
   options: StateDirectoryOptions = {},
@@ -73,7 +77,7 @@ class DiskStateDirectory implements StateDirectory {
 
   open(taskId: string): SqliteBackend {
     const file = this.#fileOf(taskId);
-    // What was beside a file that has gone is of no use, and may do harm.
+    // Leftover side files of a deleted database could corrupt a new one.
     if (!fs.existsSync(file)) this.remove(taskId);
     const marker = new RestoreMarker(file, this.#options.kernelAt ?? (() => null));
     if (marker.isFromEarlierBoot) {
@@ -87,14 +91,14 @@ class DiskStateDirectory implements StateDirectory {
         throw new StreamsError(`${file} is in use: the task ${taskId} runs in another thread`);
       }
       if (code !== sqliteCodes.corrupt && code !== sqliteCodes.notADatabase) throw error;
-      this.#wipe(taskId, "is damaged");
+      this.#wipe(taskId, "is corrupt");
       return this.#openFile(file, marker);
     }
   }
 
   #wipe(taskId: string, problem: string): void {
     this.#options.warn?.(
-      `${this.#fileOf(taskId)} ${problem}: it is removed, and the stores of the task ${taskId} are restored from their changelogs`,
+      `${this.#fileOf(taskId)} ${problem}; removing it and restoring the stores of task ${taskId} from their changelogs`,
     );
     this.remove(taskId);
   }
@@ -122,14 +126,14 @@ class DiskStateDirectory implements StateDirectory {
   }
 
   remove(taskId: string): void {
-    // The note goes last: without it, what is left would be taken for whole.
+    // Remove the marker last. Without it, a partial file would look complete.
     for (const suffix of ["", "-wal", "-shm", "-journal", MARKER_SUFFIX]) {
       fs.rmSync(`${this.#fileOf(taskId)}${suffix}`, { force: true });
     }
   }
 
   close(): void {
-    // A task that could not begin has left its own open.
+    // A task that failed to start has left its backend open.
     for (const backend of this.#open) backend.close();
     this.#release();
   }
@@ -139,7 +143,10 @@ class DiskStateDirectory implements StateDirectory {
   }
 }
 
-/** Undefined: there is no such file. What SQLite keeps beside it is made by whoever opens it, and then empty. */
+/**
+ * Time since the last write, or undefined if there is no file. Ignores an empty WAL file, which
+ * merely opening the database creates.
+ */
 function idleMsOf(file: string): number | undefined {
   const files = [file, `${file}-wal`].map((path) => fs.statSync(path, { throwIfNoEntry: false }));
   const writtenMs = files.flatMap((stat) => (stat && stat.size > 0 ? [stat.mtimeMs] : []));
@@ -148,7 +155,7 @@ function idleMsOf(file: string): number | undefined {
 
 type Owned = { readonly database: DatabaseSync; readonly processId: string };
 
-/** The file stays locked until it is closed, or the process ends, however it ends. */
+/** The file stays locked until it's closed or the process exits, even by a crash. */
 function takeOwnership(path: string, applicationId: string, freshId: string): Owned {
   const directory = resolve(path);
   const database = openDatabase(join(directory, OWNER_FILE));
@@ -160,7 +167,7 @@ function takeOwnership(path: string, applicationId: string, freshId: string): Ow
     `);
     const owner = database.prepare("SELECT id, process FROM application").get();
     const { id, process } = owner ?? { id: applicationId, process: "" };
-    // Whoever has only looked into it has left no process.
+    // A tool that only inspected the directory has stored no process id.
     const processId = String(process) || freshId;
     if (owner === undefined || (id === applicationId && processId !== process)) {
       const put = database.prepare(
@@ -171,13 +178,13 @@ function takeOwnership(path: string, applicationId: string, freshId: string): Ow
     database.exec("COMMIT");
     if (id === applicationId) return { database, processId };
     throw new StreamsError(
-      `the state directory ${directory} belongs to the application ${String(id)}: give ${applicationId} one of its own`,
+      `the state directory ${directory} belongs to the application ${String(id)}; give ${applicationId} its own directory`,
     );
   } catch (error) {
     database.close();
     if (sqliteCodeOf(error) !== sqliteCodes.busy) throw error;
     throw new StreamsError(
-      `the state directory ${directory} is in use by another process: each process of an application needs one of its own`,
+      `the state directory ${directory} is in use by another process; each process needs its own directory`,
     );
   }
 }
@@ -186,6 +193,6 @@ function openDatabase(file: string): DatabaseSync {
   const sqlite = loadSqlite();
   if (sqlite !== undefined) return new sqlite.DatabaseSync(file);
   throw new StreamsError(
-    "this Node.js was built without SQLite, which keeps state on disk: leave out the state directory, or take a build from nodejs.org",
+    "this Node.js was built without SQLite, which is needed for state on disk; omit stateDirectory or use a build from nodejs.org",
   );
 }

@@ -1,20 +1,24 @@
-// Whether a task's file is synced as it is written. While much is restored it is not: everything is synced once, when all is
-// there, by a thread of the pool, and the task can run meanwhile. A note (restore-note.ts) tells it to whoever opens the file.
+// Turns syncing off during a bulk restore. The file is synced once at the end, in the thread pool,
+// while the task is already running. Until then, a marker file says that the database may be
+// incomplete.
 
 import * as fs from "node:fs";
 import { dirname } from "node:path";
 import type { DatabaseSync } from "node:sqlite";
 
-/** Pages wait in a file beside it, and go to their places when so many have come together. */
+/** WAL size in pages that triggers a checkpoint. */
 const WAITING_PAGES_MAX = 4_000;
-/** So that little is left to sync at the end, or when the task has to leave. */
+/** Background syncs leave little to sync at the end, or when the task is closed. */
 const COMMITS_PER_SYNC = 16;
 
 const SYNCED = `
   PRAGMA journal_mode = WAL;
   PRAGMA wal_autocheckpoint = ${WAITING_PAGES_MAX};
   PRAGMA synchronous = NORMAL;`;
-/** New pages go to their places at once; only those that are changed are kept elsewhere, for a kill in between. */
+/**
+ * Writes new pages in place. Only changed pages are journaled, which is enough to survive a process
+ * crash.
+ */
 const UNSYNCED = `
   PRAGMA synchronous = OFF;
   PRAGMA journal_mode = TRUNCATE;`;
@@ -22,7 +26,7 @@ const UNSYNCED = `
 export class SyncMode {
   readonly #database: DatabaseSync;
   readonly #marker: RestoreMarker | undefined;
-  /** Closed after the database: the first descriptor of a file that is closed takes all locks with it. */
+  /** Close it after the database: closing any descriptor of a file releases all its POSIX locks. */
   #descriptor: number | undefined;
   #isUnsynced = false;
   #isEnding = false;
@@ -30,17 +34,17 @@ export class SyncMode {
   #hasSyncFailed = false;
   #commits = 0;
 
-  /** Without a note everything is synced. Throws where the file is damaged. */
+  /** Without a marker, every write is synced as usual. Throws if the file is corrupt. */
   constructor(database: DatabaseSync, marker: RestoreMarker | undefined) {
     this.#database = database;
     this.#marker = marker;
     this.#isUnsynced = marker?.exists === true;
     database.exec(this.#isUnsynced ? UNSYNCED : SYNCED);
-    // A restore whose process was killed goes on.
+    // Continue a restore whose process was killed.
     if (marker !== undefined && this.#isUnsynced) this.#descriptor = fs.openSync(marker.file, "r");
   }
 
-  /** Much is going to be written. */
+  /** Turns syncing off. */
   relax(): void {
     this.#isEnding = false;
     if (this.#isUnsynced || this.#marker === undefined) return;
@@ -50,7 +54,7 @@ export class SyncMode {
     try {
       this.#database.exec(UNSYNCED);
     } catch {
-      // The disk is full, or the like: the next commit tells.
+      // The disk may be full. The next commit reports the error.
     }
   }
 
@@ -60,7 +64,7 @@ export class SyncMode {
     if (this.#commits % COMMITS_PER_SYNC === 0) this.#syncInBackground();
   }
 
-  /** As soon as everything is on disk; nobody waits for that. */
+  /** Turns syncing back on once everything is on disk, without waiting for that. */
   tighten(): void {
     if (!this.#isUnsynced || this.#isEnding) return;
     this.#isEnding = true;
@@ -81,19 +85,20 @@ export class SyncMode {
     });
   }
 
-  /** A failure leaves the note, and so a file that is restored again after a power cut. */
+  /** A failure leaves the marker in place, so the file is restored again after a power loss. */
   #syncAll(): void {
     const marker = this.#marker;
     if (!this.#isUnsynced || this.#hasSyncFailed || this.#descriptor === undefined) return;
     if (marker === undefined) return;
     try {
-      // The first for a log that may be left: what is in it must be in the file, and nowhere else.
+      // Switching to UNSYNCED first checkpoints any leftover WAL into the main file.
       this.#database.exec(`${UNSYNCED} ${SYNCED}`);
     } catch {
       return;
     }
     try {
-      // Emptied, but that may not be on disk: it would be taken for what a crash has left.
+      // The journal's truncation may not be on disk, and a stale journal would be replayed after a
+      // crash.
       fs.rmSync(`${marker.file}-journal`, { force: true });
       fs.fsyncSync(this.#descriptor);
       marker.remove();
@@ -108,11 +113,11 @@ export class SyncMode {
     try {
       this.#marker?.invalidate();
     } catch {
-      // The disk takes nothing any more.
+      // The disk no longer accepts writes.
     }
   }
 
-  /** With the database. */
+  /** Also closes the database. */
   close(): void {
     this.#syncAll();
     this.#database.close();
@@ -122,16 +127,19 @@ export class SyncMode {
   }
 }
 
-// A note beside a task's file: the file is written without waiting for the disk, since all of it can be restored again. After
-// a power cut such a file may lack writes anywhere, and still look whole. After a kill the kernel has all that was written.
 
-/** Which run of the kernel holds what is not synced there; null: nobody can tell. */
+/** Returns the id of the kernel boot that holds this path's unsynced writes, or null if unknown. */
 export type BootIdAt = (path: string) => string | null;
 
 export const MARKER_SUFFIX = "-restoring";
 
+/**
+ * A file next to the database that marks it as unsynced and holds the boot id. After a power loss,
+ * such a database can lack any write and still look valid. After a process crash, the kernel still
+ * has every write.
+ */
 export class RestoreMarker {
-  /** Of the task. */
+  /** Path of the database. */
   readonly file: string;
   readonly #path: string;
   readonly #kernelAt: BootIdAt;
@@ -146,14 +154,14 @@ export class RestoreMarker {
     return fs.existsSync(this.#path);
   }
 
-  /** The file, which is there, may lack what that kernel had not written yet. */
+  /** True if the machine has rebooted since the marker was written, so writes may be lost. */
   get isFromEarlierBoot(): boolean {
     if (!this.exists) return false;
     const noted = fs.readFileSync(this.#path, "latin1");
     return noted !== this.#kernelAt(this.file);
   }
 
-  /** When it returns, the note is on disk. False: there is none, and everything has to be synced as ever. */
+  /** Writes and syncs the marker. If it returns false, the database must stay synced. */
   write(): boolean {
     const kernel = this.#kernelAt(this.file);
     if (kernel === null) return false;
@@ -162,20 +170,23 @@ export class RestoreMarker {
       this.#syncDirectory();
       return true;
     } catch {
-      // Where there is no room for it there is none for the state either, and that is told.
+      // If the marker doesn't fit on the disk, the state won't either, and that error is reported.
       fs.rmSync(this.#path, { force: true });
       return false;
     }
   }
 
-  /** The file is on disk. */
+  /** Call once the database is synced. */
   remove(): void {
-    // What else has gone from the directory must not come back without the note.
+    // Sync first, so that other deleted files can't reappear without the marker.
     this.#syncDirectory();
     fs.rmSync(this.#path, { force: true });
   }
 
-  /** The kernel could not write some of the file, and has forgotten it. */
+  /**
+   * Call after a failed sync, when the kernel has dropped writes. The next open discards the
+   * database.
+   */
   invalidate(): void {
     fs.writeFileSync(this.#path, "not on disk", { flush: true });
   }
