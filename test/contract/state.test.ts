@@ -77,7 +77,7 @@ describe("state on disk", () => {
       const warnings: string[] = [];
       const directory = openStateDirectory(path, "app", { warn: (told) => warnings.push(told) });
       assert.equal(directory.open("0_1").header, undefined);
-      assert.match(warnings.join(), /0_1.sqlite is damaged/);
+      assert.match(warnings.join(), /0_1.sqlite is corrupt/);
       directory.close();
     }),
   );

@@ -94,7 +94,7 @@ export function checked<T>(where: string, options: T, names: readonly OptionName
 /** Checks required serdes. */
 export function checkSerdes(where: string, serdes: Readonly<Record<string, unknown>>): void {
   for (const [name, serde] of Object.entries(serdes)) {
-    if (!aSerde.fits(serde)) throw new TypeError(`${where}: ${name} has to be ${aSerde.wanted}`);
+    if (!aSerde.fits(serde)) throw new TypeError(`${where}: ${name} must be ${aSerde.wanted}`);
   }
 }
 

@@ -1,5 +1,4 @@
-// A cache leaves out updates, and changes nothing about what tables have in the end, whenever commits come. Nor do shared
-// topics.
+// Neither caching, with any commit timing, nor shared topics change a table's final rows.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -12,7 +11,7 @@ import { topologyOf } from "./examples/run.ts";
 
 type Bytes = Uint8Array | null;
 
-/** The rows of the table that was written. */
+/** Runs the case and returns the final rows of its output table. */
 function tableOf(
   { topology, inputs }: Case,
   { isOptimized = false, ...options }: TestDriverOptions & { readonly isOptimized?: boolean },
@@ -24,13 +23,16 @@ function tableOf(
   for (const { key, value } of driver.read<Bytes, Bytes>("out", { key: bytes, value: bytes })) {
     const name = String(key);
     if (value === null) rows.delete(name);
-    // In which order a group was added up is open.
+    // The order in which a group is aggregated isn't defined.
     else rows.set(name, Buffer.from(value).sort().toString("latin1"));
   }
   return rows;
 }
 
-/** What both sides of a join are made of is looked up by each when the other has not heard of it yet, as in Kafka Streams. */
+/**
+ * If both sides of a join derive from one topic, each can see an update before the other has
+ * processed it, as in Kafka Streams.
+ */
 function joinsRelatives({ topology }: Case): boolean {
   const origins = new Map<string, Set<string>>();
   const of = (id: string | undefined): Set<string> => origins.get(id ?? "") ?? new Set();
@@ -42,7 +44,8 @@ function joinsRelatives({ topology }: Case): boolean {
 }
 
 test("random tables have the same rows with and without a cache", () => {
-  // A group that comes and goes between two commits has a count of 0 without a cache, and none with one.
+  // A group created and emptied between two commits has a count of 0 without a cache, and no row
+  // with one.
   const isComparable = (one: Case): boolean =>
     !joinsRelatives(one) &&
     !one.topology.some(({ op, topic }) => topic === "stream" || op === "count");
@@ -51,9 +54,9 @@ test("random tables have the same rows with and without a cache", () => {
     if (!isComparable(one)) continue;
     const commitEvery = new Prng(seed, "commits").between(2, 20);
     const cached = tableOf(one, { cacheBytesMax: 1_000_000, commitEvery });
-    const told = `seed ${seed}: ${one.topology.map((node) => JSON.stringify(node)).join("\n")}`;
+    const message = `seed ${seed}: ${one.topology.map((node) => JSON.stringify(node)).join("\n")}`;
     const plain = tableOf(one, {});
-    assert.deepEqual(cached, plain, told);
-    assert.deepEqual(tableOf(one, { isOptimized: true }), plain, `optimized, ${told}`);
+    assert.deepEqual(cached, plain, message);
+    assert.deepEqual(tableOf(one, { isOptimized: true }), plain, `optimized, ${message}`);
   }
 });

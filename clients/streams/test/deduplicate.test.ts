@@ -1,4 +1,4 @@
-// Repeats are left out, and nothing else.
+// `deduplicate` drops duplicates and nothing else.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,7 +7,7 @@ import { StreamsBuilder, TopologyTestDriver, text } from "../src/index.ts";
 
 const texts = { key: text, value: text };
 
-/** What is left of these records, by their values. */
+/** Returns the values that pass. */
 function leftOf(
   records: readonly (readonly [key: string | null, value: string, timestamp: number])[],
   deduplicate: (stream: Stream<string, string>) => Stream<string, string>,
@@ -19,7 +19,7 @@ function leftOf(
   return driver.read("out", texts).map(({ value }) => value);
 }
 
-test("a record with the key of an earlier one is left out for a while", () => {
+test("drops records with the same key within the window", () => {
   const records = [
     ["a", "first", 10_000],
     ["a", "soon", 15_000],
@@ -34,7 +34,7 @@ test("a record with the key of an earlier one is left out for a while", () => {
   assert.deepEqual(left, ["first", "other key", "later", "no key", "no key either"]);
 });
 
-test("repeats may be told by more than their key", () => {
+test("compares the id from `by` in addition to the key", () => {
   const records = [
     ["a", "id1 x", 0],
     ["a", "id2 x", 1],
@@ -47,7 +47,7 @@ test("repeats may be told by more than their key", () => {
   assert.deepEqual(left, ["id1 x", "id2 x", "id1 z"]);
 });
 
-test("records with a new key come together first", () => {
+test("repartitions first after a key change", () => {
   const records = [
     ["a", "same", 0],
     ["b", "same", 1],

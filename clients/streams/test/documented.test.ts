@@ -1,4 +1,5 @@
-// The examples of docs/STREAMS.md print what their comments say. Those of a section are one program.
+// The examples in docs/STREAMS.md print what their comments show. Each section's examples form one
+// program.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +21,7 @@ describe("docs/STREAMS.md", () => {
     const program = [...section.matchAll(/^```js\n([^]*?)^```/gm)]
       .map(([, text]) => text)
       .join("\n");
-    // What runs against a cluster is tried elsewhere.
+    // Examples that need a cluster are tested elsewhere.
     if (program === "" || program.includes("new Streams(")) continue;
 
     test(title, async (context) => {
@@ -31,7 +32,7 @@ describe("docs/STREAMS.md", () => {
       const file = join(folder, `${title.replaceAll(/\W/g, "-")}.mjs`);
       writeFileSync(file, program.replaceAll('"gofka/streams"', JSON.stringify(streams)));
       await import(pathToFileURL(file).href);
-      const comments = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, told]) => told);
+      const comments = [...program.matchAll(/^\/\/ (.*)$/gm)].map(([, expected]) => expected);
       assert.deepEqual(printed, comments);
     });
   }

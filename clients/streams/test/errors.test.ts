@@ -1,4 +1,4 @@
-// What becomes of records that fail, and of those that are with functions that take their time.
+// Failing records, and async operators.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -22,7 +22,7 @@ describe("a record that fails", () => {
       return value;
     });
 
-  test("stops the application with the operator and the record's place", () => {
+  test("stops the application with an error that names the operator and the record", () => {
     const driver = driving(failing);
     driver.pipe("in", { key: "a", value: "good" });
     assert.throws(
@@ -38,7 +38,7 @@ describe("a record that fails", () => {
     );
   });
 
-  test("names onFailure if the record can't be parsed", () => {
+  test("suggests onFailure if the record can't be parsed", () => {
     const builder = new StreamsBuilder();
     const broken = { serialize: text.serialize, deserialize: () => JSON.parse("{") as string };
     builder.stream("in", { key: text, value: broken }).to("out");
@@ -48,7 +48,7 @@ describe("a record that fails", () => {
     );
   });
 
-  test("is left out when the application says so, and can be kept", () => {
+  test("is skipped and dead-lettered if onFailure says continue", () => {
     const kinds: string[] = [];
     const driver = driving(failing, {
       onFailure: ({ kind }) => {
@@ -63,12 +63,12 @@ describe("a record that fails", () => {
     assert.equal(driver.droppedCount, 1);
     const [letter] = driver.read("dead", { key: text, value: text });
     assert.equal(letter?.value, "bad");
-    const told = new Map(letter?.headers.map(({ key, value }) => [key, String(value)]));
-    assert.equal(told.get("__streams.errors.offset"), "1");
+    const headers = new Map(letter?.headers.map(({ key, value }) => [key, String(value)]));
+    assert.equal(headers.get("__streams.errors.offset"), "1");
   });
 });
 
-test("a timer that fails has nothing to do with the record before, which could not be read", () => {
+test("a failing punctuator isn't blamed on the previous unreadable record", () => {
   const builder = new StreamsBuilder();
   const timestampOf = (): number => {
     throw new Error("no time");
@@ -94,13 +94,13 @@ test("a timer that fails has nothing to do with the record before, which could n
   assert.equal(driver.read("dead", { key: text, value: text }).length, 1);
 });
 
-describe("functions that take their time", () => {
-  /** Ends calls when it is told to, by the value that they were made with. */
-  class Desk {
-    readonly begun: string[] = [];
+describe("async calls", () => {
+  /** Async calls that the test finishes one by one, identified by their value. */
+  class ManualCalls {
+    readonly started: string[] = [];
     readonly #open = new Map<string, () => void>();
     readonly call = ({ value }: { value: string }): Promise<string> => {
-      this.begun.push(value);
+      this.started.push(value);
       return new Promise((resolve) => this.#open.set(value, () => resolve(value.toUpperCase())));
     };
     end(value: string): void {
@@ -108,29 +108,29 @@ describe("functions that take their time", () => {
     }
   }
 
-  test("run at once for different keys, one after the other for equal ones", async () => {
-    const desk = new Desk();
-    const driver = driving((words) => words.mapAsync(desk.call, { concurrency: 2, value: text }));
+  test("run concurrently for different keys and in order for the same key", async () => {
+    const calls = new ManualCalls();
+    const driver = driving((words) => words.mapAsync(calls.call, { concurrency: 2, value: text }));
     const all = [
       driver.pipeAsync("in", { key: "a", value: "a1" }),
       driver.pipeAsync("in", { key: "a", value: "a2" }),
       driver.pipeAsync("in", { key: "b", value: "b1" }),
       driver.pipeAsync("in", { key: "c", value: "c1" }),
     ];
-    assert.deepEqual(desk.begun, ["a1", "b1"]);
-    desk.end("b1");
+    assert.deepEqual(calls.started, ["a1", "b1"]);
+    calls.end("b1");
     await new Promise((resolve) => setImmediate(resolve));
-    assert.deepEqual(desk.begun, ["a1", "b1", "c1"]);
-    desk.end("a1");
+    assert.deepEqual(calls.started, ["a1", "b1", "c1"]);
+    calls.end("a1");
     await new Promise((resolve) => setImmediate(resolve));
-    assert.deepEqual(desk.begun, ["a1", "b1", "c1", "a2"]);
-    desk.end("a2");
-    desk.end("c1");
+    assert.deepEqual(calls.started, ["a1", "b1", "c1", "a2"]);
+    calls.end("a2");
+    calls.end("c1");
     await Promise.all(all);
     assert.deepEqual(valuesOf(driver), ["B1", "A1", "A2", "C1"]);
   });
 
-  test("fail as others do", async () => {
+  test("follow onFailure like other operators", async () => {
     const call = async ({ value }: { value: string }): Promise<string> => {
       if (value === "bad") throw new Error("no answer");
       return value;

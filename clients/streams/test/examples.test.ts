@@ -1,11 +1,11 @@
-// Recorded examples of Kafka Streams come out of our driver as they came out of Kafka's.
+// Our driver reproduces the examples recorded from Kafka Streams.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
 import { differencesOf } from "./examples/run.ts";
 
-/** Those with operators that are not there yet. */
+/** Examples with operators that aren't implemented yet. */
 const missing = new Set(
   readFileSync(new URL("examples/missing.txt", import.meta.url), "utf8").split("\n"),
 );
@@ -18,7 +18,7 @@ for (const name of ["recorded", "recorded-tables"]) {
       if (missing.has(example.name)) continue;
       test(example.name, () => {
         const differences = differencesOf(example, defaults);
-        // What is not to be copied differs.
+        // Examples with a quirk differ on purpose.
         if (example.quirk === undefined) assert.equal(differences.join("\n"), "");
       });
     }

@@ -1,4 +1,4 @@
-// Numbers keep their digits on their way through `json()`.
+// `json()` preserves the digits of numbers.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -14,7 +14,9 @@ const any = { key: text, value: json() };
 const read = <T>(serde: Serde<T>, given: string): T => serde.deserialize(Buffer.from(given));
 const written = <T>(serde: Serde<T>, value: T): string => text.deserialize(serde.serialize(value));
 
-/** Pipes the texts as they are, first to the table and then to the stream. Returns the records of "out" as text. */
+/**
+ * Pipes the raw texts to the table and then to the stream. Returns the records of "out" as text.
+ */
 function through(build: (parts: Parts) => void, texts: readonly string[], serde = json<Order>()) {
   const builder = new StreamsBuilder();
   const value: Serde<Order> = {
@@ -129,7 +131,7 @@ test('with numbers: "exact", a fraction keeps its text wherever it is moved', ()
   assert.throws(() => json({ numbers: "bigint" as never }), /numbers has to be one of/);
 });
 
-test("keys with equal numbers share their state, and keep their text on the way to a topic", () => {
+test("equal numeric keys share their state but keep their text in output topics", () => {
   const builder = new StreamsBuilder();
   const stream = builder.stream("in", { key: json(), value: text });
   stream.to("copy");
@@ -155,7 +157,7 @@ test("a join that returns one of its values doesn't change that value's text", (
   assert.equal(results[0]?.value, '{"price":1.1}');
 });
 
-test("subscriptions of a foreign-key join have the hash that Gofka 0.1.0 gave them", () => {
+test("foreign-key subscriptions have the same hash as in Gofka 0.1.0", () => {
   const subscribed = (order: string): unknown[] => {
     const builder = new StreamsBuilder();
     const customers = builder.table("customers", { key: text, value: text });

@@ -1,4 +1,4 @@
-// Programs in JavaScript are told what they have done wrong, before a record is lost.
+// Mistakes in JavaScript programs are reported before any record is lost.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -15,28 +15,28 @@ import {
 
 const texts = { key: text, value: text };
 
-/** Nobody checks its types. */
+/** Bypasses type checking. */
 const untyped = (given: unknown) => given as never;
 
 type Parts = { readonly stream: Stream<string, string>; readonly table: Table<string, string> };
 
-const builds: readonly [call: (parts: Parts) => unknown, told: RegExp][] = [
-  [({ stream }) => stream.filter(untyped("x")), /test has to be a function: .* filter\(test\)/],
-  [({ stream }) => stream.groupBy(untyped(undefined)), /keyOf has to be a function/],
-  [({ stream }) => stream.split({ red: untyped(1) }), /red has to be a function/],
+const builds: readonly [call: (parts: Parts) => unknown, message: RegExp][] = [
+  [({ stream }) => stream.filter(untyped("x")), /test must be a function: .* filter\(test\)/],
+  [({ stream }) => stream.groupBy(untyped(undefined)), /keyOf must be a function/],
+  [({ stream }) => stream.split({ red: untyped(1) }), /red must be a function/],
   [({ stream }) => stream.process(untyped(class {})), /process\(\{ create: \(\) => processor \}\)/],
   [({ stream }) => stream.to(untyped(undefined)), /to\("topic"\)/],
-  [({ stream }) => stream.join(untyped(stream), untyped({ within: 1 }), {}), /join has to be a f/],
+  [({ stream }) => stream.join(untyped(stream), untyped({ within: 1 }), {}), /join must be a f/],
   [({ stream }) => stream.groupByKey().windowedBy(untyped("5m")), /tumbling\("5m"\), hopping/],
   [() => tumbling("5m", untyped({ graze: 1 })), /no option graze; did you mean grace/],
   [() => hopping("5m", untyped(undefined)), /hopping takes an options object/],
-  [({ stream }) => stream.groupByKey().reduce(untyped({})), /add has to be a function/],
+  [({ stream }) => stream.groupByKey().reduce(untyped({})), /add must be a function/],
   [
     ({ stream }) => {
       const sessions = stream.groupByKey().windowedBy(session("5m"));
       sessions.aggregate(() => 0, untyped(Math.max), untyped({ value: int64 }));
     },
-    /merge has to be a function: the call is aggregate\(initial, add, merge, options\)/,
+    /merge must be a function: the call is aggregate\(initial, add, merge, options\)/,
   ],
   [
     ({ table }) =>
@@ -46,14 +46,14 @@ const builds: readonly [call: (parts: Parts) => unknown, told: RegExp][] = [
           texts,
         )
         .reduce(untyped(Math.max)),
-    /add has to be a function: the call is reduce\(\{ add, remove \}, options\)/,
+    /add must be a function: the call is reduce\(\{ add, remove \}, options\)/,
   ],
   [
     ({ table }) => {
       const functions = { initial: () => "", add: () => "", remove: () => "", value: text };
       table.groupBy((row) => row, texts).aggregate(functions);
     },
-    /value is none of the functions/,
+    /unknown function value/,
   ],
   [
     ({ stream }) => {
@@ -65,11 +65,11 @@ const builds: readonly [call: (parts: Parts) => unknown, told: RegExp][] = [
 ];
 
 describe("a mistake in a program", () => {
-  for (const [call, told] of builds) {
-    test(`is told: ${told.source}`, () => {
+  for (const [call, message] of builds) {
+    test(`throws: ${message.source}`, () => {
       const builder = new StreamsBuilder();
       const parts = { stream: builder.stream("in", texts), table: builder.table("rows", texts) };
-      assert.throws(() => call(parts), { name: "TypeError", message: told });
+      assert.throws(() => call(parts), { name: "TypeError", message: message });
     });
   }
 
@@ -79,7 +79,7 @@ describe("a mistake in a program", () => {
     return new TopologyTestDriver(builder.build());
   };
 
-  test("costs no values where a pair was meant", () => {
+  test("throws if a function returns a value instead of a key-value pair", () => {
     const mapped = driving(({ stream }) =>
       stream
         .map(
@@ -103,7 +103,7 @@ describe("a mistake in a program", () => {
     );
   });
 
-  test("does not make suppress wait for windows that are none", () => {
+  test("throws if suppress waits for windows but the keys aren't windowed", () => {
     const driver = driving(({ stream }) => {
       const counts = stream.groupByKey().windowedBy(tumbling("1m")).count();
       const groups = { key: int64, value: int64 };
@@ -113,10 +113,10 @@ describe("a mistake in a program", () => {
     assert.throws(() => driver.pipe("in", { key: "a", value: "x" }), /group rows by \{ \.\.\.key/);
   });
 
-  test("is told by the driver, too", () => {
+  test("is also caught by the test driver", () => {
     const builder = new StreamsBuilder();
     builder.stream("in", texts).to("out");
-    assert.throws(() => new TopologyTestDriver(untyped(builder)), /builder\.build\(\) makes it/);
+    assert.throws(() => new TopologyTestDriver(untyped(builder)), /builder\.build\(\) to get one/);
     const misspelt = untyped({ silentAfter: 1 });
     assert.throws(() => new TopologyTestDriver(builder.build(), misspelt), /mean silentAfterMs/);
     const driver = new TopologyTestDriver(builder.build());

@@ -35,7 +35,7 @@ test("operators, stores and topics have the names of Kafka Streams", () => {
   }
 });
 
-test("an application uses the topics of Kafka Streams if they exist, and if none does", () => {
+test("an application uses Kafka Streams' topic names if those topics exist or no topics do", () => {
   for (const { chain, kafka } of recorded) {
     const topology = topologyOf(library, chain);
     for (const existing of [kafka.topics, []]) {
@@ -63,12 +63,12 @@ function windowedCounts(count: number): library.Topology {
   return builder.build();
 }
 
-test("a topic of a removed operator isn't taken for a legacy name", () => {
+test("a removed operator's topic isn't mistaken for a legacy name", () => {
   const shorter = windowedCounts(2);
   assert.deepEqual(topicsOf(chosen(shorter, topicsOf(windowedCounts(3)))), topicsOf(shorter));
 });
 
-test("two stores stay apart if one is given the legacy name of the other", () => {
+test("two stores stay separate if one has the other's legacy name", () => {
   const builder = new StreamsBuilder();
   const group = builder.stream("in", texts).groupByKey();
   group.windowedBy(tumbling("1m")).count();

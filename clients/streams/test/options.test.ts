@@ -1,4 +1,4 @@
-// Options and arguments of the wrong type, or misspelt, are refused where they are given.
+// Misspelled options and arguments of the wrong type are rejected by the call that receives them.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -89,24 +89,24 @@ const mistakes: readonly [call: (given: Parts) => unknown, message: RegExp][] = 
   [({ stream }) => stream.join(untyped("rows"), f), /takes a stream, a table or a global/],
   [({ stream, table }) => stream.outerJoin(untyped(table), f, {}), /outerJoin takes another s/],
   [({ stream, table }) => table.join(untyped(stream), f), /joined only with a table/],
-  [({ table }) => table.leftJoin(table, untyped({})), /join has to be a function/],
-  [({ table }) => table.joinByForeignKey(table, untyped("id"), f), /foreignKey has to be a f/],
+  [({ table }) => table.leftJoin(table, untyped({})), /join must be a function/],
+  [({ table }) => table.joinByForeignKey(table, untyped("id"), f), /foreignKey must be a f/],
   [({ table }) => table.joinByForeignKey(parts().table, f, f), /the same StreamsBuilder/],
-  [({ table }) => table.filterNot(untyped(true)), /test has to be a function/],
+  [({ table }) => table.filterNot(untyped(true)), /test must be a function/],
   [({ stream }) => stream.groupByKey().cogroup(f).cogroup(untyped(stream), f), /groupByKey\(\)/],
-  [() => keyValueStore("a", untyped({ key: text })), /keyValueStore.*value has to be/],
+  [() => keyValueStore("a", untyped({ key: text })), /keyValueStore.*value must be/],
   [() => keyValueStore(untyped(texts), texts), /keyValueStore takes a name/],
-  [() => windowStore("a", untyped({ size: 1, retention: 1 })), /windowStore.*key has to be/],
+  [() => windowStore("a", untyped({ size: 1, retention: 1 })), /windowStore.*key must be/],
   [
     () => sessionStore("a", untyped({ ...texts, retention: 1, hasChangelog: "no" })),
     /hasChangelog has to be true or false/,
   ],
-  [() => versionedStore("a", untyped({ key: text, history: 1 })), /versionedStore.*value has to/],
-  [() => timeWindowed(untyped("1m"), untyped(text)), /timeWindowed: key has to be/],
-  [() => sessionWindowed(untyped(undefined)), /sessionWindowed: key has to be/],
+  [() => versionedStore("a", untyped({ key: text, history: 1 })), /versionedStore.*value must/],
+  [() => timeWindowed(untyped("1m"), untyped(text)), /timeWindowed: key must be/],
+  [() => sessionWindowed(untyped(undefined)), /sessionWindowed: key must be/],
   [() => new Topology().addSource("a", untyped({ ...texts, topics: "in" })), /topics has to be an/],
   [() => new Topology().addProcessor("a", untyped({ parents: "in" })), /parents has to be an/],
-  [() => new Topology().addSink("a", untyped({ parents: ["in"] })), /addSink.*key has to be/],
+  [() => new Topology().addSink("a", untyped({ parents: ["in"] })), /addSink.*key must be/],
   [(given) => scheduling(given, { everyMs: 1, time: "Stream" }), /time has to be one of/],
   [(given) => scheduling(given, { everyMs: "10", time: "stream" }), /everyMs has to be a number/],
   [() => resolveSettings({ applicationId: "a", replicationFactor: 1.5 }), /replicationFactor has/],
@@ -116,7 +116,7 @@ const mistakes: readonly [call: (given: Parts) => unknown, message: RegExp][] = 
       const options = { ...settings, threads: 1, onUncaughtError: untyped("replace-thread") };
       return new ThreadedStreams(new URL(import.meta.url), options);
     },
-    /onUncaughtError has to be a function/,
+    /onUncaughtError must be a function/,
   ],
 ];
 
@@ -126,12 +126,12 @@ for (const [call, message] of mistakes) {
   });
 }
 
-test("close() refuses a time that isn't a number", async () => {
+test("close() rejects a withinMs that isn't a number", async () => {
   const app = new Streams(parts().builder.build(), settings);
   await assert.rejects(app.close(untyped({ withinMs: "5s" })), /withinMs has to be a number/);
 });
 
-test("topicConfigs takes numbers", () => {
+test("topicConfigs accepts numbers", () => {
   const topicConfigs = untyped({ "segment.ms": 1000 });
   const resolved = resolveSettings({ applicationId: "a", topicConfigs });
   assert.deepEqual(resolved.topicConfigs, { "segment.ms": "1000" });
@@ -146,5 +146,5 @@ test("timestampOf may return a Date or a fraction, and fails the record for othe
     return driver.read("out")[0]?.timestamp;
   };
   assert.deepEqual([new Date(7), 7.5, "7", -1].map(timeOf), [7, 7, 7, undefined]);
-  assert.throws(() => timeOf("2026-01-01"), /timestampOf has to return milliseconds/);
+  assert.throws(() => timeOf("2026-01-01"), /timestampOf must return milliseconds/);
 });

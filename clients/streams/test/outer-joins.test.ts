@@ -1,4 +1,4 @@
-// In left and outer joins of streams, a record has either pairs or a result without a partner, never both.
+// In left and outer stream joins, a record is emitted either in pairs or as unmatched, never both.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -25,7 +25,7 @@ function joined(op: "leftJoin" | "outerJoin", grace: number) {
 }
 
 for (const op of ["leftJoin", "outerJoin"] as const) {
-  test(`${op}: a record that is out of order waits for its partner until the grace ends`, () => {
+  test(`${op}: an out-of-order record waits for a match until the grace period ends`, () => {
     const { pipe } = joined(op, 100);
     pipe("right", "z", 50);
     assert.deepEqual(pipe("left", "a", 10), []);
@@ -38,7 +38,7 @@ for (const op of ["leftJoin", "outerJoin"] as const) {
   for (const grace of [0, 20]) {
     const late = op === "outerJoin" ? ["null+right12"] : [];
 
-    test(`${op}: no pair follows a result without a partner, grace ${grace}`, () => {
+    test(`${op}: no pair follows an unmatched result, grace ${grace}`, () => {
       const { driver, pipe } = joined(op, grace);
       pipe("left", "a", 10);
       assert.deepEqual(pipe("right", "z", 50), ["left10+null"]);
@@ -46,7 +46,7 @@ for (const op of ["leftJoin", "outerJoin"] as const) {
       assert.deepEqual(pipe("right", "a", 12), late);
     });
 
-    test(`${op}: no pair follows for a record that came after the grace, grace ${grace}`, () => {
+    test(`${op}: no pair follows for a record that arrived after the grace period, grace ${grace}`, () => {
       const { pipe } = joined(op, grace);
       pipe("right", "z", 50);
       assert.deepEqual(pipe("left", "a", 10), ["left10+null"]);
@@ -55,14 +55,14 @@ for (const op of ["leftJoin", "outerJoin"] as const) {
   }
 }
 
-test("outerJoin: right records wait until the grace ends too", () => {
+test("outerJoin: right records also wait until the grace period ends", () => {
   const { pipe } = joined("outerJoin", 100);
   pipe("left", "z", 50);
   assert.deepEqual(pipe("right", "a", 10), []);
   assert.deepEqual(pipe("left", "a", 12), ["left12+right10"]);
 });
 
-test("a record that has a pair still meets a partner that comes after the grace", () => {
+test("a matched record still pairs with a record that arrives after the grace period", () => {
   const { pipe } = joined("leftJoin", 0);
   pipe("left", "a", 10);
   pipe("right", "a", 11);

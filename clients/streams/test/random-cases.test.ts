@@ -1,4 +1,4 @@
-// Random topologies write what Kafka Streams wrote, also if they are restarted on the way.
+// Random topologies produce the output recorded from Kafka Streams, even across restarts.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -10,15 +10,15 @@ import { writtenByUs } from "./diff/written.ts";
 
 const again = "record them again: npm run diff:streams -- --record, and the same with --tables";
 
-test("random topologies write what Kafka Streams wrote", () => {
+test("random topologies match the output of Kafka Streams", () => {
   const recorded = readRecorded();
   assert.ok(recorded.length >= 200);
   for (const { seed, isOfTables, case: digest, written } of recorded) {
     const one = randomCase(seed, isOfTables);
-    assert.equal(digestOf(one), digest, `the seeds make other cases than they did: ${again}`);
+    assert.equal(digestOf(one), digest, `the seeds now generate different cases: ${again}`);
     const ours = writtenByUs(one);
     const look = `npm run diff:streams -- --seeds 1 --from ${seed}${isOfTables ? " --tables" : ""}`;
     assert.equal(differenceOf(one, written, ours), undefined, `seed ${seed} differs: ${look}`);
-    assert.ok(isSteady(one, ours), `seed ${seed} writes something else if it is restarted`);
+    assert.ok(isSteady(one, ours), `seed ${seed} has different output after a restart`);
   }
 });

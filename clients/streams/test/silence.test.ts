@@ -1,4 +1,4 @@
-// Time goes on with the clock when nothing comes, if it is asked to: what waits for time does not wait for records.
+// With `silentAfterMs`, stream time follows the clock while there is no input.
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -42,7 +42,7 @@ function driverOf(
   };
 }
 
-describe("while nothing comes", () => {
+describe("without input", () => {
   const counted: Record<string, (stream: Stream<string, string>) => Counts> = {
     'with emit: "close"': (stream) =>
       stream.groupByKey().windowedBy(tumbling(100)).count({ emit: "close" }),
@@ -64,7 +64,7 @@ describe("while nothing comes", () => {
         driver.advanceWallClock(1);
         assert.deepEqual(written(), ["a[0]=2"]);
 
-        // It is late now, also after a restart, and the next ones are not.
+        // The window stays closed, even after a restart, and later windows are still open.
         pipe("a", 99);
         driver.restart();
         pipe("a", 98);
@@ -76,7 +76,7 @@ describe("while nothing comes", () => {
     }
   }
 
-  test("time stands still, unless it is asked for", () => {
+  test("stream time doesn't advance unless silentAfterMs is set", () => {
     const { driver, pipe, written } = driverOf(
       (stream) => counted["behind suppress"]!(stream).toStream().to("out"),
       { silentAfterMs: Infinity },
@@ -86,7 +86,7 @@ describe("while nothing comes", () => {
     assert.deepEqual(written(), []);
   });
 
-  test("results of one part of the topology are in time for the next", () => {
+  test("one subtopology's results aren't late for the next", () => {
     const { driver, pipe, written } = driverOf((stream) => {
       const perWindow = counted['with emit: "close"']!(stream).toStream();
       perWindow
@@ -102,7 +102,7 @@ describe("while nothing comes", () => {
     assert.equal(driver.droppedCount, 0);
   });
 
-  test("records that have found no partner go on alone", () => {
+  test("unmatched records of an outer join are emitted", () => {
     const { driver, pipe, written } = driverOf((stream, builder) => {
       const right = builder.stream("right", texts);
       stream
@@ -119,7 +119,7 @@ describe("while nothing comes", () => {
     assert.deepEqual(written(), ["a=a50+null"]);
   });
 
-  test("records that wait for late updates of a table go on", () => {
+  test("records in a table join's grace buffer are emitted", () => {
     const { driver, pipe, written } = driverOf((stream, builder) => {
       const table = builder.table("table", { ...texts, history: 1000 });
       stream.join(table, (a, b) => `${a}+${b}`, { grace: 10, value: text }).to("out");
@@ -133,7 +133,7 @@ describe("while nothing comes", () => {
   });
 });
 
-test("what comes with the commits of a table is not missed before", () => {
+test("a task downstream of a cached table waits an extra commit interval", () => {
   const builder = new StreamsBuilder();
   const words = builder.stream("words", texts).groupBy(({ value }) => value, { key: text });
   const counts = words.count().toStream();
@@ -199,13 +199,13 @@ describe("an application whose input is silent", () => {
         return { counts, dropped: dropped.reduce((sum, { value }) => sum + Number(value), 0) };
       };
       assert.equal((await run([10, 20], 0)).counts.get(key(0)), 2);
-      // The window stays closed when the application starts again.
+      // The window stays closed after a restart.
       const { counts, dropped } = await run([30, 110], 100);
       assert.deepEqual([counts.get(key(0)), counts.get(key(100)), dropped], [2, 1, 1]);
     });
   }
 
-  test("waits for transactions that are open", async () => {
+  test("waits for open transactions", async () => {
     const [input, output] = [await bench.topic(2), await bench.topic(1)];
     const guarantee = "exactly-once";
     const options = { ...bench.options, ...settings, applicationId: "waiting", guarantee } as const;
@@ -220,7 +220,7 @@ describe("an application whose input is silent", () => {
     await write("a", 0, 10);
     await producer.transaction(async (transaction) => {
       await transaction.send(input, { key: "a", partition: 0, value: "x", timestampMs: 20 });
-      // Meanwhile two windows of the other partition close.
+      // In the meantime, two windows of the other partition close.
       for (const start of [0, 100]) {
         await write("b", 1, start);
         await until((counts) => counts.has(nameOf("b", start)));

@@ -1,4 +1,5 @@
-// What tables do beyond the recorded examples: where Kafka Streams' results are not copied, and what users may get wrong.
+// Table behavior beyond the recorded examples: intentional differences from Kafka Streams, and user
+// mistakes.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -7,12 +8,12 @@ import { StreamsBuilder, TopologyTestDriver, int64, text } from "../src/index.ts
 const texts = { key: text, value: text };
 const cacheBytesMax = 1_000_000;
 
-/** What was written since the last time, as `key=value`. */
+/** Returns the unread output as `key=value`. */
 function written(driver: TopologyTestDriver, topic = "out"): string[] {
   return driver.read(topic).map(({ key, value }) => `${String(key)}=${String(value)}`);
 }
 
-/** Two tables of one topic, so that both change between two commits. */
+/** Two tables from one topic, so that both change between two commits. */
 function bothSides() {
   const builder = new StreamsBuilder();
   const stream = builder.stream("in", texts);
@@ -23,7 +24,7 @@ function bothSides() {
   return { builder, left, right };
 }
 
-describe("joins of tables whose updates wait for the commit", () => {
+describe("joins of cached tables", () => {
   test("delete the joined row when both rows are gone", () => {
     const { builder, left, right } = bothSides();
     left
@@ -38,14 +39,14 @@ describe("joins of tables whose updates wait for the commit", () => {
   });
 
   for (const cache of [0, cacheBytesMax]) {
-    test(`tell groups behind them what each row really was, with ${cache} bytes of cache`, () => {
+    test(`pass correct old values to downstream groups, with ${cache} bytes of cache`, () => {
       const { builder, left, right } = bothSides();
       left
         .outerJoin(right, (a, b) => `${a ?? "-"}${b ?? "-"}`, { value: text })
         .groupBy(({ value }) => ({ key: "all", value }), texts)
         .reduce({
           add: (all, one) => `${all} ${one}`,
-          // Fails for what was never added.
+          // Fails for a value that was never added.
           remove(all, one) {
             const parts = all.split(" ");
             assert.ok(parts.includes(one), `${one} is not among ${all}`);
@@ -62,7 +63,7 @@ describe("joins of tables whose updates wait for the commit", () => {
   }
 });
 
-test("a group that never had a member is not deleted", () => {
+test("a group that never had a member gets no removal", () => {
   const builder = new StreamsBuilder();
   builder
     .stream("in", texts)
@@ -78,7 +79,7 @@ test("a group that never had a member is not deleted", () => {
   assert.deepEqual(written(driver), ["1=1", "1=0", "2=1"]);
 });
 
-test("a record that waits for a table's late updates needs a key, and one without goes on alone", () => {
+test("a left join with a grace period emits a record without a key immediately", () => {
   const builder = new StreamsBuilder();
   const table = builder.table("table", { ...texts, history: "1m" });
   const stream = builder.stream("in", texts);
@@ -93,7 +94,7 @@ test("a record that waits for a table's late updates needs a key, and one withou
   assert.throws(joined, /waits 1 ms for a table that has no history/);
 });
 
-test("a transformer has stores, and hears of deletes", () => {
+test("transformValues can be materialized and receives deletes", () => {
   const builder = new StreamsBuilder();
   builder
     .table("in", texts)
@@ -109,7 +110,7 @@ test("a transformer has stores, and hears of deletes", () => {
   assert.deepEqual(written(driver), ["a=ax", "a=null"]);
 });
 
-test("a topic is read once for all its streams, if they read it alike", () => {
+test("streams of one topic share a source if their options match", () => {
   const builder = new StreamsBuilder();
   builder.stream("in", texts).to("one");
   builder.stream("in", texts).to("two");
@@ -118,10 +119,10 @@ test("a topic is read once for all its streams, if they read it alike", () => {
   assert.deepEqual([...written(driver, "one"), ...written(driver, "two")], ["a=x", "a=x"]);
 
   builder.stream("in", { key: text, value: int64 }).to("three");
-  assert.throws(() => builder.build(), /the topic in is read by KSTREAM-SOURCE-0000000000 already/);
+  assert.throws(() => builder.build(), /the topic in is already read by KSTREAM-SOURCE-0000000000/);
 });
 
-test("a topology says which topics need equally many partitions", () => {
+test("a topology lists the sources that must be co-partitioned", () => {
   const builder = new StreamsBuilder();
   const orders = builder.stream("orders", { ...texts, name: "orders" });
   const customers = builder.table("customers", { ...texts, name: "customers" });
@@ -139,14 +140,14 @@ test("a topology says which topics need equally many partitions", () => {
   assert.deepEqual(merged, [["orders", "returns"]]);
 });
 
-test("an operator that has to write new values asks how", () => {
+test("an operator that writes changed values requires a serde", () => {
   const builder = new StreamsBuilder();
   const lengths = builder.table("in", texts).mapValues(({ value }) => value.length);
   const groups = lengths.groupBy(({ key, value }) => ({ key, value }), { key: text });
-  assert.throws(() => groups.count(), /has to write values.*as \{ value: text \}/);
+  assert.throws(() => groups.count(), /needs a serde to write values.*as \{ value: text \}/);
 });
 
-test("an optimised table is restored from its own topic", () => {
+test("an optimized table is restored from its source topic", () => {
   const builder = new StreamsBuilder({ isOptimized: true });
   builder.table("in", { ...texts, store: "rows" });
   const topology = builder.build();
@@ -154,7 +155,7 @@ test("an optimised table is restored from its own topic", () => {
   assert.equal(topology.stores.get("rows")?.changelog, undefined);
 });
 
-test("options that are misspelt or missing are named", () => {
+test("misspelled and missing options are reported by name", () => {
   const builder = new StreamsBuilder();
   const stream = builder.stream("in", texts);
   const options: object = { stores: "counts" };
@@ -163,7 +164,7 @@ test("options that are misspelt or missing are named", () => {
     /^TypeError: count, reduce or aggregate has no option stores; did you mean store\?$/,
   );
   const keyless = { value: text } as typeof texts;
-  assert.throws(() => builder.table("in", keyless), /table\("in"\) has to read keys: say how, as/);
+  assert.throws(() => builder.table("in", keyless), /table\("in"\) needs a serde to read keys, such as/);
   const wrong = { key: "text", value: text } as unknown as typeof texts;
-  assert.throws(() => builder.stream("other", wrong), /key has to be what writes and reads it/);
+  assert.throws(() => builder.stream("other", wrong), /key has to be a serde/);
 });

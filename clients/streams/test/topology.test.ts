@@ -1,10 +1,10 @@
-// Pictures of topologies.
+// Mermaid output of topologies.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StreamsBuilder, text } from "../src/index.ts";
 
-test("a topology is drawn with its topics, operators and stores", () => {
+test("toMermaid() draws topics, operators and stores", () => {
   const texts = { key: text, value: text };
   const builder = new StreamsBuilder();
   builder.stream(["words", "more words"], { ...texts, name: "in" }).to("copy", { name: "out" });

@@ -1,4 +1,5 @@
-// Types follow the chain: what a wrong one would be is found by the type check of this file, not when it runs.
+// Types flow through a chain of operators. Most of these checks run in the type checker, not at run
+// time.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,13 +12,13 @@ type Customer = { readonly name: string };
 type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 
-/** Takes a value of exactly this type, and no other one. */
+/** Accepts only a value of exactly this type. */
 const exactly =
   <Expected>() =>
   <Actual>(value: Actual, ..._: Same<Actual, Expected> extends true ? [] : [Expected]): Actual =>
     value;
 
-test("keys and values have the types that the functions before them gave", () => {
+test("infers key and value types from the preceding functions", () => {
   const builder = new StreamsBuilder();
   const orders = builder.stream("orders", { key: text, value: json<Order>() });
   exactly<Stream<string, Order>>()(orders);
@@ -46,7 +47,7 @@ test("keys and values have the types that the functions before them gave", () =>
   assert.ok(builder.build());
 });
 
-test("tables and joins have the types of both sides", () => {
+test("infers the types of tables and joins from both sides", () => {
   const builder = new StreamsBuilder();
   const orders = builder.table("orders", { key: int64, value: json<Order>() });
   const customers = builder.table("customers", { key: text, value: json<Customer>() });
@@ -77,7 +78,7 @@ test("tables and joins have the types of both sides", () => {
   assert.ok(builder.build());
 });
 
-test("streams find the rows of tables by the right keys", () => {
+test("checks key types in stream-table joins", () => {
   const builder = new StreamsBuilder();
   const clicks = builder.stream("clicks", { key: text, value: int64 });
   const customers = builder.table("customers", { key: text, value: json<Customer>() });
@@ -90,16 +91,16 @@ test("streams find the rows of tables by the right keys", () => {
   exactly<Stream<string, string>>()(
     clicks.join(pages, (_, title) => title, { lookUp: ({ value }) => value }),
   );
-  // @ts-expect-error a global table has keys of its own, and needs to know which one
+  // @ts-expect-error a join with a global table needs lookUp
   assert.throws(() => clicks.join(pages, () => 0), /lookUp/);
   const byNumber = builder.table("numbers", { key: int64, value: text });
-  // @ts-expect-error the stream has texts as keys, and the table has numbers
+  // @ts-expect-error the stream has string keys and the table has number keys
   clicks.join(byNumber, () => 0);
-  // @ts-expect-error a text is no number
+  // @ts-expect-error the values are numbers, not strings
   clicks.to("elsewhere", { value: text });
 });
 
-test("json() is of what the function makes, where nobody says so", () => {
+test("json() without a type argument takes the function's result type", () => {
   const builder = new StreamsBuilder();
   const orders = builder.stream("orders", { key: text, value: json<Order>() });
   const customers = builder.table("customers", { key: text, value: json<Customer>() });
@@ -128,8 +129,8 @@ test("json() is of what the function makes, where nobody says so", () => {
   });
   exactly<Stream<string, string>>()(sizes);
   exactly<Stream<string, unknown>>()(builder.stream("anything", { key: text, value: json() }));
-  // @ts-expect-error a number is no order
+  // @ts-expect-error a number isn't an Order
   orders.mapValues(() => 5, { value: json<Order>() });
-  // @ts-expect-error a number is no text
+  // @ts-expect-error a number isn't a string
   customers.mapValues(() => 5, { value: text });
 });

@@ -1,4 +1,5 @@
-// Where our windows, suppression and joins differ from Kafka Streams on purpose, and what bad options are told.
+// Intentional differences from Kafka Streams in windows, suppression and joins, and errors for
+// invalid options.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -51,7 +52,7 @@ function pipe(driver: TopologyTestDriver, ...records: readonly Piped[]) {
 }
 
 describe("windows", () => {
-  test("have a result even if stream time jumps past their retention", () => {
+  test("emit a final result even if stream time jumps past their retention", () => {
     const driver = counted(tumbling(10, { grace: 5 }), { emit: "close" });
     pipe(driver, ["a", 12], ["c", 14], ["a", 15]);
     assert.deepEqual(written(driver), []);
@@ -59,7 +60,7 @@ describe("windows", () => {
     assert.deepEqual(written(driver), ["a[10,20]=2@15", "c[10,20]=1@14"]);
   });
 
-  test("have it as soon as they close, however fast records come", () => {
+  test("emit the final result as soon as they close, regardless of the wall clock", () => {
     const driver = counted(tumbling("1s"), { emit: "close" });
     pipe(driver, ["a", 1], ["a", 1000]);
     assert.deepEqual(written(driver), ["a[0,1000]=1@1"]);
@@ -67,7 +68,7 @@ describe("windows", () => {
     assert.deepEqual(written(driver), ["a[1000,2000]=1@1000"]);
   });
 
-  test("have their results together, if they are to leave no more often than that", () => {
+  test("batch final results with emitIntervalMs", () => {
     const options = { emit: "close", retention: "1m" } as const;
     const driver = counted(tumbling(10), options, { emitIntervalMs: 1000 });
     pipe(driver, ["a", 1], ["a", 11]);
@@ -76,12 +77,12 @@ describe("windows", () => {
     assert.deepEqual(written(driver), ["a[0,10]=1@1", "a[10,20]=1@11"]);
     pipe(driver, ["b", 31]);
     assert.deepEqual(written(driver), []);
-    // Windows that the store is about to forget come at once.
+    // Windows that the store is about to expire are emitted immediately.
     pipe(driver, ["a", 60_025]);
     assert.deepEqual(written(driver), ["a[20,30]=1@21", "b[30,40]=1@31"]);
   });
 
-  test("stay closed over a restart, and open ones still have their result", () => {
+  test("stay closed across a restart, while open ones still get their result", () => {
     const driver = counted(tumbling(10), { emit: "close" });
     pipe(driver, ["a", 1], ["a", 12]);
     assert.deepEqual(written(driver), ["a[0,10]=1@1"]);
@@ -91,7 +92,7 @@ describe("windows", () => {
     assert.equal(driver.droppedCount, 1);
   });
 
-  test("can last for ever", () => {
+  test("can be unlimited", () => {
     const driver = counted(unlimited());
     pipe(driver, ["a", 1], ["a", 9_000_000_000_000], ["a", 2]);
     const last = driver.read("out").at(-1)!;
@@ -99,7 +100,7 @@ describe("windows", () => {
     assert.equal(last.value, 3);
   });
 
-  test("can be looked up for as long as they are kept", () => {
+  test("can be queried during their retention", () => {
     const driver = counted(tumbling("1m"), { store: "counts", retention: "10m" });
     const minute = 60_000;
     const starts = () => {
@@ -114,13 +115,13 @@ describe("windows", () => {
     assert.deepEqual(starts(), [300]);
   });
 
-  test("survive timestamps that are microseconds", () => {
+  test("handle timestamps in microseconds", () => {
     const driver = counted(tumbling("1m"), { retention: "1h" });
     pipe(driver, ["a", 1], ["a", 1_700_000_000_000_001], ["a", 1_700_000_000_000_002]);
     assert.equal(driver.read("out").at(-1)!.value, 2);
   });
 
-  test("take durations as people write them", () => {
+  test("parse durations and reject invalid options", () => {
     const { sizeMs, advanceMs, graceMs } = hopping("1.5h", { advance: "30m", grace: "20 s" });
     assert.deepEqual([sizeMs, advanceMs, graceMs], [5_400_000, 1_800_000, 20_000]);
     assert.throws(() => tumbling("5 minutes"), /"5 minutes": write a number and its unit/);
@@ -135,7 +136,7 @@ describe("windows", () => {
 });
 
 describe("cogroup", () => {
-  test("makes one window of several streams", () => {
+  test("aggregates several streams into one session", () => {
     const builder = new StreamsBuilder();
     const group = (topic: string) => builder.stream(topic, texts).groupByKey();
     const adding =
@@ -174,7 +175,7 @@ describe("suppress", () => {
     return new TopologyTestDriver(builder.build());
   };
 
-  test("goes on after a restart where it was", () => {
+  test("keeps its stream time across a restart", () => {
     const driver = suppressed({ until: "10ms" });
     pipe(driver, ["a", 1], ["b", 11]);
     assert.equal(driver.read("out").length, 1);
@@ -186,7 +187,7 @@ describe("suppress", () => {
     );
   });
 
-  test("takes out of a group what was in it, not a value that it never let through", () => {
+  test("removes only emitted values from downstream groups", () => {
     const builder = new StreamsBuilder();
     builder
       .table("in", { ...texts, store: "in" })
@@ -207,15 +208,15 @@ describe("suppress", () => {
     assert.deepEqual(Object.fromEntries(counts), { red: 1, blue: 1, none: 1 });
   });
 
-  test("stops the application when it holds too much, if it is asked to", () => {
+  test("stops the application when its buffer is full and whenFull is \"stop\"", () => {
     const driver = suppressed({ until: "1h", maxRecords: 1, whenFull: "stop" });
     pipe(driver, ["a", 1]);
-    assert.throws(() => pipe(driver, ["b", 2]), /holds 2 updates .* more than it may/);
+    assert.throws(() => pipe(driver, ["b", 2]), /buffer is full with 2 updates .* raise maxRecords/);
   });
 
-  test("waits for windows to close only where there are some", () => {
-    assert.throws(() => suppressed({ until: "close" }), /there are none before it/);
-    assert.throws(() => suppressed({ until: "close", whenFull: "emit" }), /not the last one/);
+  test("rejects until: \"close\" without windows or with early emits", () => {
+    assert.throws(() => suppressed({ until: "close" }), /no window upstream ever closes/);
+    assert.throws(() => suppressed({ until: "close", whenFull: "emit" }), /isn't final/);
   });
 });
 
@@ -227,7 +228,7 @@ describe("a left join of streams", () => {
     return new TopologyTestDriver(builder.build());
   };
 
-  test("sends a record without a partner with its own headers", () => {
+  test("emits an unmatched record with its own headers", () => {
     const driver = joined({ within: 5 });
     const headers = [{ key: "h", value: Buffer.from("first") }];
     driver.pipe("in", { key: "a", value: "1", timestamp: 10, headers });
@@ -237,7 +238,7 @@ describe("a left join of streams", () => {
     assert.deepEqual(alone.headers, headers);
   });
 
-  test("keeps the order of records of one moment over a restart", () => {
+  test("keeps the order of records with equal timestamps across a restart", () => {
     const driver = joined({ within: 5 });
     driver.pipe("right", { key: "a", value: "1", timestamp: 10 });
     driver.pipe("right", { key: "a", value: "2", timestamp: 10 });
@@ -248,7 +249,7 @@ describe("a left join of streams", () => {
     assert.deepEqual(values, ["x+1", "x+2", "x+3"]);
   });
 
-  test("has to know how far apart partners may be", () => {
-    assert.throws(() => joined({ after: "1s" }), /how far apart partners may be/);
+  test("requires a complete time window", () => {
+    assert.throws(() => joined({ after: "1s" }), /needs a time window/);
   });
 });

@@ -1,4 +1,4 @@
-// The two best sellers of each hour, told once the hour is over: node best-sellers.mjs
+// Reports the two best sellers of each hour when the hour ends: node best-sellers.mjs
 
 import { Streams, StreamsBuilder, int64, json, text, timeWindowed, tumbling } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";
@@ -12,7 +12,7 @@ const sold = builder
 
 const byCount = (one, other) => other.count - one.count;
 sold
-  // All products of an hour are one group. Its key is still a window, so that suppress knows when it closes.
+  // Group all products of an hour. The key stays windowed, so that suppress knows when it closes.
   .groupBy(({ key, value: count }) => ({ key: { ...key, key: "best" }, value: { product: key.key, count } }), {
     key: timeWindowed(text, "1h"),
     value: json(),

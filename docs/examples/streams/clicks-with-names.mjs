@@ -1,4 +1,4 @@
-// Clicks get the names of those who have clicked: node clicks-with-names.mjs
+// Joins each click with the user's name: node clicks-with-names.mjs
 
 import { Streams, StreamsBuilder, text } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";
@@ -7,7 +7,7 @@ const builder = new StreamsBuilder();
 const people = builder.table("people", { key: text, value: text });
 builder
   .stream("clicks", { key: text, value: text })
-  .leftJoin(people, (page, name) => `${name ?? "somebody"} reads ${page}`, { value: text })
+  .leftJoin(people, (page, name) => `${name ?? "A guest"} reads ${page}`, { value: text })
   .to("clicks-with-names");
 
 const cluster = await openCluster({ people: 3, clicks: 3, "clicks-with-names": 1 });
@@ -33,4 +33,4 @@ await cluster.close();
 
 // Ann reads /apples
 // Bob reads /pears
-// somebody reads /plums
+// A guest reads /plums

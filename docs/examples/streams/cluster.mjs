@@ -1,5 +1,5 @@
-// What the examples beside this file have in common: a cluster, with topics to write to and to read from. They start one of
-// their own; with KAFKA_BROKERS=localhost:9092 they use yours.
+// Shared by the examples in this folder: starts a node, creates topics, and reads and writes them.
+// Set KAFKA_BROKERS=localhost:9092 to use your own cluster.
 
 import { Gofka } from "gofka";
 import { Kafka } from "gofka/client";
@@ -23,7 +23,7 @@ export async function openCluster(topics) {
       await producer.disconnect();
     },
 
-    /** The latest text of each key, as soon as there is what the function asks for. */
+    /** Reads until `isComplete` accepts the latest value of each key, and returns those values. */
     async read(topic, isComplete) {
       const consumer = kafka.consumer({ groupId: `readers of ${topic}` });
       await consumer.subscribe({ topic, fromBeginning: true });

@@ -1,4 +1,4 @@
-// What is sold in each minute, told once the minute is over: node orders-per-minute.mjs
+// Reports each minute's sales when the minute ends: node orders-per-minute.mjs
 
 import { Streams, StreamsBuilder, int64, text, tumbling } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";
@@ -23,7 +23,7 @@ await cluster.write("orders", [
   { key: "apples", value: "3", ...at(5) },
   { key: "apples", value: "4", ...at(50) },
   { key: "pears", value: "1", ...at(62) },
-  { key: "apples", value: "2", ...at(58) }, // late, and in time: its minute takes records for 10 seconds more
+  { key: "apples", value: "2", ...at(58) }, // late, but within the 10-second grace period
   { key: "apples", value: "1", ...at(200) },
 ]);
 const app = new Streams(builder.build(), {

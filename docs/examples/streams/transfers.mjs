@@ -1,4 +1,4 @@
-// Money goes from account to account and none is lost, although the application stops in between: node transfers.mjs
+// Moves money between accounts exactly once, across a restart: node transfers.mjs
 
 import { Streams, StreamsBuilder, int64, json, text } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";
@@ -33,7 +33,7 @@ for (const { value } of transfers) {
   expected.set(to, expected.get(to) + cents);
 }
 
-/** The same application again: it goes on where the one before has stopped. */
+/** Runs the application until `isDone`. Each run resumes where the previous one stopped. */
 async function work(isDone) {
   const app = new Streams(builder.build(), {
     applicationId: "transfers",

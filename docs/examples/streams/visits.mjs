@@ -1,4 +1,4 @@
-// Clicks that follow each other within half an hour are one visit, also if some arrive late: node visits.mjs
+// Groups clicks less than 30 minutes apart into visits, including late ones: node visits.mjs
 
 import { Streams, StreamsBuilder, session, text } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";
@@ -10,7 +10,7 @@ builder
   .windowedBy(session("30m", { grace: "1h" }))
   .reduce((pages, page) => `${pages} ${page}`, { store: "visits" })
   .toStream()
-  // A visit that grows is another one: the shorter one is deleted.
+  // When a session grows, the shorter one is deleted. Skip those deletes.
   .filter(({ value }) => value !== null)
   .map(({ key, value }) => ({ key: `${key.key} until minute ${key.end / 60_000}`, value }), {
     key: text,
@@ -23,7 +23,7 @@ const at = (minutes) => ({ timestamp: String(minutes * 60_000) });
 await cluster.write("page-views", [
   { key: "Ann", value: "/", ...at(0) },
   { key: "Ann", value: "/apples", ...at(50) },
-  { key: "Ann", value: "/pears", ...at(25) }, // late: both were one visit
+  { key: "Ann", value: "/pears", ...at(25) }, // late: merges the two visits
   { key: "Ann", value: "/plums", ...at(120) },
 ]);
 const app = new Streams(builder.build(), {

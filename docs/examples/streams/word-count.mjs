@@ -1,4 +1,4 @@
-// How often was each word written? node word-count.mjs
+// Counts words: node word-count.mjs
 
 import { Streams, StreamsBuilder, text } from "gofka/streams";
 import { openCluster } from "./cluster.mjs";

@@ -23,7 +23,7 @@ export type ErrorPolicy = "stop" | "restart" | ((error: Error) => "stop" | "rest
 
 export type StreamsSettings = ErrorOptions & {
   /**
-   * What to do after an error: `stop`, or `restart` from the last commit after a delay of 1 to 30
+   * Action after an error: `stop`, or `restart` from the last commit after a delay of 1 to 30
    * seconds. A function can decide for each error. Default: `stop`.
    */
   readonly onError?: ErrorPolicy;

@@ -222,6 +222,6 @@ export function untyped<F>(
 export function checkFunctions(call: string, functions: Readonly<Record<string, unknown>>): void {
   for (const [name, given] of Object.entries(functions)) {
     if (typeof given === "function") continue;
-    throw new TypeError(`${name} has to be a function: the call is ${call}`);
+    throw new TypeError(`${name} must be a function: the call is ${call}`);
   }
 }

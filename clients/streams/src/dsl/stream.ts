@@ -200,7 +200,7 @@ export class Stream<K, V> {
   }
 
   /**
-   * Sends each record to the first branch whose test returns true, and drops it if there is none.
+   * Sends each record to the first branch whose test returns true, and drops it if no test does.
    *
    *     const { large, rest } = orders.split({ large: ({ value }) => value > 9, rest: () => true });
    */

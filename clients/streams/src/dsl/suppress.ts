@@ -26,7 +26,7 @@ export type SuppressOptions = Named & {
   /** Most bytes to buffer. Default: no limit. */
   readonly maxBytes?: number;
   /**
-   * What to do when the buffer is full: `emit` the oldest update early, or `stop` the application.
+   * Action when the buffer is full: `emit` the oldest update early, or `stop` the application.
    * Default: `emit`; `until: "close"` allows only `stop`.
    */
   readonly whenFull?: "emit" | "stop";

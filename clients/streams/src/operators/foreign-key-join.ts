@@ -8,7 +8,7 @@ import { canonicalSerde } from "../serdes.ts";
 import type { Rows, StoreDefinition } from "../state/store-definition.ts";
 import type { TableReader, TableView } from "./table.ts";
 
-/** What the right side does with a subscription. */
+/** Instructions for the right side's handling of a subscription. */
 const Instruction = {
   end: 0,
   endAndRespond: 1,

@@ -125,7 +125,7 @@ export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
 
 type Window<K, A> = StoredRow<Windowed<K>, A>;
 
-/** What a scan of the windows around a record found. */
+/** Result of scanning the windows around a record. */
 type NearbyWindows<K, A> = {
   readonly starts: ReadonlySet<number>;
   /** Timestamp of the previous record, if known. */

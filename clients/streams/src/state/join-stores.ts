@@ -118,7 +118,7 @@ export interface UnmatchedStore<K, L, R> {
   setJoinStore(side: Side, store: JoinStore<K, unknown>): void;
   joinStoreOf(side: Side): JoinStore<K, unknown>;
   advance(timestamp: number): void;
-  /** Timestamp of the side's first unmatched record, or Infinity if there is none. */
+  /** Timestamp of the side's first unmatched record, or Infinity if it has none. */
   firstMs(side: Side): number;
   add(side: Side, record: StreamRecord<K, L | R>): void;
   /** Removes all records with this key and timestamp, once they have a match. */

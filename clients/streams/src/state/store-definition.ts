@@ -1,4 +1,4 @@
-// What every store is built on: its definition in a topology, the byte rows beneath it, and how
+// The foundation of every store: its definition in a topology, the byte rows beneath it, and how
 // rows map to changelog records.
 
 import type { CacheBudget } from "./cache-budget.ts";

@@ -15,7 +15,7 @@ type Entry<K, V> = StoredRow<Windowed<K>, V>;
 
 /** The read methods of a window or session store. */
 export interface ReadableWindowStore<K, V> {
-  /** Returns the value and timestamp for a key and window, or undefined if there is none. */
+  /** Returns the value and timestamp for a key and window, or undefined if it has none. */
   get(key: Windowed<K>): TimedValue<V> | undefined;
   /**
    * Iterates in time order over a key's windows that start in the range, or its sessions that end

@@ -1,4 +1,4 @@
-// What a task needs from its runner: an application, the test driver, or the simulator.
+// Services that a task needs from its runner: an application, the test driver, or the simulator.
 
 import type { CacheBudgets } from "../state/cache-budget.ts";
 import type { RecordHeader, RecordPlace } from "../processor.ts";
@@ -63,7 +63,7 @@ export type TaskEnvironment = {
   readonly emitIntervalMs?: number;
   /** Decides how to handle a failed record. `continue` drops it. */
   readonly failed: (failure: Failure) => "continue" | "fail";
-  /** Sends the record to the dead-letter topic. Throws if there is none. */
+  /** Sends the record to the dead-letter topic. Throws if that isn't set. */
   readonly sendDeadLetter?: (failure: Failure) => void;
   /** Called for each dropped record. */
   readonly dropped: (reason: string, operator: string, place: RecordPlace | undefined) => void;

@@ -10,7 +10,7 @@ export type Verdict = "continue" | "fail";
 
 export type ErrorOptions = {
   /**
-   * What to do when a record fails: `continue` skips it, and `fail` stops the application, which
+   * Action when a record fails: `continue` skips it, and `fail` stops the application, which
    * retries the record on its next start. A function can decide for each record. Default: `fail`.
    */
   readonly onFailure?: Verdict | ((failure: Failure) => Verdict) | undefined;

@@ -1,4 +1,4 @@
-// What tests of applications need of a cluster: topics, records, and what has come out so far.
+// Cluster helpers for application tests: create topics, write records, and read results.
 
 import { Client } from "../../../node/src/promises.ts";
 import type { RecordInput } from "../../../node/src/record-input.ts";
@@ -30,7 +30,9 @@ export class Bench {
     await Promise.all(records.map((record) => producer.send(topic, record)));
   }
 
-  /** Reads committed counts of the topic's only partition until the latest of each key are as wanted. */
+  /**
+   * Reads committed counts from partition 0 until `isDone` accepts the latest count of each key.
+   */
   async until(topic: string, isDone: (latest: Map<string, number>) => boolean): Promise<void> {
     const latest = new Map<string, number>();
     const consumer = this.client.consumer([{ topic, partition: 0, offset: 0 }], {
@@ -42,7 +44,7 @@ export class Bench {
     }
   }
 
-  /** The first committed values of the topic's only partition. */
+  /** Returns the first `count` committed values of partition 0. */
   async values(topic: string, count: number): Promise<string[]> {
     const values: string[] = [];
     const consumer = this.client.consumer([{ topic, partition: 0, offset: 0 }], {

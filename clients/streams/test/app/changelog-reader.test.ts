@@ -1,4 +1,5 @@
-// Logs are read to where they end, and not only to where the first open transaction begins; each record once, in its order.
+// ChangelogReader reads to the high watermark, not just the last stable offset, and delivers each
+// record once, in order.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -17,7 +18,7 @@ after(async () => {
   await node.stop();
 });
 
-test("a reader has caught up when the transactions have ended that were open", async () => {
+test("catches up only after open transactions have ended", async () => {
   const topic = await bench.topic(1);
   await bench.write(topic, [{ value: "first" }]);
   const reader = new ChangelogReader(bench.client.cluster, { readCommitted: true });
@@ -52,7 +53,7 @@ test("a reader has caught up when the transactions have ended that were open", a
   producer.close();
 });
 
-test("a log of many fetches is read in order, and on from where somebody has stopped", async () => {
+test("reads a log across many fetches in order, and resumes after a stop", async () => {
   const topic = await bench.topic(1);
   const value = new Uint8Array(200_000);
   await bench.write(

@@ -1,4 +1,5 @@
-// How applications end, and what they say: closed in the middle of something, stopped by a record, refused by the cluster.
+// How applications shut down and what they report: closed during an async call, stopped by a
+// record, or rejected by the cluster.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -21,9 +22,9 @@ after(async () => {
 });
 
 let names = 0;
-const told: string[] = [];
-const tell = (line: string) => void told.push(line);
-const logger = { debug() {}, info() {}, warn: tell, error: tell };
+const logged: string[] = [];
+const log = (line: string) => void logged.push(line);
+const logger = { debug() {}, info() {}, warn: log, error: log };
 
 function make(builder: StreamsBuilder, options: Partial<StreamsOptions> = {}): Streams {
   names += 1;
@@ -32,7 +33,7 @@ function make(builder: StreamsBuilder, options: Partial<StreamsOptions> = {}): S
   return new Streams(builder.build(), given);
 }
 
-/** Runs where a record is with a function that only the test ends. */
+/** Starts an application and waits until it's in an async call that only the test can finish. */
 async function calling(options: Partial<StreamsOptions> = {}) {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const called = Promise.withResolvers<void>();
@@ -50,9 +51,9 @@ async function calling(options: Partial<StreamsOptions> = {}) {
   return { app, answer };
 }
 
-// A commit may wait for the function when the application is closed, or begin with that.
+// The commit that waits for the call starts either before or during close().
 for (const commitIntervalMs of [1, 60_000]) {
-  test(`a function that fails does not keep an application that is closed, ${commitIntervalMs}`, async () => {
+  test(`close() finishes when a pending async call fails, commit interval ${commitIntervalMs}`, async () => {
     const { app, answer } = await calling({ commitIntervalMs });
     await pause(100);
     const closing = app.close();
@@ -64,7 +65,7 @@ for (const commitIntervalMs of [1, 60_000]) {
   });
 }
 
-test("a function that never ends is waited for no longer than was said", async () => {
+test("close() waits at most withinMs for an async call that never finishes", async () => {
   const { app } = await calling();
   await app.close({ withinMs: 50 });
   await app.finished();
@@ -72,7 +73,7 @@ test("a function that never ends is waited for no longer than was said", async (
 });
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
-  test(`a record that stops the application is kept, ${guarantee}`, async () => {
+  test(`sends the record that stops the application to the dead-letter topic, ${guarantee}`, async () => {
     const [input, dead] = [await bench.topic(1), await bench.topic(1)];
     const builder = new StreamsBuilder();
     builder.stream(input, serdes).forEach(() => {
@@ -87,21 +88,21 @@ for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   });
 }
 
-test("a topic for dead letters that is missing is told at the start", async () => {
+test("warns at startup if the dead-letter topic is missing", async () => {
   const input = await bench.topic(1);
   const builder = new StreamsBuilder();
   builder.stream(input).forEach(() => {});
   const app = make(builder, { deadLetterTopic: "no name" });
   await app.start();
-  assert.match(told.join(), /records that fail are to go to no name, which the cluster does not h/);
+  assert.match(logged.join(), /the dead-letter topic no name doesn't exist/);
   await app.close();
 });
 
-test("a transaction that the cluster does not allow is told at the start", async () => {
+test("start() rejects if the cluster refuses the transaction timeout", async () => {
   const input = await bench.topic(1);
   const builder = new StreamsBuilder();
   builder.stream(input).forEach(() => {});
   const transactionTimeoutMs = 2 ** 31 - 1;
   const app = make(builder, { guarantee: "exactly-once", transactionTimeoutMs });
-  await assert.rejects(app.start(), /no transaction can be begun: INVALID_TRANSACTION_TIMEOUT: /);
+  await assert.rejects(app.start(), /can't start a transaction: INVALID_TRANSACTION_TIMEOUT: /);
 });

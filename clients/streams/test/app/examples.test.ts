@@ -1,4 +1,4 @@
-// The programs in docs/examples/streams print what their last comments say.
+// Each program in docs/examples/streams prints the output shown in its last comment.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -23,7 +23,7 @@ before(async () => {
   process.env["KAFKA_BROKERS"] = node.bootstrapServers;
   for (const name of readdirSync(folder)) {
     let text = readFileSync(join(folder, name), "utf8");
-    // As if the package were installed there.
+    // Point the package imports at the sources.
     for (const [from, file] of Object.entries(sources)) {
       const source = pathToFileURL(join(root, file)).href;
       text = text.replaceAll(`from "${from}"`, `from ${JSON.stringify(source)}`);
@@ -42,8 +42,8 @@ for (const name of readdirSync(folder).filter((each) => each !== "cluster.mjs"))
     const printed: string[] = [];
     context.mock.method(console, "log", (line: string) => printed.push(line));
     await import(pathToFileURL(join(copies, name)).href);
-    const [, told = ""] =
+    const [, expected = ""] =
       /\n\n((?:\/\/ .*\n)+)$/.exec(readFileSync(join(folder, name), "utf8")) ?? [];
-    assert.equal(printed.map((line) => `// ${line}\n`).join(""), told);
+    assert.equal(printed.map((line) => `// ${line}\n`).join(""), expected);
   });
 }

@@ -1,11 +1,11 @@
-// How long a process may take its tasks for its own.
+// GroupSession decides how long a process can assume that it owns its tasks.
 
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
 import type { Clock } from "../../src/app/streams-producer.ts";
 import { GroupSession } from "../../src/app/streams-producer.ts";
 
-describe("the lease of a member's tasks", () => {
+describe("GroupSession", () => {
   let nowMs = 0;
   let wallMs = 0;
   let confirmations = 0;
@@ -33,7 +33,7 @@ describe("the lease of a member's tasks", () => {
     session.onChange(() => (changes += 1));
   });
 
-  it("holds for a part of the session, from when the coordinator was asked", () => {
+  it("is valid for part of the session timeout, counted from when the request was sent", () => {
     session.renew(nowMs - 500);
     pass(1_400);
     assert.equal(session.isValid(), true);
@@ -41,7 +41,7 @@ describe("the lease of a member's tasks", () => {
     assert.equal(session.isValid(), false);
   });
 
-  it("asks once at a time when it has run out, and tells who waits of the answer", () => {
+  it("sends one confirmation at a time after running out, and notifies its listener on renewal", () => {
     session.renew(nowMs);
     pass(2_500);
     assert.deepEqual([session.isValid(), session.isValid(), confirmations], [false, false, 1]);
@@ -49,7 +49,7 @@ describe("the lease of a member's tasks", () => {
     assert.deepEqual([session.isValid(), changes, timers.size], [true, 1, 0]);
   });
 
-  it("asks again when there is no answer", () => {
+  it("retries the confirmation if there is no response", () => {
     session.renew(nowMs);
     pass(2_500);
     session.isValid();
@@ -59,13 +59,13 @@ describe("the lease of a member's tasks", () => {
     assert.equal(confirmations, 2);
   });
 
-  it("runs out while the machine is suspended, when only the wall clock goes on", () => {
+  it("runs out during a suspend, when only the wall clock advances", () => {
     session.renew(nowMs);
     wallMs += 60_000;
     assert.equal(session.isValid(), false);
   });
 
-  it("is over when the group has gone on, until it is joined again", () => {
+  it("expires when the member is removed, until it rejoins", () => {
     session.renew(nowMs);
     session.end();
     assert.deepEqual(

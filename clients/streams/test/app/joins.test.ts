@@ -1,4 +1,4 @@
-// Joins over several partitions: rows find their partners, wherever those lie.
+// Joins find their matches across partitions.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -20,7 +20,7 @@ after(async () => {
 
 const texts = { key: text, value: text };
 
-test("foreign keys, changed keys and global tables lead to the right partition", async () => {
+test("foreign-key and global-table joins find rows in other partitions", async () => {
   const orders = await bench.topic(3);
   const customers = await bench.topic(2);
   const cities = await bench.topic(4);
@@ -38,7 +38,7 @@ test("foreign keys, changed keys and global tables lead to the right partition",
   wanted
     .toStream()
     .filter(({ value }) => value !== null)
-    // By the city, and so in other partitions.
+    // Look up by city, whose rows are partitioned differently.
     .join(lands, (order, land) => `${order} ${land}`, {
       ...texts,
       lookUp: ({ value }) => value.split(" ")[1] ?? null,
@@ -67,7 +67,7 @@ test("foreign keys, changed keys and global tables lead to the right partition",
   assert.deepEqual(await textsOf(output, people.length), expected.toSorted());
 });
 
-test("a record that has gone on alone has no pair after its store is restored", async () => {
+test("a record emitted as unmatched gets no pair after its store is restored", async () => {
   const [left, right, output] = [await bench.topic(1), await bench.topic(1), await bench.topic(1)];
   const builder = new StreamsBuilder();
   builder
@@ -87,7 +87,7 @@ test("a record that has gone on alone has no pair after its store is restored", 
   assert.deepEqual(await run(right, "a", 43, 3), ["44+null", "z+z", "null+43"]);
 });
 
-/** The latest value of each key, when there are so many. */
+/** Waits for `count` keys and returns the latest value of each. */
 async function textsOf(topic: string, count: number): Promise<string[]> {
   const latest = new Map<string, string>();
   for await (const { key, value } of bench.client.consumer([{ topic, partition: 0, offset: 0 }])) {

@@ -28,7 +28,9 @@ after(async () => {
 
 type Run = Partial<StreamsOptions> & { readonly store?: string };
 
-/** Returns a function that runs a windowed count for one more record. With `store`, state is kept under that name. */
+/**
+ * Returns a function that runs a windowed count on one more record. `store` sets the store's name.
+ */
 async function counter(applicationId: string) {
   const input = await bench.topic(1);
   return async ({ store, ...options }: Run = {}) => {
@@ -61,7 +63,7 @@ test("a windowed count continues with the state of Kafka Streams", async () => {
   assert.deepEqual(await run(), { count: 2, warnings: [], restored: 1 });
 });
 
-test("a windowed count continues with the topics and the disk of Gofka 0.1.0", async () => {
+test("a windowed count continues with the topics and on-disk state of Gofka 0.1.0", async () => {
   const run = await counter("upgraded");
   const stateDirectory = `${directory}/upgraded`;
   await run({ store: LEGACY, stateDirectory });
@@ -69,7 +71,7 @@ test("a windowed count continues with the topics and the disk of Gofka 0.1.0", a
   assert.deepEqual(await run(), { count: 3, warnings: [], restored: 2 });
 });
 
-test("with state under both names, it keeps that of 0.1.0 until generatedNames chooses", async () => {
+test("prefers 0.1.0 state when both names have state, unless generatedNames is set", async () => {
   const run = await counter("both");
   await run({ store: KAFKA });
   await run({ store: LEGACY });

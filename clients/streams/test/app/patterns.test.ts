@@ -75,7 +75,7 @@ test("an application starts before any topic matches", async () => {
   await counted(output, 1);
 });
 
-test("an instance learns of a new topic from a rebalance", async () => {
+test("an instance discovers a new topic through a rebalance", async () => {
   const output = await bench.topic(1);
   await createWithRecord("shared-1", 2);
   await using slow = await started("shared", output, { metadataMaxAgeMs: 3_600_000 });
@@ -95,7 +95,7 @@ test("a topic that two patterns match stops the application", async () => {
   await assert.rejects(app.start(), /"twice-read" matches both \/\^twice\/ and \/-read\$\//);
 });
 
-test("the test driver takes records of any topic that matches", () => {
+test("the test driver accepts records for any matching topic", () => {
   const topology = counting(/^orders/, "counts");
   const driver = new TopologyTestDriver(topology, { applicationId: "orders" });
   driver.pipe("orders-eu", { value: "a" });
@@ -106,7 +106,7 @@ test("the test driver takes records of any topic that matches", () => {
     driver.read("counts").map(({ value }) => value),
     [1, 2, 3],
   );
-  assert.throws(() => driver.pipe("refunds", { value: "a" }), /not read refunds, only .*\^orders/);
+  assert.throws(() => driver.pipe("refunds", { value: "a" }), /doesn't read refunds; it reads .*\^orders/);
   assert.match(topology.describe(), /Source: KSTREAM-SOURCE-0000000000 \(topics: \^orders\)/);
   assert.match(topology.toMermaid(), /\(\["\/\^orders\/"\]\)/);
 });

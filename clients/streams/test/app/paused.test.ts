@@ -1,4 +1,4 @@
-// Applications that are told to pause: records wait, and nothing is done meanwhile.
+// A paused application processes nothing and stays idle.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -25,7 +25,7 @@ after(async () => {
   await node.stop();
 });
 
-test("an application may be paused before it starts", async () => {
+test("an application can be paused before it starts", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const builder = new StreamsBuilder();
   const seen: string[] = [];
@@ -35,7 +35,7 @@ test("an application may be paused before it starts", async () => {
   app.pause();
   await app.start();
   await bench.write(input, [{ value: "a" }]);
-  // Time for what must not come.
+  // Give it time to process the record by mistake.
   await pause(200);
   assert.deepEqual(seen, []);
   app.resume();
@@ -43,7 +43,7 @@ test("an application may be paused before it starts", async () => {
   await app.close();
 });
 
-test("a paused application is at rest, though a timer of a processor is due", async () => {
+test("a paused application doesn't spin while a punctuator is due", async () => {
   const input = await bench.topic(1);
   const builder = new StreamsBuilder();
   const init = (context: ProcessorContext): void => {
@@ -68,7 +68,7 @@ test("a paused application is at rest, though a timer of a processor is due", as
   app.pause();
   await pause(20);
   turns = 0;
-  // Time for what must not come: it polls ten times a second.
+  // An idle application polls ten times a second.
   await pause(300);
   assert.ok(turns < 30, `${turns} turns`);
   await app.close();

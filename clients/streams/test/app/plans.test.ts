@@ -1,4 +1,5 @@
-// What an application decides before it runs: its topics, its tasks, and who gets which.
+// Decisions made before an application runs: its topics, its tasks, their assignment, and its
+// settings.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -28,8 +29,8 @@ const countOf = (topic: string) =>
     ["stream", 3],
   ]).get(topic);
 
-describe("topics of an application", () => {
-  test("have as many partitions as those that they are joined with", () => {
+describe("repartition topics", () => {
+  test("get the partition count of the topics they're joined with", () => {
     const topology = joining();
     const counts = partitionCountsOf(topology, countOf);
     assert.equal(counts.get("by-value-repartition"), 4);
@@ -43,21 +44,21 @@ describe("topics of an application", () => {
     );
   });
 
-  test("cannot be given another number than what they are joined with", () => {
+  test("can't have a different partition count than the topics they're joined with", () => {
     assert.throws(
       () => partitionCountsOf(joining(2), countOf),
       /table \(4\), by-value-repartition \(2\)|by-value-repartition \(2\), table \(4\)/,
     );
   });
 
-  test("are read from their beginning, whatever is said of others", () => {
+  test("are read from the beginning regardless of offsetReset", () => {
     const resetOf = offsetResets(joining(), "app", "none");
     const topics = ["app-by-value-repartition", "stream", "table"];
     assert.deepEqual(topics.map(resetOf), ["earliest", "latest", "none"]);
   });
 });
 
-describe("tasks", () => {
+describe("task assignment", () => {
   const tasks = ["0_0", "0_1", "0_2", "0_3"].map((id) => ({
     id,
     subtopology: 0,
@@ -71,7 +72,7 @@ describe("tasks", () => {
   const activeOf = (shared: ReturnType<typeof assignTasks>) =>
     Object.fromEntries([...shared].map(([id, { active }]) => [id, active]));
 
-  test("stay where they are, and move no more than is needed", () => {
+  test("moves only as many tasks as needed for balance", () => {
     const members = [member("a", ["0_0", "0_1", "0_2", "0_3"]), member("b")];
     assert.deepEqual(activeOf(assignTasks(tasks, members, { standbys: 0, lagMax: 10 })), {
       a: ["0_0", "0_1"],
@@ -79,7 +80,7 @@ describe("tasks", () => {
     });
   });
 
-  test("stay until their state is where they are to go", () => {
+  test("keeps a task in place until the target's state has caught up", () => {
     const owned = ["0_0", "0_1", "0_2", "0_3"];
     const states = { "0_0": 900, "0_1": 900, "0_2": 900, "0_3": 900 };
     const share = (there: Record<string, number>) => {
@@ -94,7 +95,7 @@ describe("tasks", () => {
     });
   });
 
-  test("go to members that read their topics, while versions of an application take turns", () => {
+  test("gives tasks only to members that read their topics during a rolling upgrade", () => {
     const before = { ...member("a", ["0_0"]), able: new Set(["0_0"]) };
     const shared = assignTasks(tasks, [before, member("b")], { standbys: 1, lagMax: 10 });
     assert.deepEqual(activeOf(shared), { a: ["0_0"], b: ["0_1", "0_2", "0_3"] });
@@ -103,7 +104,7 @@ describe("tasks", () => {
     assert.deepEqual(activeOf(nobody), { a: ["0_0"] });
   });
 
-  test("go to whoever has most of their state, and stand by elsewhere", () => {
+  test("prefers the member with the most state, and puts standbys on other members", () => {
     const members = [
       member("a"),
       member("b", [], { "0_0": 9, "0_3": 5 }),
@@ -118,14 +119,14 @@ describe("tasks", () => {
   });
 });
 
-test("the time of a partition is kept beside its offset", () => {
+test("offset metadata round-trips the partition time", () => {
   assert.equal(partitionTimeOf(offsetMetadata(1_700_000_000_123)), 1_700_000_000_123);
   for (const other of [undefined, "", "by hand", "////////////"]) {
     assert.equal(partitionTimeOf(other), -1);
   }
 });
 
-test("times that operators keep are beside it, as Kafka Streams writes them", () => {
+test("offset metadata stores operator times in the format of Kafka Streams", () => {
   const metadata = offsetMetadata(10, new Map([["w", 7]]));
   const written = ["02", "000000000000000a", "00000001", "00000001", "77", "0000000000000007"];
   assert.equal(Buffer.from(metadata, "base64").toString("hex"), written.join(""));
@@ -151,26 +152,26 @@ test("times that operators keep are beside it, as Kafka Streams writes them", ()
   assert.equal(offsetMetadata(10, many), offsetMetadata(10));
 });
 
-test("settings that cannot be meant are named", () => {
+test("rejects invalid settings by name", () => {
   assert.throws(
     () => resolveSettings({ applicationId: "a b" }),
-    /applicationId has to be 1 to 200/,
+    /applicationId must be 1 to 200/,
   );
   const misspelt = { applicationId: "a", garantee: "exactly-once" };
   assert.throws(() => resolveSettings(misspelt), /no option garantee; did you mean guarantee\?/);
-  const wrong: readonly [given: object, told: RegExp][] = [
+  const wrong: readonly [given: object, message: RegExp][] = [
     [{ offsetReset: "newest" }, /offsetReset has to be earliest, latest, none or by_duration/],
     [{ offsetReset: "by_duration:7d" }, /offsetReset has to be/],
-    [{ onError: "continue" }, /onError has to be stop, restart or a function that says so/],
-    [{ onFailure: "skip" }, /onFailure has to be continue, fail or a function that says so/],
+    [{ onError: "continue" }, /onError has to be stop, restart or a function that returns one of them/],
+    [{ onFailure: "skip" }, /onFailure has to be continue, fail or a function that returns one of them/],
   ];
-  for (const [given, told] of wrong) {
-    assert.throws(() => resolveSettings({ applicationId: "a", ...given }), told);
+  for (const [given, message] of wrong) {
+    assert.throws(() => resolveSettings({ applicationId: "a", ...given }), message);
   }
   assert.ok(resolveSettings({ applicationId: "a", offsetReset: "by_duration:P7D" }));
 });
 
-test("a transaction may be open from one commit to the next", () => {
+test("the transaction timeout must exceed the commit interval", () => {
   const given = {
     applicationId: "a",
     guarantee: "exactly-once",
@@ -178,5 +179,5 @@ test("a transaction may be open from one commit to the next", () => {
   } as const;
   assert.ok(transactionTimeoutOf(joining(), resolveSettings(given)) > 60_000);
   const options = { ...given, brokers: "localhost:9092", transactionTimeoutMs: 10_000 };
-  assert.throws(() => new Streams(joining(), options), /has to be more than commitIntervalMs/);
+  assert.throws(() => new Streams(joining(), options), /must be greater than commitIntervalMs/);
 });

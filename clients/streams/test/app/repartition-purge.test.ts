@@ -1,4 +1,4 @@
-// What an application has written for itself is deleted when it has been processed, and nothing else is.
+// Processed records are deleted from the application's repartition topics, and from no others.
 
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
@@ -8,7 +8,7 @@ import { RepartitionPurge } from "../../src/app/member.ts";
 import { repartitionTopicsOf } from "../../src/app/task-plan.ts";
 import { StreamsBuilder, text } from "../../src/index.ts";
 
-test("records of others stay, though their topic has a name like those of the application", () => {
+test("doesn't purge an input topic whose name looks like a repartition topic", () => {
   const builder = new StreamsBuilder();
   const input = "shop-of-ann-repartition";
   const stream = builder.stream(input, { key: text, value: text });

@@ -1,4 +1,4 @@
-// Applications that errors do not end, and those that they do.
+// Restarting or stopping an application after an error.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -6,8 +6,8 @@ import type { Application, ApplicationEvents } from "../../src/app/application.t
 import { RestartingApplication } from "../../src/app/restarting-application.ts";
 import type { ErrorPolicy } from "../../src/app/settings.ts";
 
-/** With an application that does nothing, and a clock that stands still. */
-function lasting(policy: ErrorPolicy) {
+/** Uses a stub application and a frozen clock. */
+function restarting(policy: ErrorPolicy) {
   const timers = new Set<unknown>();
   const clock = {
     ...{ wallMs: () => 0, monotonicMs: () => 0, soon: () => {} },
@@ -29,16 +29,16 @@ function lasting(policy: ErrorPolicy) {
   return { application, timers, made, failures };
 }
 
-test("one that is closed before it begins anew leaves no timer, which would keep its process", () => {
-  const { application, timers, made } = lasting("restart");
+test("closing during the restart delay leaves no timer to keep the process alive", () => {
+  const { application, timers, made } = restarting("restart");
   made[0]!.failed(new Error("x"));
   assert.equal(timers.size, 1);
   application.close(() => {});
   assert.equal(timers.size, 0);
 });
 
-test("a function that only looks at the error lets it stop the application", () => {
-  const { made, timers, failures } = lasting((() => {}) as unknown as ErrorPolicy);
+test("an onError handler that returns nothing stops the application", () => {
+  const { made, timers, failures } = restarting((() => {}) as unknown as ErrorPolicy);
   made[0]!.failed(new Error("x"));
   assert.equal(failures.length, 1);
   assert.equal(timers.size, 0);

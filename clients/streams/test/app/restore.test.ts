@@ -1,4 +1,4 @@
-// A restore whose disk is full waits with little in memory, and goes on by itself.
+// A restore onto a full disk pauses with bounded memory and resumes automatically.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -29,7 +29,7 @@ after(async () => {
 const ROWS = 60;
 const serdes = { key: text, value: bytes };
 
-test("a restore waits while the disk is full, and holds no more than it may", async () => {
+test("a restore pauses with bounded memory while the disk is full, then resumes", async () => {
   const input = await bench.topic(1);
   const builder = new StreamsBuilder({ isOptimized: true });
   builder.table(input, { ...serdes, store: "table" });
@@ -37,7 +37,7 @@ test("a restore waits while the disk is full, and holds no more than it may", as
   const nothing = (): void => {};
   const warnings: string[] = [];
   const open = (directory: SimStateDirectory): StreamsBase => {
-    const warn = (told: string): void => void warnings.push(told);
+    const warn = (message: string): void => void warnings.push(message);
     const logger = { debug: nothing, info: nothing, warn, error: warn };
     const ports: StreamsPorts = {
       ...{ sockets: tcpSockets, clock: realClock, random: realRandom, forgetsWritten: true },
@@ -65,7 +65,7 @@ test("a restore waits while the disk is full, and holds no more than it may", as
   const started = second.start();
   while (warnings.length === 0 || figure(second, "restore-total") * value.byteLength < 2 ** 23)
     await pause(10);
-  // Time for what must not come.
+  // Give it time to restore too much by mistake.
   await pause(200);
   assert.match(warnings.join(), /the disk is full/);
   assert.ok(figure(second, "restore-total") < ROWS - 10, `${figure(second, "restore-total")}`);

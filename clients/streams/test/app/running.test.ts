@@ -1,5 +1,4 @@
-// Applications against a whole node: what was processed counts, what was restored equals what was lost, and several
-// share the work.
+// Applications against a real node: committing, restoring, and sharing tasks between instances.
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -34,7 +33,7 @@ function counting(input: string, output: string) {
 
 for (const guarantee of ["at-least-once", "exactly-once"] as const) {
   describe(guarantee, () => {
-    test("counts go on where another instance has stopped", async () => {
+    test("continues counting where another instance stopped", async () => {
       const input = await bench.topic(3);
       const output = await bench.topic(1);
       const settings = { applicationId: `count-${guarantee}`, guarantee, commitIntervalMs: 100 };
@@ -66,20 +65,20 @@ describe("an application", () => {
     await app.start();
     return app;
   };
-  const said = (message: RegExp) => (error: Error) => {
+  const failsWith = (message: RegExp) => (error: Error) => {
     assert.equal(error.name, "StreamsError");
     assert.match(error.message, message);
     return true;
   };
 
-  test("names the topics that are missing, and those that do not fit together", async () => {
+  test("reports missing topics and mismatched partition counts", async () => {
     const builder = new StreamsBuilder();
     builder.stream(["nobody-made-this", "nor-this"]).to("out");
     const logger = { debug() {}, info() {}, warn() {}, error() {} };
     const starting = running(builder.build(), { logger });
     await assert.rejects(
       starting,
-      said(/reads nobody-made-this, nor-this, which the cluster does/),
+      failsWith(/reads nobody-made-this, nor-this, which the cluster does/),
     );
     const [one, two] = [await bench.topic(2), await bench.topic(3)];
     const joining = new StreamsBuilder();
@@ -89,11 +88,11 @@ describe("an application", () => {
       .stream(one, serdes)
       .join(right, (left) => left, { value: text })
       .to(one);
-    const expected = said(new RegExp(`partitions: .*${one} \\(2\\).*${two} \\(3\\)`));
+    const expected = failsWith(new RegExp(`partitions: .*${one} \\(2\\).*${two} \\(3\\)`));
     await assert.rejects(running(joining.build(), { logger }), expected);
   });
 
-  test("looks up in tables that each instance has whole", async () => {
+  test("joins with a global table", async () => {
     const [names, input, output] = [
       await bench.topic(3),
       await bench.topic(2),
@@ -116,7 +115,7 @@ describe("an application", () => {
     await app.close();
   });
 
-  test("keeps what fails, waits for calls, answers questions and counts", async () => {
+  test("supports dead letters, async calls, queries and metrics together", async () => {
     const [input, output, dead] = [
       await bench.topic(1),
       await bench.topic(1),
@@ -173,7 +172,7 @@ describe("an application", () => {
     await app.close();
   });
 
-  test("begins anew after an error, if that is wanted", async () => {
+  test("restarts after an error with onError: \"restart\"", async () => {
     const [input, output] = [await bench.topic(1), await bench.topic(1)];
     let attempts = 0;
     const builder = new StreamsBuilder();
@@ -185,8 +184,8 @@ describe("an application", () => {
         return value;
       })
       .to(output, { value: text });
-    const told: string[] = [];
-    const logger = { debug() {}, info() {}, warn: (line: string) => told.push(line), error() {} };
+    const warnings: string[] = [];
+    const logger = { debug() {}, info() {}, warn: (line: string) => warnings.push(line), error() {} };
     const app = await running(builder.build(), {
       guarantee: "exactly-once",
       onError: "restart",
@@ -194,12 +193,12 @@ describe("an application", () => {
     });
     await bench.write(input, [{ value: "a" }, { value: "b" }]);
     assert.deepEqual(await bench.values(output, 2), ["a", "b"]);
-    assert.match(told.join(), /begins anew in 1000 ms, for this error: .*out of luck/);
+    assert.match(warnings.join(), /restarting in 1000 ms after an error: .*out of luck/);
     await app.close();
     assert.equal(app.error, undefined);
   });
 
-  test("can be closed when its cluster is gone", async () => {
+  test("can be closed after its cluster is gone", async () => {
     const lost = await Gofka.start();
     const there = new Bench(lost);
     const [input, output] = [await there.topic(2), await there.topic(1)];
@@ -214,7 +213,7 @@ describe("an application", () => {
     assert.equal(app.state, "NOT_RUNNING");
   });
 
-  test("gives tasks to a newcomer when it has their state", async () => {
+  test("moves tasks to a new instance once its state has caught up", async () => {
     const [input, output] = [await bench.topic(2), await bench.topic(1)];
     const options = {
       applicationId: "warm",
@@ -241,7 +240,7 @@ describe("an application", () => {
     await Promise.all([first.close(), second.close()]);
   });
 
-  test("shares its tasks with others, who stand by and take over", async () => {
+  test("shares tasks with a second instance, which takes over from its standbys", async () => {
     const [input, output] = [await bench.topic(4), await bench.topic(1)];
     const options = { applicationId: "shared", standbys: 1, guarantee: "exactly-once" } as const;
     const first = await running(counting(input, output), options);

@@ -1,4 +1,5 @@
-// What applications live through: restarts in the middle of windows and joins, topics that grow and that go.
+// Applications through restarts in the middle of windows and joins, upgrades, and topics that grow
+// or are deleted.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -27,7 +28,7 @@ const start = async (builder: StreamsBuilder, options: Omit<StreamsOptions, "bro
   return app;
 };
 
-test("the time of a stream goes on after a restart: late records stay late", async () => {
+test("stream time survives a restart, so late records stay late", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const run = async (values: readonly [string, number][], wanted: readonly string[]) => {
     const builder = new StreamsBuilder();
@@ -65,7 +66,7 @@ test("the time of a stream goes on after a restart: late records stay late", asy
   );
 });
 
-test("a join goes on where one of its sides has been read to the end", async () => {
+test("a join resumes after a restart when one side has no new records", async () => {
   const [left, right, output] = [await bench.topic(1), await bench.topic(1), await bench.topic(1)];
   const run = async (value: string, wanted: readonly string[]) => {
     const builder = new StreamsBuilder();
@@ -84,7 +85,7 @@ test("a join goes on where one of its sides has been read to the end", async () 
   await run("again", ["hello there", "again there"]);
 });
 
-test("a topic may grow where nothing is kept, and must not go", async () => {
+test("a stateless application follows new partitions, and fails if its topic is deleted", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const builder = new StreamsBuilder();
   builder.stream(input, serdes).to(output);
@@ -96,11 +97,11 @@ test("a topic may grow where nothing is kept, and must not go", async () => {
   await bench.client.deleteTopic(input);
   await assert.rejects(
     app.finished(),
-    new RegExp(`reads ${input}, which the cluster does not have`),
+    new RegExp(`reads ${input}, which the cluster doesn't have`),
   );
 });
 
-test("versions of an application take turns, though one reads more topics", async () => {
+test("two versions run side by side although one reads more topics", async () => {
   const [kept, added] = [await bench.topic(2), await bench.topic(2)];
   const output = await bench.topic(1);
   const version = async (topics: readonly string[]) => {
@@ -120,7 +121,7 @@ test("versions of an application take turns, though one reads more topics", asyn
   await Promise.all([next.close(), before.close()]);
 });
 
-test("an application is told when its group has forgotten how far it had come", async () => {
+test("warns when the stores have rows but the group's offsets are gone", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const warnings: string[] = [];
   const warn = (line: string): void => void warnings.push(line);
@@ -141,15 +142,15 @@ test("an application is told when its group has forgotten how far it had come", 
   await admin.deleteGroups(["forgotten"]);
   await admin.disconnect();
   await run(5);
-  assert.match(warnings.join(), /group forgotten does not know how far .* Reset the application/);
+  assert.match(warnings.join(), /group forgotten has no committed offsets .* Reset the application/);
 });
 
-test("a topic of the application that is not kept for long enough is named", async () => {
+test("warns about internal topics whose retention is too short", async () => {
   const input = await bench.topic(1);
   const warnings: string[] = [];
   const warn = (line: string): void => void warnings.push(line);
   const logger = { debug() {}, info() {}, warn, error: warn };
-  // As somebody makes them by hand: records go after a week.
+  // Created by hand, with the default retention of a week.
   for (const store of ["all", "hours", "minutes"]) {
     await bench.client.createTopic({ name: `by-hand-${store}-changelog`, partitions: 1 });
   }
@@ -163,7 +164,7 @@ test("a topic of the application that is not kept for long enough is named", asy
   await app.close();
   assert.match(
     warnings[0]!,
-    /by-hand-all-changelog after 604800000 ms.*set cleanup.policy=compact f/,
+    /by-hand-all-changelog deletes records after 604800000 ms.*set cleanup.policy=compact f/,
   );
   assert.match(
     warnings[1]!,
@@ -172,7 +173,7 @@ test("a topic of the application that is not kept for long enough is named", asy
   assert.equal(warnings.length, 2);
 });
 
-test("what was counted is in the store's topic by Java's name and bytes", async () => {
+test("writes the changelog with Java's topic name and format", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const builder = new StreamsBuilder();
   builder.stream(input, serdes).groupByKey().count({ store: "kept" }).toStream().to(output);

@@ -1,4 +1,4 @@
-// What stores are asked, and copies of them in other processes.
+// Store metrics and standby tasks.
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -28,8 +28,8 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await pause(20);
 }
 
-describe("stores of an application", () => {
-  test("tell how often they were asked", async () => {
+describe("an application's stores", () => {
+  test("count gets and puts", async () => {
     const input = await bench.topic(1);
     const builder = new StreamsBuilder();
     builder.stream(input, texts).groupByKey().count({ store: "counts" });
@@ -43,7 +43,7 @@ describe("stores of an application", () => {
     await app.close();
   });
 
-  test("are followed elsewhere, also where they are restored from the topic that they are made of", async () => {
+  test("have standbys even when they're restored from their source topic", async () => {
     const [input, output] = [await bench.topic(1), await bench.topic(1)];
     const builder = new StreamsBuilder({ isOptimized: true });
     const table = builder.table(input, { ...texts, store: "table" });

@@ -1,11 +1,11 @@
-// State of tasks that have gone elsewhere does not stay for ever.
+// The state of tasks that have moved away is eventually removed.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StateCleaner } from "../../src/app/state-cleaner.ts";
 import { MemoryStateDirectory } from "../../src/state/backend.ts";
 
-test("the state of a task is removed ten minutes after the task has gone, and no sooner", () => {
+test("removes a task's state ten minutes after it was last used, and no sooner", () => {
   let nowMs = 0;
   let fire = (): void => {};
   const clock = {
@@ -29,7 +29,7 @@ test("the state of a task is removed ten minutes after the task has gone, and no
   assert.deepEqual(passMinutes(5), ["0_0", "0_1", "0_2"]);
   used.delete("0_1");
   assert.deepEqual(passMinutes(6), ["0_0", "0_1"]);
-  // It comes back in between.
+  // The task returns briefly, which resets the delay.
   used.add("0_1");
   passMinutes(1);
   used.delete("0_1");

@@ -26,7 +26,7 @@ after(async () => {
   rmSync(stateDirectory, { recursive: true });
 });
 
-test("stores on disk are there after a restart, for the same application and one process", async () => {
+test("stores on disk survive a restart, and the directory rejects other processes and applications", async () => {
   const [input, output] = [await bench.topic(1), await bench.topic(1)];
   const builder = new StreamsBuilder();
   const counts = builder
@@ -50,7 +50,7 @@ test("stores on disk are there after a restart, for the same application and one
   await assert.rejects(start("kept"), /state directory .* is in use by another process/);
   await first.close();
   assert.ok(readdirSync(stateDirectory).includes("0_0.sqlite"));
-  await assert.rejects(start("other"), /belongs to the application kept: give other one/);
+  await assert.rejects(start("other"), /belongs to the application kept; give other its own/);
   const second = await start("kept");
   const store = keyValueStore("counts", { key: text, value: int64 });
   assert.equal(
@@ -62,7 +62,7 @@ test("stores on disk are there after a restart, for the same application and one
   await second.close();
 });
 
-test("a store that became one of another kind is named each time that the application begins anew", async () => {
+test("reports a store that changed its kind on every restart", async () => {
   const input = await bench.topic(1);
   const path = `${stateDirectory}/kinds`;
   const warnings: string[] = [];
@@ -84,10 +84,10 @@ test("a store that became one of another kind is named each time that the applic
   while (warnings.length < 2) await pause(20);
   await second.close();
   await starting;
-  for (const warning of warnings) assert.match(warning, /store counts was one of another kind/);
+  for (const warning of warnings) assert.match(warning, /store counts has changed its kind/);
 });
 
-test("an application that is closed before it has found its cluster has ended, and that is no error", async () => {
+test("close() before the cluster responds ends the application without an error", async () => {
   const builder = new StreamsBuilder();
   builder.stream("in").to("out");
   const silent = createServer().listen(0, "127.0.0.1");

@@ -1,4 +1,4 @@
-// A new leader lacks records that were read of a changelog, and has others in their place: no state keeps the old ones.
+// After a new leader truncates a changelog and writes other records, no state keeps the old ones.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -18,7 +18,7 @@ function staged() {
     broker.fetches.wake();
   };
   const warnings: string[] = [];
-  const warn = (sentence: string): void => void warnings.push(sentence);
+  const warn = (message: string): void => void warnings.push(message);
   const reader = new ChangelogReader(stage.cluster(broker, { warn }), { readCommitted: false });
   let kept: string[] = [];
   reader.read(
@@ -36,7 +36,7 @@ function staged() {
   return { stage, partition, write, warnings, kept: () => kept.join("") };
 }
 
-test("a log that has lost records which were read is read anew", () => {
+test("reads the log again if records it has delivered were truncated", () => {
   const { stage, partition, write, warnings, kept } = staged();
   write("a", "b", "c", "d");
   stage.until(() => kept() === "abcd");
@@ -44,11 +44,11 @@ test("a log that has lost records which were read is read anew", () => {
   write("C", "D", "E");
   stage.until(() => kept() === "abCDE");
   assert.deepEqual(warnings, [
-    "a new leader of t-0 lacks records that were read up to offset 4: the log is read anew",
+    "a new leader of t-0 lacks records that were read up to offset 4: reading the log again",
   ]);
 });
 
-test("a new leader that has all of it is read on", () => {
+test("continues reading from a new leader that has all the records", () => {
   const { stage, partition, write, warnings, kept } = staged();
   write("a", "b");
   stage.until(() => kept() === "ab");

@@ -1,4 +1,4 @@
-// The files of docs/STREAMS-TUTORIAL.md, as somebody has them who has followed it.
+// Runs the files of docs/STREAMS-TUTORIAL.md as a reader would have them.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -33,10 +33,10 @@ writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
 for (const [, name, program] of page.matchAll(/`([\w.]+\.js)`[^`]*```js\n([^]*?)^```/gm)) {
   writeFileSync(join(folder, name!), program!.replace('"gofka/streams"', JSON.stringify(streams)));
 }
-// Its test becomes one of this file.
+// Registers the tutorial's test as part of this file.
 await import(pathToFileURL(join(folder, "topology.test.js")).href);
 
-test("the application goes on where it was stopped", async () => {
+test("the application resumes where it was stopped", async () => {
   const file = join(folder, "app.js");
   writeFileSync(file, readFileSync(file, "utf8").replace("localhost:9092", node.bootstrapServers));
   for (const [name, partitions] of Object.entries({ orders: 3, shops: 1 })) {

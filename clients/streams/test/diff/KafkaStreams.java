@@ -1,6 +1,6 @@
-// Runs topologies in Kafka Streams' TopologyTestDriver. Each line that comes in is a case, {topology, inputs}, in the
-// language of the recorded examples; the line that goes out has what was written: [input, topic, key, value, timestamp,
-// headers], bytes as hexadecimal digits.
+// Runs topologies in Kafka Streams' TopologyTestDriver. Each input line is a case, {topology,
+// inputs}, in the format of the recorded examples. Each output line lists the records written as
+// [input, topic, key, value, timestamp, headers], with bytes in hex.
 //
 //   java -cp 'bench/peer/lib/*' clients/streams/test/diff/KafkaStreams.java
 
@@ -52,7 +52,7 @@ class KafkaStreams {
     }
   }
 
-  /** A stream, table or group, with how its keys and values are written. */
+  /** A stream, table or group, with its serdes. */
   record Part(Object made, Serde key, Serde value) {
     Part as(Object next) { return new Part(next, key, value); }
     Part as(Object next, Serde nextValue) { return new Part(next, key, nextValue); }
@@ -73,7 +73,7 @@ class KafkaStreams {
     config.put(StreamsConfig.DEFAULT_VALUE_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
     config.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
     config.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
-    // Else results depend on how fast records are processed.
+    // Otherwise results depend on processing speed.
     config.put("__emit.interval.ms.kstreams.outer.join.spurious.results.fix__", 0L);
     config.put("__emit.interval.ms.kstreams.windowed.aggregation__", 0L);
     builder = new StreamsBuilder(new TopologyConfig(new StreamsConfig(config)));

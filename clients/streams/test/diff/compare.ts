@@ -1,30 +1,31 @@
-// Where two runs of a case differ. What differs on purpose, or by an accident in Kafka Streams, is left out here, and only
-// here:
+// Compares our output for a case with that of Kafka Streams. All intentional differences, and those
+// caused by Kafka Streams bugs, are excluded here and nowhere else:
 //
-// - Records of a left or outer join that have found no partner. Kafka Streams looks for those whose time is over when it
-//   thinks that there are some, and it remembers the wrong one: they come late, though never lost, if several wait or if
-//   `before` and `after` differ. Ours come at once, and a partner that comes still later finds them gone. They also have
-//   their own headers here, and there those of the record that was processed when they were sent.
-// - Kafka Streams may report no partner for such a record, and then a pair. Here it has one or the other: a record that is out
-//   of order waits until the grace ends, and one that has gone on alone has no pairs.
-// - A left join that waits for late updates of a table. Kafka Streams fails for a record without a key; here it goes on
-//   alone.
-// - Headers of sessions: their updates have none in Kafka Streams, and ours those of the record that they came of, like
-//   all other results.
-// - The order of sessions that end at the same time, if only final results are sent: it depends on the kind of store there.
-// - Joins behind a suppression. Kafka Streams tells them old values that the suppression never let through, so they delete
-//   rows that were never there.
-// - Joins of two streams that take only records of the same moment, without grace: Kafka Streams keeps rows in memory for
-//   no time at all then, and finds no partner. On disk it finds them.
-// - Tables with a history in which a row is deleted at the very time that it has. Nothing of that is left in Kafka Streams, so an
-//   older value that comes later is taken for the latest, and the row is there again.
+// - Unmatched records of left and outer joins. Kafka Streams tracks the wrong next expiry, so it
+//   emits them late (but never loses them) if several are waiting or `before` and `after` differ.
+//   We emit them immediately, and an even later match doesn't find them. They keep their own
+//   headers here; there they get those of the record being processed.
+// - Kafka Streams can emit a record as unmatched and then in a pair. We emit one or the other: an
+//   out-of-order record waits until the grace period ends, and an unmatched one gets no pairs.
+// - A left stream-table join with a grace period. Kafka Streams fails on a record without a key; we
+//   emit it as unmatched.
+// - Session updates have no headers in Kafka Streams. Ours have their record's, like all other
+//   results.
+// - The order of final results for sessions with the same end. In Kafka Streams it depends on the
+//   store type.
+// - Joins after a suppression. Kafka Streams passes them old values that the suppression never
+//   emitted, so they delete rows that never existed.
+// - Stream-stream joins with a zero window and no grace. In-memory stores in Kafka Streams then
+//   retain nothing and find no match, unlike its disk stores.
+// - Versioned tables with a delete at the row's own timestamp. Kafka Streams keeps no trace of it,
+//   so an older value that arrives later brings the row back.
 
 import type { ExampleNode } from "../examples/example.ts";
 import type { Case, CaseInput } from "./random-case.ts";
-import type { RowWrite } from "./written.ts";
+import type { CaseOutput } from "./written.ts";
 
-/** In words; undefined: nowhere. */
-export function differenceOf(one: Case, java: RowWrite, ours: RowWrite): string | undefined {
+/** Describes the first difference, or returns undefined if there isn't one. */
+export function differenceOf(one: Case, java: CaseOutput, ours: CaseOutput): string | undefined {
   if (java.error !== undefined && failsWithoutKey(one)) return undefined;
   if (one.topology.some(keepsNothing) || bringsBack(one)) return undefined;
   if (java.error !== undefined || ours.error !== undefined) {
@@ -39,7 +40,7 @@ export function differenceOf(one: Case, java: RowWrite, ours: RowWrite): string 
   return waitsForPartners(one) ? lateness(one, java, ours) : undefined;
 }
 
-/** What of a line is not compared. */
+/** Functions that remove the parts of a line that aren't compared. */
 function exceptionsOf(one: Case): ((line: string) => string)[] {
   const { topology } = one;
   const sessions = topology.filter(({ type }) => type === "session");
@@ -79,7 +80,7 @@ function failsWithoutKey(one: Case): boolean {
   return waits && mayLackKeys(one);
 }
 
-/** Operators can take keys away, too. */
+/** Keys can be missing in the input or removed by an operator. */
 export function mayLackKeys({ topology, inputs }: Case): boolean {
   return inputs.some(({ key }) => key === null) || topology.some(({ op }) => op === "selectKey");
 }
@@ -109,8 +110,11 @@ function alone(line: string): string[] {
   return withoutHeaders(line).split(" ").filter(isAlone);
 }
 
-/** The lines of Kafka Streams without pairs that we lack because one of their records has gone on alone. */
-function withoutSecondResults(java: RowWrite, ours: RowWrite): string[] {
+/**
+ * Returns Kafka Streams' lines without the pairs that we omit because one record was already
+ * emitted as unmatched.
+ */
+function withoutSecondResults(java: CaseOutput, ours: CaseOutput): string[] {
   const gone: string[] = [];
   return java.lines.map((line, at) => {
     gone.push(...alone(ours.lines[at]!));
@@ -124,8 +128,11 @@ function withoutSecondResults(java: RowWrite, ours: RowWrite): string[] {
   });
 }
 
-/** Each has to come, and no later than it does in Kafka Streams, unless a late partner finds it first or the grace isn't over. */
-function lateness({ topology, inputs }: Case, java: RowWrite, ours: RowWrite): string | undefined {
+/**
+ * Every unmatched record must be emitted no later than in Kafka Streams, unless a late match finds
+ * it first or the grace period isn't over.
+ */
+function lateness({ topology, inputs }: Case, java: CaseOutput, ours: CaseOutput): string | undefined {
   const hasGrace = topology.some(({ withinMs, graceMs }) => withinMs !== undefined && graceMs! > 0);
   const waiting: string[] = [];
   const withinGrace: string[] = [];
@@ -147,7 +154,7 @@ function lateness({ topology, inputs }: Case, java: RowWrite, ours: RowWrite): s
   return tooMany && `${tooMany} is one too many`;
 }
 
-/** `out/b=null+x@47` has one in `out/b=y+x@61`. */
+/** For example, `out/b=null+x@47` has a pair in `out/b=y+x@61`. */
 function hasPair(all: string, text: string): boolean {
   const [, key, left, right] = /^(.*)=(.*)\+(.*)@/.exec(text)!;
   const [start, end] = [

@@ -1,4 +1,4 @@
-// Kafka Streams at work in a process of its own: cases go in, results come out in the same order.
+// Runs Kafka Streams in a child process. Results come back in the order of the cases.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -8,7 +8,7 @@ import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { classPath } from "../../../../bench/peer/kafka.ts";
 import type { Case } from "./random-case.ts";
-import type { JavaResult, RowWrite } from "./written.ts";
+import type { JavaResult, CaseOutput } from "./written.ts";
 import { writtenByJava } from "./written.ts";
 
 const program = join(import.meta.dirname, "KafkaStreams.java");
@@ -33,19 +33,19 @@ export class KafkaStreams implements Disposable {
     this.#answers = createInterface({ input: this.#process.stdout! })[Symbol.asyncIterator]();
   }
 
-  /** Several at once, so that both sides have something to do. */
-  async *run(cases: readonly Case[]): AsyncIterable<RowWrite> {
+  /** Sends all cases up front, so that both processes stay busy. */
+  async *run(cases: readonly Case[]): AsyncIterable<CaseOutput> {
     for (const { topology, inputs } of cases) {
       this.#process.stdin!.write(`${JSON.stringify({ topology, inputs })}\n`);
     }
     for (const { inputs } of cases) {
       const { value, done } = await this.#answers.next();
-      if (done === true) throw new Error("java has ended: run it by hand to see why");
+      if (done === true) throw new Error("java exited; run it manually to see why");
       yield writtenByJava(JSON.parse(value) as JavaResult, inputs.length);
     }
   }
 
-  async runOne(one: Case): Promise<RowWrite> {
+  async runOne(one: Case): Promise<CaseOutput> {
     for await (const written of this.run([one])) return written;
     throw new Error("no answer");
   }

@@ -1,8 +1,8 @@
-// Random topologies and records through Kafka Streams' test driver and ours:
+// Runs random topologies and records through Kafka Streams' test driver and ours:
 //
 //   npm run -s diff:streams -- [--seeds 200] [--from 1] [--tables] [--whole]
 //
-// Needs Java 17 and Maven. A case that differs is made smaller first, unless `--whole` says not to.
+// Needs Java 17 and Maven. A case that differs is shrunk first, unless you pass `--whole`.
 
 import { parseArgs } from "node:util";
 import { differenceOf } from "./compare.ts";
@@ -13,7 +13,7 @@ import type { RecordedCase } from "./recorded-cases.ts";
 import { digestOf, writeRecorded } from "./recorded-cases.ts";
 import { shrunk } from "./shrink.ts";
 import { isSteady } from "./steadiness.ts";
-import type { RowWrite } from "./written.ts";
+import type { CaseOutput } from "./written.ts";
 import { writtenByUs } from "./written.ts";
 
 const AT_ONCE = 50;
@@ -66,7 +66,7 @@ if (different.length > SHOWN_MAX) {
   );
 }
 if (unsteady.length > 0) {
-  console.log(`other results after restarts, or optimized: seeds ${unsteady.join(" ")}`);
+  console.log(`different results after restarts or when optimized: seeds ${unsteady.join(" ")}`);
 }
 console.log(`${count} seeds, ${different.length + unsteady.length} differ`);
 process.exitCode = different.length + unsteady.length === 0 ? 0 : 1;
@@ -82,10 +82,10 @@ async function show(given: Case): Promise<void> {
   const [theirs, ours] = [await java.runOne(one), writtenByUs(one)];
   console.log(`seed ${one.seed}: ${differenceOf(one, theirs, ours)}`);
   for (const node of one.topology) console.log(`  ${JSON.stringify(node)}`);
-  one.inputs.forEach((_, at) => console.log(`  ${told(one, at, theirs, ours).slice(0, LINE_MAX)}`));
+  one.inputs.forEach((_, at) => console.log(`  ${describeInput(one, at, theirs, ours).slice(0, LINE_MAX)}`));
 }
 
-function told({ inputs }: Case, at: number, theirs: RowWrite, ours: RowWrite): string {
+function describeInput({ inputs }: Case, at: number, theirs: CaseOutput, ours: CaseOutput): string {
   const { topic, key, value, ts } = inputs[at]!;
   const [kafka = "", own = ""] = [theirs.lines[at], ours.lines[at]];
   const came = kafka === own ? kafka || "-" : `\n      Kafka: ${kafka}\n      ours:  ${own}`;

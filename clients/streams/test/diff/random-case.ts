@@ -1,4 +1,4 @@
-// A random topology in the language of the examples, and random records for it. The same for the same seed.
+// Generates a random topology, in the format of the examples, and random records from a seed.
 
 import { Prng } from "../../../../src/base/prng.ts";
 import type { ExampleNode } from "../examples/example.ts";
@@ -22,7 +22,7 @@ const INPUTS = 26;
 const SIZES = [5, 10, 20];
 const GRACES = [0, 5, 20];
 
-/** Closes every window of the others. */
+/** Large enough to close every earlier window. */
 const LAST_STEP_MS = 500;
 
 const families = [
@@ -36,7 +36,7 @@ const families = [
   suppressedTable,
 ];
 
-/** `hasOnlyTables`: tables that are made of each other. */
+/** `hasOnlyTables` generates tables derived from other tables. */
 export function randomCase(seed: number, hasOnlyTables = false): Case {
   const random = new Prng(seed, "streams");
   const drawing = new Drawing(random.stream("topology"));
@@ -49,7 +49,7 @@ export function randomCase(seed: number, hasOnlyTables = false): Case {
   };
 }
 
-/** The nodes so far, with the last one to go on from. */
+/** A topology under construction. */
 export class Drawing {
   readonly random: Prng;
   readonly nodes: ExampleNode[] = [];
@@ -60,7 +60,7 @@ export class Drawing {
     this.random = random;
   }
 
-  /** Returns its id. */
+  /** Returns the node's id. */
   add(node: ExampleNode): string {
     const id = `n${this.nodes.length}`;
     this.nodes.push({ id, ...node });
@@ -76,7 +76,7 @@ export class Drawing {
     return this.add({ op, topic, ...more });
   }
 
-  /** A stream that may have gone through something on its way. */
+  /** A source stream, sometimes followed by one stateless operator. */
   stream(topic: string): string {
     const from = this.source("stream", topic);
     const { random } = this;
@@ -155,7 +155,7 @@ function windows(drawing: Drawing): void {
     ...given,
     ...(isFinal && { emit: "close" }),
   };
-  // With the least retention Kafka Streams loses final results.
+  // With the minimum retention, Kafka Streams loses final results.
   const kept = isFinal ? { retentionMs: 100_000 } : {};
   const table = aggregated(drawing, drawing.add(windowed), kept);
   const isSuppressed = !isFinal && random.chance(0.4);
@@ -165,7 +165,7 @@ function windows(drawing: Drawing): void {
   drawing.write(drawing.add({ op: "suppress", from: table, ...until }));
 }
 
-/** Results as a stream of their own, by a key that is made of their values. */
+/** Turns the results into a stream and aggregates it by a key taken from the values. */
 function regrouped(drawing: Drawing, table: string): string {
   const results = drawing.add({ op: "toStream", from: table });
   const from = drawing.add({ op: "mapValues", from: results, value: "value" });
@@ -174,7 +174,7 @@ function regrouped(drawing: Drawing, table: string): string {
 
 function streamJoin(drawing: Drawing): void {
   const { random } = drawing;
-  // Kafka Streams' two kinds of stores differ in what a null value does to late partners.
+  // Kafka Streams' two store types differ in how a null value affects late matches.
   drawing.hasNullValues = false;
   const from = drawing.stream("left");
   const isSelfJoin = random.chance(0.15);
@@ -188,7 +188,8 @@ function streamJoin(drawing: Drawing): void {
     ...(random.chance(0.2) && { afterMs: random.pick([0, ...SIZES]) }),
   };
   const joined = drawing.add(join);
-  // When records without a partner come depends on accidents in Kafka Streams, so nothing may depend on that.
+  // Kafka Streams emits unmatched records at unpredictable times, so nothing may depend on their
+  // timing.
   if (join.op !== "join" || random.chance(0.7)) return drawing.write(joined);
   drawing.write(aggregated(drawing, drawing.add({ op: "groupByKey", from: joined })));
 }
@@ -198,7 +199,7 @@ function tableJoin(drawing: Drawing): void {
   const kind = random.pick(["table", "foreign", "stream", "global"]);
   const isStream = kind === "stream" || kind === "global";
   const from = isStream ? drawing.stream("left") : drawing.source("table", "left");
-  // The store of a versioned table has a name, and its past may be asked for.
+  // A versioned table needs a named store.
   const isVersioned = kind !== "global" && random.chance(0.3);
   const versioned = isVersioned ? { store: "versions", versionedMs: random.pick([30, 60]) } : {};
   const waits = isVersioned && kind === "stream" && random.chance(0.4);
@@ -228,7 +229,10 @@ function groupedTable(drawing: Drawing): void {
   drawing.write(table);
 }
 
-/** A join behind a suppression finds only what that has let through. Groups go wrong there in Kafka Streams. */
+/**
+ * A join after a suppression sees only emitted updates. Groups aren't tested, because Kafka Streams
+ * gets them wrong there.
+ */
 function suppressedTable(drawing: Drawing): void {
   const { random } = drawing;
   const group = drawing.add({ op: "groupByKey", from: drawing.stream("in") });

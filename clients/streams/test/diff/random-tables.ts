@@ -1,4 +1,5 @@
-// Random tables of tables: filtered, mapped, grouped and joined, some with a store, some with a history.
+// Generates random derived tables: filtered, mapped, grouped and joined, some with a store or a
+// history.
 
 import type { ExampleNode } from "../examples/example.ts";
 import type { Drawing } from "./random-case.ts";
@@ -6,7 +7,7 @@ import type { Drawing } from "./random-case.ts";
 const HISTORIES = [20, 60];
 const DEPTH_MAX = 3;
 
-/** A table, and for how long it has a history. */
+/** A table and the length of its history. */
 type Drawn = { readonly id: string; readonly historyMs?: number };
 
 export function tables(drawing: Drawing): void {
@@ -32,9 +33,7 @@ function tableOf(drawing: Drawing, drawn: Map<string, Drawn>, depth: number): Dr
   return make(drawing, drawn, depth - 1);
 }
 
-/**
- * With several ways by topics, what comes first on the way out is an accident of Kafka Streams' driver.
- */
+/** With several paths through topics, the output order is an accident of Kafka Streams' driver. */
 function goesByTopics({ nodes }: Drawing): boolean {
   return nodes.some(
     ({ op, foreignKey }) =>
@@ -42,7 +41,7 @@ function goesByTopics({ nodes }: Drawing): boolean {
   );
 }
 
-/** A topic has one table, which may be used several times. */
+/** Each topic has one table, which may be used several times. */
 function sourceOf(drawing: Drawing, drawn: Map<string, Drawn>): Drawn {
   const { random } = drawing;
   const topic = random.pick(["left", "right", "third"]);

@@ -1,16 +1,20 @@
-// Cases with what Kafka Streams has written, so that they can be compared without Java. A case itself follows from its seed.
+// Recorded output of Kafka Streams, for comparing without Java. Each case is regenerated from its
+// seed.
 
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Case } from "./random-case.ts";
-import type { RowWrite } from "./written.ts";
+import type { CaseOutput } from "./written.ts";
 
 export type RecordedCase = {
   readonly seed: number;
   readonly isOfTables: boolean;
-  /** Another one: the seed makes another case by now, and has to be recorded again. */
+  /**
+   * Digest of the case. If it differs, the generator has changed and the case must be recorded
+   * again.
+   */
   readonly case: string;
-  readonly written: RowWrite;
+  readonly written: CaseOutput;
 };
 
 const file = new URL("recorded.jsonl", import.meta.url);
@@ -27,7 +31,7 @@ export function readRecorded(): RecordedCase[] {
   return lines.map((line) => JSON.parse(line) as RecordedCase);
 }
 
-/** In the place of those of the same kind. */
+/** Replaces the recorded cases of the same kind. */
 export function writeRecorded(cases: readonly RecordedCase[]): void {
   const others = readRecorded().filter(({ isOfTables }) => isOfTables !== cases[0]?.isOfTables);
   const lines = [...others, ...cases].map((each) => `${JSON.stringify(each)}\n`);

@@ -1,9 +1,9 @@
-// Takes inputs and operators away from a case for as long as the difference stays.
+// Removes inputs and operators from a case as long as the difference remains.
 
 import type { ExampleNode } from "../examples/example.ts";
 import type { Case } from "./random-case.ts";
 
-/** Without one of these, what comes behind is still what it was. */
+/** Operators that can be removed without changing the types downstream. */
 const STATELESS = new Set(["filter", "mapValues", "selectKey", "repartition"]);
 
 export async function shrunk(given: Case, differs: (one: Case) => Promise<boolean>): Promise<Case> {
@@ -26,7 +26,7 @@ function* smallerOnes(one: Case): Iterable<Case> {
   for (let count = Math.floor(inputs.length / 2); count >= 1; count = Math.floor(count / 2)) {
     for (let at = 0; at + count <= inputs.length; at += count) {
       const rest = inputs.toSpliced(at, count);
-      // The last ones close all windows.
+      // Keep the final records, which close all windows.
       if (rest.at(-1)?.key === "z") yield { ...one, inputs: rest };
     }
   }
@@ -35,7 +35,7 @@ function* smallerOnes(one: Case): Iterable<Case> {
   }
 }
 
-/** Those behind it get their records from the one before it. */
+/** Connects the removed node's children to its parent. */
 function without(topology: readonly ExampleNode[], gone: ExampleNode): ExampleNode[] {
   const past = (id: string | undefined): string | undefined => (id === gone.id ? gone.from : id);
   return topology

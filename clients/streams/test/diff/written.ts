@@ -1,4 +1,4 @@
-// What a case has written, one text for each input, whoever ran it.
+// The output of a case as one line per input, in the same format for both implementations.
 
 import { TopologyTestDriver, bytes } from "../../src/index.ts";
 import { topologyOf } from "../examples/run.ts";
@@ -6,14 +6,14 @@ import type { Case } from "./random-case.ts";
 
 type Bytes = Uint8Array | null;
 
-export type RowWrite = {
-  /** By the index of the input. */
+export type CaseOutput = {
+  /** Indexed by input. */
   readonly lines: readonly string[];
   readonly dropped: number;
   readonly error?: string;
 };
 
-/** What the program in Java answers. */
+/** The Java program's response. */
 export type JavaResult = {
   readonly outputs: readonly (readonly [
     after: number,
@@ -27,7 +27,7 @@ export type JavaResult = {
   readonly error?: string;
 };
 
-export function writtenByJava(result: JavaResult, inputCount: number): RowWrite {
+export function writtenByJava(result: JavaResult, inputCount: number): CaseOutput {
   const lines = Array.from({ length: inputCount }, (): string[] => []);
   const bytesOf = (hex: string | null): Bytes => (hex === null ? null : Buffer.from(hex, "hex"));
   for (const [after, topic, key, value, ts, headers] of result.outputs ?? []) {
@@ -42,13 +42,13 @@ export function writtenByJava(result: JavaResult, inputCount: number): RowWrite 
 }
 
 export type RunOptions = {
-  /** Topics and stores that say the same are one. */
+  /** Merges equivalent topics and stores. */
   readonly isOptimized?: boolean;
-  /** The application is stopped and started after these inputs. */
+  /** Indexes of the inputs after which the driver restarts. */
   readonly restartsAfter?: ReadonlySet<number>;
 };
 
-export function writtenByUs({ topology, inputs }: Case, options: RunOptions = {}): RowWrite {
+export function writtenByUs({ topology, inputs }: Case, options: RunOptions = {}): CaseOutput {
   const { isOptimized = false, restartsAfter } = options;
   const lines: string[] = [];
   let driver: TopologyTestDriver | undefined;
@@ -74,8 +74,8 @@ function readAll(driver: TopologyTestDriver): string[] {
     const records = driver.read<Bytes, Bytes>(topic, { key: bytes, value: bytes });
     if (topic.startsWith("app-")) return [];
     return records.map(({ key, value, timestamp, headers }) => {
-      const told = headers.map((header) => [header.key, String(header.value)]);
-      return line(topic, key, value, timestamp, Object.fromEntries(told));
+      const pairs = headers.map((header) => [header.key, String(header.value)]);
+      return line(topic, key, value, timestamp, Object.fromEntries(pairs));
     });
   });
 }
@@ -87,11 +87,11 @@ function line(
   ts: number,
   headers: Readonly<Record<string, string>>,
 ): string {
-  const told = Object.entries(headers).map(([name, each]) => `;${name}=${each}`);
-  return `${topic}/${textOf(key)}=${textOf(value)}@${ts}${told.join("")}`;
+  const pairs = Object.entries(headers).map(([name, each]) => `;${name}=${each}`);
+  return `${topic}/${textOf(key)}=${textOf(value)}@${ts}${pairs.join("")}`;
 }
 
-/** Times and counts are told by their numbers: `a<20>`. */
+/** Shows 8-byte times and counts as numbers: `a<20>`. */
 function textOf(from: Bytes): string {
   if (from === null) return "null";
   return Buffer.from(from)

@@ -1,4 +1,5 @@
-// What the builders of an example's nodes are given. Keys are text, values text or counts.
+// Shared types and helpers for building an example's nodes. Keys are text; values are text or
+// counts.
 
 import type { StreamsBuilder } from "../../src/index.ts";
 import { text } from "../../src/index.ts";
@@ -7,12 +8,12 @@ import type { ExampleNode } from "./example.ts";
 export type Building = {
   readonly builder: StreamsBuilder;
   readonly node: ExampleNode;
-  /** `from`, and `with`. */
+  /** Looks up the node named by `from` or `with`. */
   readonly part: (id: string | undefined) => unknown;
   readonly keep: (id: string, part: unknown) => void;
 };
 
-/** Builds a node; what it returns goes by the node's id. */
+/** Builds a node. The result is stored under the node's id. */
 export type Build = (building: Building) => unknown;
 
 export const texts = { key: text, value: text };

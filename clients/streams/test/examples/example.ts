@@ -1,4 +1,4 @@
-// An example: a topology in words of its own, what goes in, and what Kafka Streams made of it.
+// The format of an example: a topology, its input, and the output of Kafka Streams.
 
 export type ExampleNode = {
   readonly id?: string;
@@ -43,7 +43,7 @@ export type ExampleInput =
   | { readonly advanceWallClockMs: number };
 
 export type ExampleOutput = {
-  /** The index of the input that it came of. */
+  /** Index of the input that caused this output. */
   readonly after: number;
   readonly topic: string;
   readonly key: string | null;
@@ -73,9 +73,9 @@ export type Example = {
   readonly showInternal?: readonly string[];
   readonly dropped: number;
   readonly describe: string;
-  /** What the last input has made it fail with. */
+  /** The error that the last input caused. */
   readonly error?: string;
-  /** What is not to be copied, and why. */
+  /** Explains a Kafka Streams behavior that we don't copy. */
   readonly quirk?: string;
 };
 

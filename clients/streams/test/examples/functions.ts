@@ -1,6 +1,6 @@
-// The functions that examples name: `upper`, `part=0`, `startsWith=x`, ...
+// The functions that examples refer to by name, such as `upper`, `part=0` and `startsWith=x`.
 
-/** By the name that is recorded. */
+/** Has the name that the recordings contain. */
 class IllegalStateException extends Error {
   override readonly name = "java.lang.IllegalStateException";
 }
@@ -8,7 +8,7 @@ class IllegalStateException extends Error {
 type Text = string | null;
 type Row = { readonly key: unknown; readonly value: unknown };
 
-/** Counts are numbers in the driver, and text to these functions. */
+/** Counts are numbers in the driver, but these functions treat them as text. */
 function textOf(value: unknown): Text {
   if (value === null) return null;
   return typeof value === "string" ? value : JSON.stringify(value);

@@ -1,5 +1,5 @@
-// Runs an example as an application against a cluster: the records go into topics one by one, and the next one follows when
-// the application has done all that comes of the one before.
+// Runs an example as an application against a cluster. Each record is sent only after the
+// application has fully processed the previous one.
 
 import { setTimeout as pause } from "node:timers/promises";
 import { Client } from "../../../node/src/promises.ts";
@@ -10,15 +10,15 @@ import type { Example, ExampleInput, ExampleNode } from "./example.ts";
 import { recordedText, writtenText } from "./output-text.ts";
 import { topologyOf } from "./run.ts";
 
-/** What is missing by then is a difference. */
+/** Output that is still missing after this time is a difference. */
 const GIVE_UP_MS = 10_000;
-/** Nothing is processed for so long: there is nothing left to do. */
+/** The application is idle once it has processed nothing for this long. */
 const QUIET_MS = 150;
 
-/** Why an example is left to the driver; undefined: it can be run. */
+/** Returns the reason why an example can't run on a cluster, if any. */
 export function leftOut({ inputs, quirk, error, config = {} }: Example): string | undefined {
   if (quirk !== undefined || error !== undefined)
-    return "Kafka Streams' results are not to be copied";
+    return "it differs from Kafka Streams on purpose";
   if (inputs.some((input) => "advanceWallClockMs" in input)) return "it moves the clock";
   if (Object.keys(config).some((name) => name.startsWith("errors."))) return "it names topics";
   return undefined;
@@ -36,7 +36,7 @@ export class ClusterRun {
     this.#client = new Client({ sockets: tcpSockets, clock: realClock }, { bootstrap });
   }
 
-  /** In words; none: all is equal. */
+  /** Returns a description of each difference. */
   async differencesOf(
     example: Example,
     defaults: Readonly<Record<string, string>>,
@@ -50,7 +50,7 @@ export class ClusterRun {
     const topics = new Set(
       example.topology.flatMap(({ topic }) => (topic === undefined ? [] : [`${prefix}${topic}`])),
     );
-    // The records are as old as computers' time.
+    // The records' timestamps are from 1970.
     const configs = { "retention.ms": "-1" };
     for (const name of topics) await this.#client.createTopic({ name, partitions: 1, configs });
     await using app = new Streams(topology, {
@@ -91,7 +91,7 @@ export class ClusterRun {
       offset: 0,
     }));
     const consumer = this.#client.consumer(places);
-    const told = {
+    const progress = {
       count: 0,
       stop: () => consumer.close(),
       differences: () =>
@@ -106,10 +106,10 @@ export class ClusterRun {
       for await (const record of consumer) {
         const topic = record.topic.slice(prefix.length);
         lines.get(topic)!.push(writtenText(example, topic, record, false));
-        told.count += 1;
+        progress.count += 1;
       }
     })();
-    return told;
+    return progress;
   }
 
   async #send(prefix: string, input: ExampleInput): Promise<void> {
@@ -135,7 +135,7 @@ function processedBy(app: Streams): number {
     .reduce((sum, { value }) => sum + Number(value), 0);
 }
 
-/** What was to come is there, and the application has been at rest for a moment. */
+/** Waits until the expected output has arrived and the application is idle. */
 async function untilQuiet(app: Streams, isThere: () => boolean): Promise<void> {
   const until = Date.now() + GIVE_UP_MS;
   for (let before = -1; Date.now() < until;) {

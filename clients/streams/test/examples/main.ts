@@ -1,8 +1,9 @@
-// Runs recorded examples of Kafka Streams, and says which of them come out differently, and why if that is on purpose:
+// Runs recorded Kafka Streams examples and lists those that differ, with the reason if it's
+// intentional:
 //
 //   npm run -s streams:examples -- FILE [NAME ...] [--bootstrap-server HOST:PORT]
 //
-// With a cluster they run there, and else in the test driver.
+// They run on the cluster if you name one, and otherwise in the test driver.
 
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";

@@ -1,4 +1,4 @@
-// One line for each record that was written, alike for what was recorded and for what our driver gives.
+// Formats an output record as one line, the same for recordings and for our driver.
 
 import type { RecordHeader, StreamRecord } from "../../src/index.ts";
 import { int64 } from "../../src/index.ts";
@@ -12,7 +12,7 @@ const hexOf = (bytes: Bytes): string =>
 
 function textOf(bytes: Bytes): string {
   if (bytes === null) return "null";
-  // What is no text is told by its bytes.
+  // Escape unprintable characters.
   return Buffer.from(bytes)
     .toString()
     .replace(/[^ -~]/g, (unit) => `\\${unit.charCodeAt(0).toString(16)}`);
@@ -25,11 +25,11 @@ function line(
   timestamp: unknown,
   headers: Headers,
 ): string {
-  const told = Object.entries(headers).map(([name, each]) => ` ${name}=${each}`);
-  return `${topic}: ${key}=${value}@${String(timestamp)}${told.join("")}`;
+  const pairs = Object.entries(headers).map(([name, each]) => ` ${name}=${each}`);
+  return `${topic}: ${key}=${value}@${String(timestamp)}${pairs.join("")}`;
 }
 
-/** The keys of windows end in their times: a session's end and start, or the start alone. */
+/** Windowed keys end in their times: end and start for a session, otherwise only the start. */
 function keyBytes({ key, window }: ExampleOutput, isSession: boolean): Bytes {
   if (key === null || window === undefined) return key === null ? null : Buffer.from(key);
   const [start, end] = window;

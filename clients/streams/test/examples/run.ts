@@ -1,4 +1,4 @@
-// Runs an example in our driver, and tells where what comes out differs from what Kafka Streams recorded.
+// Runs an example in our driver and reports where the output differs from the recording.
 
 import { StreamsBuilder, TopologyTestDriver, bytes } from "../../src/index.ts";
 import type { Topology } from "../../src/index.ts";
@@ -36,7 +36,7 @@ export function topologyOf(nodes: readonly ExampleNode[], isOptimized = false): 
   return builder.build();
 }
 
-/** In words; none: all is equal. */
+/** Returns a description of each difference. */
 export function differencesOf(
   example: Example,
   defaults: Readonly<Record<string, string>>,
@@ -72,7 +72,7 @@ export function differencesOf(
   return differences;
 }
 
-/** Topics of the application itself come last, and only those that the example shows. */
+/** Internal topics come last, and only if the example shows them. */
 function written(driver: TopologyTestDriver, example: Example): string {
   const isInternal = (topic: string): boolean => topic.startsWith(`${APPLICATION}-`);
   const topics = driver.writtenTopics.sort(
@@ -97,7 +97,7 @@ function send(driver: TopologyTestDriver, input: ExampleInput): void {
   driver.pipe(topic, { key, value, timestamp, headers });
 }
 
-/** In which order Kafka lists neighbours and stores follows from its hash tables. */
+/** Kafka lists neighbors and stores in hash table order. */
 function withSortedLists(description: string): string {
   const sorted = (list: string): string => list.split(", ").sort().join(", ");
   return description

@@ -1,4 +1,4 @@
-// Builds what an example makes of streams.
+// Builds an example's stream operators.
 
 import { GroupedStream, Stream, Table } from "../../src/index.ts";
 import type { Build } from "./building.ts";
@@ -10,12 +10,12 @@ type AnyStream = Stream<unknown, unknown>;
 export function streamOf(part: unknown): AnyStream {
   if (part instanceof Stream) return part;
   if (part instanceof Table) return part.toStream();
-  throw new TypeError("the example has something else where a stream is needed");
+  throw new TypeError("the example needs a stream here");
 }
 
 function groupOf(part: unknown): GroupedStream<unknown, unknown> {
   if (part instanceof GroupedStream) return part;
-  throw new TypeError("the example has something else where a group is needed");
+  throw new TypeError("the example needs a grouped stream here");
 }
 
 export const streamBuilds: Readonly<Record<string, Build>> = {

@@ -1,4 +1,5 @@
-// Builds what an example makes of tables. Operators that streams have, too, are left to them where there is no table.
+// Builds an example's table operators. Falls back to the stream operators if the input isn't a
+// table.
 
 import { GlobalTable, GroupedTable, Stream, Table } from "../../src/index.ts";
 import type { Build } from "./building.ts";
@@ -9,13 +10,13 @@ import { streamBuilds, streamOf } from "./streams.ts";
 
 type AnyTable = Table<unknown, unknown>;
 
-/** `versionedMs`: for how long the table keeps its past. */
+/** `versionedMs` is the length of the table's history. */
 function kept(node: ExampleNode) {
   const { versionedMs } = node;
   return { ...stored(node), ...(versionedMs !== undefined && { history: versionedMs }) };
 }
 
-/** What is done with a table, and else with a stream. */
+/** Uses `build` for a table, and the stream operator otherwise. */
 function forTables(build: (table: AnyTable, node: ExampleNode) => unknown, op: string): Build {
   return (building) => {
     const from = building.part(building.node.from);
@@ -33,7 +34,7 @@ function forGroups(
   };
 }
 
-/** Of a table with a table, and of a stream with either kind of table. */
+/** Joins a table with a table, or a stream with a table or global table. */
 function joining(op: "join" | "leftJoin" | "outerJoin"): Build {
   return (building) => {
     const { node, part } = building;

@@ -1,5 +1,5 @@
-// Builds what an example makes of windows, joins of two streams, and time. Operators that tables or plain groups have, too,
-// are left to them.
+// Builds an example's windows, stream-stream joins and punctuators. Falls back to the table
+// operators for other inputs.
 
 import type {
   Processor,
@@ -29,7 +29,7 @@ import { tableBuilds } from "./tables.ts";
 
 type Windows = WindowedStream<unknown, unknown> | SessionStream<unknown, unknown>;
 
-/** `emit` belongs to the operator that comes after the windows. */
+/** Carries `emit` to the aggregation that follows the windows. */
 class EmittingWindows {
   readonly windows: Windows;
   readonly emit: "close" | "update";
@@ -73,7 +73,7 @@ function windowed(group: GroupedStream<unknown, unknown>, node: ExampleNode): Wi
 
 function groupOf(part: unknown): GroupedStream<unknown, unknown> {
   if (part instanceof GroupedStream) return part;
-  throw new TypeError("the example has something else where a group is needed");
+  throw new TypeError("the example needs a grouped stream here");
 }
 
 function forWindows(
@@ -102,7 +102,7 @@ function forStreams(op: "join" | "leftJoin" | "outerJoin"): Build {
   };
 }
 
-/** Lets every record through, and forwards a tick whenever it is called. */
+/** Forwards every record, plus a tick on each punctuation. */
 class Ticking implements Processor<unknown, unknown, unknown, unknown> {
   readonly #everyMs: number;
   readonly #time: "stream" | "wall-clock";

@@ -1,5 +1,5 @@
-// Builds the chains of chains.ts with Kafka Streams. Reads one chain a line, and prints for each the names of its
-// operators and stores, and of its internal topics.
+// Builds the chains of chains.ts with Kafka Streams. Reads one chain per line, and prints the names
+// of its operators, stores and internal topics.
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -46,7 +46,7 @@ class Names {
   final StreamsBuilder builder = new StreamsBuilder();
   String name;
   Named named;
-  /** Null: the step calls the overload without it. */
+  /** If null, the step calls the overload without it. */
   Materialized kept;
 
   Map<String, Object> namesOf(JsonNode chain) throws Exception {
@@ -75,7 +75,7 @@ class Names {
 
   KStream next(KStream in, JsonNode step) {
     name = step.has("name") ? step.get("name").asText() : null;
-    // Java's overloads without a name pass one that is empty.
+    // Java's overloads without a name pass an empty one.
     named = org.apache.kafka.streams.kstream.internals.NamedInternal.with(name);
     String op = step.get("op").asText(), store = step.has("store") ? step.get("store").asText() : null;
     kept = store != null ? Materialized.as(store) : step.has("isMaterialized") ? Materialized.with(null, null) : null;

@@ -17,7 +17,7 @@ const constant = (): string => "";
 const always = (): boolean => true;
 const passing = { create: () => ({ process() {} }) };
 
-/** `library`: today's `gofka/streams`, or that of a released version. */
+/** `library` is the current `gofka/streams` or a released version. */
 function buildsOf(library: typeof Library, builder: Library.StreamsBuilder) {
   const value: Library.Serde<unknown> = library.text;
   const texts = { key: value, value };
@@ -169,7 +169,7 @@ function tableBuilds({ builder, texts, table }: Parts): Builds {
   type Rows = Library.Table<unknown, unknown>;
   const group = (rows: Rows) => rows.groupBy(same, texts);
   const of = (make: (rows: Rows, options: Options & { value: typeof value }) => Rows) => {
-    // The join makes the table keep its rows, if it doesn't yet.
+    // The join forces the table to have a store.
     return (stream: AnyStream, options: Options) =>
       make(stream.toTable(), { value, ...options }).join(table("last"), same, { value });
   };
@@ -218,7 +218,7 @@ function asStreams(
   return Object.fromEntries(builds);
 }
 
-/** Every operator with and without its names, behind a source and behind a new key, optimized and not. */
+/** Every operator, named and unnamed, after a source and after a key change, optimized and not. */
 export function chainsOf(library: typeof Library): Chain[] {
   const { named, stored, materialized } = buildsOf(library, new library.StreamsBuilder());
   const withName = [{}, { name: "given" }];
@@ -249,7 +249,7 @@ export function topologyOf(library: typeof Library, chain: Chain): Library.Topol
   return builder.build();
 }
 
-/** Names that state is kept under: changelog and repartition topics, without the application's id. */
+/** Names of the changelog and repartition topics, without the application id. */
 export function topicsOf({ stores, sourceChangelogs, repartitionTopics }: Library.Topology) {
   const changelogs = [...stores.values()]
     .filter(({ name, changelog }) => changelog !== undefined && !sourceChangelogs.has(name))

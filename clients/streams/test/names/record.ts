@@ -12,8 +12,8 @@ import type { RecordedNames } from "./recorded.ts";
 import { writeRecordedNames } from "./recorded.ts";
 
 const checkout = process.argv[2];
-if (checkout === undefined) throw new TypeError("name the folder of a checkout of 63d4abd");
-const entry = pathToFileURL(resolve(checkout, "clients/streams/src/index.ts"));
+if (checkout === undefined) throw new TypeError("pass the path of a checkout of 63d4abd");
+const entry = pathToFileURL(resolve(checkout, "src/streams.ts"));
 const releasedLibrary = (await import(entry.href)) as typeof library;
 
 const chains = chainsOf(library);

@@ -1,4 +1,5 @@
-// Records that wait leave by their timestamps, also after a restart, and their rows are those of Kafka Streams.
+// The grace buffer returns records in timestamp order, even after a restart, and uses Kafka
+// Streams' row format.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -14,7 +15,7 @@ function record(key: string, value: string, timestamp: number) {
   return { key, value, timestamp, headers: [{ key: "h", value: Buffer.from("1") }] };
 }
 
-test("records leave in the order of their timestamps, then of their keys, then as they came", () => {
+test("returns records ordered by timestamp, then key, then arrival", () => {
   const changes: string[] = [];
   const state = new TaskState({
     stores: [definition],

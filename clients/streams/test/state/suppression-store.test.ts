@@ -1,4 +1,4 @@
-// Updates that are held back go on as they were after their store was restored, whoever has written its changelog.
+// Suppressed updates survive a restore, from changelogs in the current and the earlier format.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -15,7 +15,7 @@ function stateIn(directory: SimStateDirectory, changelog: ChangelogRecord[], def
   return new TaskState({
     stores: [definition],
     backend: directory.open("0_0"),
-    // An application stamps them as they leave.
+    // An application stamps them when it sends them.
     changed: (_, record) => changelog.push({ ...record, timestamp: 5_000 }),
   });
 }
@@ -24,7 +24,7 @@ function open(state: TaskState) {
   return held.open({ rows: state.rowsOf(held), streamTimeMs: () => -1 });
 }
 
-/** What those behind it hear: the old value, then the new one. */
+/** Yields what downstream sees: key, old value, new value. */
 function* taken(state: TaskState) {
   const store = open(state);
   for (let next = store.takeFirst(); next !== undefined; next = store.takeFirst()) {
@@ -39,8 +39,8 @@ function restored(changelog: readonly ChangelogRecord[]) {
   return state;
 }
 
-describe("updates that are held back", () => {
-  test("tell a value that was sent from what an aggregate began with", () => {
+describe("suppressed updates", () => {
+  test("distinguish a forwarded value from the initial aggregate", () => {
     const changelog: ChangelogRecord[] = [];
     const state = stateIn(new SimStateDirectory(), changelog);
     const store = open(state);
@@ -62,7 +62,7 @@ describe("updates that are held back", () => {
     assert.deepEqual([...taken(state)], expected);
   });
 
-  test("are read from changelogs and local state without marks", () => {
+  test("can be read from changelogs and local state that lack the SENT mark", () => {
     const place = "0000000000000003" + "00000002696e" + "00000000" + "00000000";
     const row = (key: string, timestamp: number, values: string) => {
       const time = Buffer.from(int64.serialize(timestamp)).toString("hex");

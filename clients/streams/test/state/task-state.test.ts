@@ -1,5 +1,5 @@
-// A task's state against a plain map: through commits, aborted transactions, crashes at every step, power cuts and full
-// disks, with its changelog beside it.
+// Checks TaskState and its changelog against a plain map, through commits, aborts, crashes at every
+// step, power losses and full disks.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -27,17 +27,17 @@ const definitions = [counts, reversed];
 
 const byKey = ([one]: [string, number], [other]: [string, number]) => (one < other ? -1 : 1);
 
-/** An application with one task, whose process ends now and then, and what must be there. */
-class Life {
+/** A single-task application whose process sometimes crashes, with the expected state. */
+class Scenario {
   readonly random: Prng;
   readonly isCached: boolean;
   readonly directory = new SimStateDirectory();
-  /** By store: committed records. An offset is a place in it. */
+  /** Committed records by store. The index is the offset. */
   readonly changelogs = new Map<string, ChangelogRecord[]>();
-  /** By store, of committed writes. */
+  /** Expected rows by store, from committed writes. */
   readonly model = new Map<string, Map<string, number>>();
   restored = 0;
-  /** How likely the process ends after each step of a restore. */
+  /** Probability of a crash after each restore step. */
   restoreEnds = 0;
   state!: TaskState;
   readonly stores = new Map<string, KeyValueStore<string, number>>();
@@ -99,7 +99,7 @@ class Life {
     }
   }
 
-  /** Ends the process after some step, if there is one left. */
+  /** Runs only the first `steps` steps of a commit, to simulate a crash. */
   commit(steps = 3): void {
     if (steps === 0) return;
     this.state.flush();
@@ -133,48 +133,48 @@ class Life {
   }
 }
 
-describe("the state of a task", () => {
-  it("is what was committed, whatever ends its process", () => {
+describe("TaskState", () => {
+  it("holds exactly what was committed after any crash", () => {
     for (let seed = 0; seed < 80; seed++) {
-      const life = new Life(seed);
-      life.restoreEnds = 0.03;
+      const scenario = new Scenario(seed);
+      scenario.restoreEnds = 0.03;
       for (let round = 0; round < 25; round++) {
-        life.directory.isFull = life.random.chance(0.2);
-        life.process();
-        const fate = life.random.below(10);
-        if (fate < 6) life.commit();
-        else if (fate === 6) life.abort();
+        scenario.directory.isFull = scenario.random.chance(0.2);
+        scenario.process();
+        const fate = scenario.random.below(10);
+        if (fate < 6) scenario.commit();
+        else if (fate === 6) scenario.abort();
         else {
-          life.commit(life.random.between(0, 2));
-          life.directory.isFull = false;
-          life.startAgain();
+          scenario.commit(scenario.random.between(0, 2));
+          scenario.directory.isFull = false;
+          scenario.startAgain();
         }
-        life.check(`of seed ${seed} after round ${round}`);
+        scenario.check(`of seed ${seed} after round ${round}`);
       }
     }
   });
 
-  it("restores only what it lacks", () => {
-    const life = new Life(1);
+  it("restores only the missing records", () => {
+    const scenario = new Scenario(1);
     for (let round = 0; round < 200; round++) {
-      life.process();
-      life.commit();
+      scenario.process();
+      scenario.commit();
     }
-    life.restored = 0;
-    life.directory.close();
-    life.start();
-    const all = [...life.changelogs.values()].reduce((sum, { length }) => sum + length, 0);
-    assert.ok(life.restored < all / 5, `${life.restored} of ${all}`);
-    life.check("after a restart");
+    scenario.restored = 0;
+    scenario.directory.close();
+    scenario.start();
+    const all = [...scenario.changelogs.values()].reduce((sum, { length }) => sum + length, 0);
+    assert.ok(scenario.restored < all / 5, `${scenario.restored} of ${all}`);
+    scenario.check("after a restart");
   });
 
-  it("tells the back end of a restore that brings everything, or much", () => {
-    const told: string[] = [];
-    class BackEnd extends MemoryBackend {
-      override beginRestore = () => void told.push("begin");
-      override endRestore = () => void told.push("end");
+  it("uses a bulk restore for a new store or a large gap", () => {
+    const calls: string[] = [];
+    class RecordingBackend extends MemoryBackend {
+      override beginRestore = () => void calls.push("begin");
+      override endRestore = () => void calls.push("end");
     }
-    const backend = new BackEnd();
+    const backend = new RecordingBackend();
     const restore = (mebibytes: number): string => {
       const state = new TaskState({ stores: [counts], backend, changed() {} });
       const key = Buffer.from("k");
@@ -182,15 +182,15 @@ describe("the state of a task", () => {
         state.restore("counts", [{ key, value: new Uint8Array(2 ** 20), timestamp: 0 }], at + 1);
       }
       state.restored();
-      return [...new Set(told.splice(0))].join();
+      return [...new Set(calls.splice(0))].join();
     };
     assert.equal(restore(10), "begin,end");
     assert.equal(restore(60), "end");
     assert.equal(restore(80), "begin,end");
   });
 
-  it("shows a range as it was when it began", () => {
-    const { state } = new Life(2);
+  it("reads a range as of its start", () => {
+    const { state } = new Scenario(2);
     const store = counts.open({ rows: state.rowsOf(counts), streamTimeMs: () => 0 });
     for (let at = 100; at < 200; at++) store.put(`a${at}`, at, at);
     let seen = 0;
@@ -203,31 +203,31 @@ describe("the state of a task", () => {
     assert.equal(seen, 100);
   });
 
-  it("asks once for a commit when much is waiting", () => {
-    let asked = 0;
+  it("requests one commit when the write buffer fills up", () => {
+    let requests = 0;
     const state = new TaskState({
       stores: [counts],
       backend: new MemoryBackend(),
       changed() {},
       bytesMax: 10_000,
-      full: () => (asked += 1),
+      full: () => (requests += 1),
     });
     const rows = state.rowsOf(counts);
     for (let at = 0; at < 100; at++) rows.put(Buffer.from(`${at}`), new Uint8Array(1_000), 0);
-    assert.equal(asked, 1);
+    assert.equal(requests, 1);
     state.commit(new Map([["counts", 100]]));
     for (let at = 0; at < 100; at++) rows.put(Buffer.from(`${at}`), new Uint8Array(1_000), 0);
-    assert.equal(asked, 2);
+    assert.equal(requests, 2);
   });
 
-  it("waits in memory while the disk is full, and has no more room at last", () => {
+  it("buffers in memory while the disk is full, until it reaches its limit", () => {
     const directory = new SimStateDirectory();
     const warnings: string[] = [];
     const given = { stores: [counts], changed() {}, bytesMax: 10_000 };
     const state = new TaskState({
       ...given,
       backend: directory.open("0_0"),
-      warn: (told) => warnings.push(told),
+      warn: (message) => warnings.push(message),
     });
     const rows = state.rowsOf(counts);
     directory.isFull = true;
@@ -246,7 +246,7 @@ describe("the state of a task", () => {
     assert.equal([...again.rowsOf(counts).range({})].length, again.nextOffsetOf("counts"));
   });
 
-  it("names a changelog that has lost records, and goes on where it has only let go of old ones", () => {
+  it("throws if the changelog lost records, and starts over if only old ones were deleted", () => {
     const directory = new SimStateDirectory();
     const open = () => {
       return new TaskState({ stores: [counts], backend: directory.open("0_0"), changed() {} });
@@ -259,18 +259,18 @@ describe("the state of a task", () => {
     assert.equal(second.rowsOf(counts).latestMs, 5);
     assert.equal(second.restoreFrom("counts", { startOffset: 0, endOffset: 20, topicId: "A" }), 9);
     const shorter = { startOffset: 0, endOffset: 8, topicId: "A" };
-    assert.throws(() => second.restoreFrom("counts", shorter), /ends at offset 8.*up to 9.*remove/);
+    assert.throws(() => second.restoreFrom("counts", shorter), /ends at offset 8.*at offset 9.*remove/);
     const other = { startOffset: 0, endOffset: 20, topicId: "B" };
     assert.throws(
       () => second.restoreFrom("counts", other),
-      /changelog of the store counts is another topic/,
+      /changelog of the store counts isn't the topic/,
     );
     const later = { startOffset: 10, endOffset: 20, topicId: "A" };
     assert.equal(second.restoreFrom("counts", later), 10);
     assert.deepEqual([...second.rowsOf(counts).range({})], []);
   });
 
-  it("begins anew where its changelog may have forgotten what was deleted since", () => {
+  it("starts over if the changelog may have dropped tombstones that it needs", () => {
     const directory = new SimStateDirectory();
     const open = (idleHours: number) => {
       const backend = directory.open("0_0");
@@ -285,11 +285,11 @@ describe("the state of a task", () => {
     const second = open(23);
     assert.equal(second.restoreFrom("counts", bounds(20)), 9);
     second.close();
-    // The end of a transaction is all that it lacks.
+    // Only a transaction marker is missing.
     const third = open(25);
     assert.equal(third.restoreFrom("counts", bounds(10)), 9);
     third.close();
-    // It goes before it is restored: nobody would know how old it is.
+    // Closing before the restore clears the store, since its age would be lost.
     open(25).close();
     const last = open(0);
     assert.equal(last.restoreFrom("counts", bounds(20)), 0);
@@ -298,7 +298,7 @@ describe("the state of a task", () => {
     assert.equal(last.restoreFrom("counts", bounds(20)), 15);
   });
 
-  it("lets go of stores that the topology has no more, and keeps the others", () => {
+  it("deletes stores that the topology no longer has, and keeps the others", () => {
     const directory = new SimStateDirectory();
     const open = (stores: StoreDefinition[]) => {
       return new TaskState({ stores, backend: directory.open("0_0"), changed() {} });
@@ -322,7 +322,7 @@ describe("the state of a task", () => {
     assert.equal([...again.rowsOf(reversed).range({})].length, 1);
   });
 
-  it("restores rows that lie in another order now, and refuses those of another kind of store", () => {
+  it("restores a store whose row order changed, and rejects one whose kind changed", () => {
     const directory = new SimStateDirectory();
     const open = (store: StoreDefinition) => {
       return new TaskState({ stores: [store], backend: directory.open("0_0"), changed() {} });
@@ -344,7 +344,7 @@ describe("the state of a task", () => {
     long.close();
     assert.throws(
       () => open(counts),
-      /store counts was one of another kind.*another name, or reset/,
+      /store counts has changed its kind.*another name, or reset/,
     );
   });
 });

@@ -1,4 +1,4 @@
-// Files of tasks that are written without syncs while much is restored: what each end of the process or the machine leaves.
+// What an unsynced bulk restore leaves on disk after a process crash or a power loss.
 
 import assert from "node:assert/strict";
 import fs, { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +20,7 @@ const warnings: string[] = [];
 
 function open(from: string, kernel: string | null) {
   const kernelAt: BootIdAt = () => kernel;
-  const warn = (sentence: string): void => void warnings.push(sentence);
+  const warn = (message: string): void => void warnings.push(message);
   return openStateDirectory(from, "app", { kernelAt, warn });
 }
 
@@ -29,7 +29,10 @@ function commit(backend: StateBackend, header: string): void {
   assert.ok(backend.commit({ header, stores: [{ store: "s", deletedBelow: "", written }] }).ok);
 }
 
-/** What another process finds when this one ends now, with the kernel or without; and what is said of it. */
+/**
+ * Returns the state and warnings that another process would see after a crash now, under the given
+ * boot id.
+ */
 function foundBy(kernel: string | null) {
   const copy = `${path}/copy`;
   const files = readdirSync(path).filter((name) => name.startsWith("0_0"));
@@ -43,9 +46,9 @@ function foundBy(kernel: string | null) {
   return { ...found, warnings: warnings.splice(0).join() };
 }
 
-const isNoted = (): boolean => existsSync(`${path}/0_0.sqlite-restoring`);
+const isMarked = (): boolean => existsSync(`${path}/0_0.sqlite-restoring`);
 
-test("a restore goes on after a kill, and begins anew after a power cut", () => {
+test("a restore resumes after a kill, and starts over after a power loss", () => {
   const directory = open(path, "one");
   const backend = directory.open("0_0");
   commit(backend, "a");
@@ -54,55 +57,55 @@ test("a restore goes on after a kill, and begins anew after a power cut", () => 
   commit(backend, "b");
   assert.deepEqual(foundBy("one"), { header: "b", keys: "a,b", warnings: "" });
   for (const kernel of ["two", null]) {
-    const { header, keys, warnings: told } = foundBy(kernel);
+    const { header, keys, warnings: message } = foundBy(kernel);
     assert.deepEqual([header, keys], [undefined, ""]);
     assert.match(
-      told,
-      /0_0.sqlite was being restored when the machine or its disk failed: it is removed/,
+      message,
+      /0_0.sqlite was being restored when the machine or its disk failed; removing it/,
     );
   }
   directory.close();
 });
 
-test("when all is restored, everything is synced, and the file is as safe as ever", async () => {
+test("the file is synced and durable again once the restore ends", async () => {
   const directory = open(path, "one");
   const backend = directory.open("0_0");
   backend.beginRestore();
   commit(backend, "a");
-  assert.ok(isNoted());
+  assert.ok(isMarked());
   backend.endRestore();
-  // The task runs already.
+  // The task is already running.
   commit(backend, "b");
-  while (isNoted()) await turn();
+  while (isMarked()) await turn();
   commit(backend, "c");
   assert.ok(!existsSync(`${path}/0_0.sqlite-journal`));
   assert.deepEqual(foundBy("two"), { header: "c", keys: "a,b,c", warnings: "" });
   directory.close();
 });
 
-test("a restore that is left unfinished in good order is kept", () => {
+test("an unfinished restore is kept after a clean close", () => {
   const directory = open(path, "one");
   const backend = directory.open("0_0");
   backend.beginRestore();
   commit(backend, "a");
   backend.close();
-  assert.ok(!isNoted());
+  assert.ok(!isMarked());
   assert.deepEqual(foundBy("two"), { header: "a", keys: "a", warnings: "" });
   directory.close();
 });
 
-test("where nobody can tell a power cut from a kill, everything is synced as ever", () => {
+test("without a boot id, a restore stays synced", () => {
   const directory = open(path, null);
   const backend = directory.open("0_0");
   backend.beginRestore();
   commit(backend, "a");
-  assert.ok(!isNoted());
+  assert.ok(!isMarked());
   assert.ok(existsSync(`${path}/0_0.sqlite-wal`));
   assert.deepEqual(foundBy(null), { header: "a", keys: "a", warnings: "" });
   directory.close();
 });
 
-test("what the kernel could not write is not taken for whole, by nobody", async () => {
+test("a file whose sync failed is discarded, even without a reboot", async () => {
   const directory = open(path, "one");
   const backend = directory.open("0_0");
   backend.beginRestore();
@@ -124,7 +127,7 @@ test("what the kernel could not write is not taken for whole, by nobody", async 
   assert.equal(foundBy("one").header, undefined);
 });
 
-test("a note without its file says nothing of the next one", () => {
+test("a leftover marker doesn't affect a new file", () => {
   writeFileSync(`${path}/0_0.sqlite-restoring`, "another");
   const directory = open(path, "one");
   commit(directory.open("0_0"), "a");

@@ -1,4 +1,4 @@
-// A versioned store beside a model that keeps all versions in a list.
+// Checks a versioned store against a model that keeps every version.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -29,7 +29,7 @@ function opened<S>(
 
 const keys = fc.uint8Array({ maxLength: 4, max: 2 });
 
-test("keys keep their order, whatever their bytes", () => {
+test("row keys preserve the order of any key bytes", () => {
   const versions = fc.tuple(keys, fc.nat(1_000_000));
   fc.assert(
     fc.property(versions, versions, ([a, aMs], [b, bMs]) => {
@@ -42,12 +42,12 @@ test("keys keep their order, whatever their bytes", () => {
   );
 });
 
-test("finds what was valid at any time of its history", () => {
+test("finds the valid value at any time in its history", () => {
   const historyMs = 50;
   const update = fc.record({
     key: keys,
     value: fc.option(fc.nat(99)),
-    // Late ones, too.
+    // Includes out-of-order updates.
     timestamp: fc.nat(200),
   });
   fc.assert(
@@ -88,7 +88,7 @@ test("finds what was valid at any time of its history", () => {
   );
 });
 
-test("forgets what was over before its history, and keeps what is still valid", () => {
+test("removes versions replaced before its history, and keeps current ones", () => {
   const { rows, store } = opened(versionedStore("s", { key: int64, value: int64, history: 10 }));
   store.put(1, 1, 0);
   store.put(2, 1, 0);
@@ -100,7 +100,7 @@ test("forgets what was over before its history, and keeps what is still valid", 
   assert.equal(store.getAsOf(3, 4990)?.value, 4990);
 });
 
-test("a store that was lost comes back from its changelog, deletes and late updates included", () => {
+test("restores from its changelog, including deletes and late updates", () => {
   const definition = versionedStore("s", { key: text, value: text, history: 100 });
   const changelog: ChangelogRecord[] = [];
   const { store } = opened(definition, (record) => changelog.push(record));

@@ -1,4 +1,5 @@
-// One application on several threads: each works on some of the partitions, and an error in one is everybody's.
+// One application on several threads: each processes some partitions, and an error in one stops
+// them all.
 
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
@@ -29,7 +30,7 @@ describe("an application on two threads", () => {
     await node.stop();
   });
 
-  test("counts on both, and answers for both", async () => {
+  test("counts on both threads and answers queries from both", async () => {
     const app = await running("counting");
     const words = Array.from({ length: 40 }, (_, index) => `word-${index % 10}`);
     await bench.write(
@@ -42,10 +43,10 @@ describe("an application on two threads", () => {
     );
     assert.equal(await app.ask("countOf", "word-7"), 4);
     assert.equal(await app.ask("countOf", "nobody"), undefined);
-    await assert.rejects(app.ask("howMany"), /no question howMany, only never, countOf/);
+    await assert.rejects(app.ask("howMany"), /no question howMany; it has never, countOf/);
     const threads = (await app.metrics()).filter(({ name }) => name === "alive-stream-threads");
     assert.equal(threads.length, 2);
-    // Whoever still waits for an answer when the threads end gets none.
+    // A query that is pending when the threads exit resolves to undefined.
     const asked = app.ask("never");
     await app.close();
     assert.equal(await asked, undefined);
@@ -53,7 +54,7 @@ describe("an application on two threads", () => {
     assert.equal(await app.state(), "NOT_RUNNING");
   });
 
-  test("stops as a whole when a function throws, and says where", async () => {
+  test("stops all threads when a function throws, and names the operator and record", async () => {
     const app = await running("failing");
     await bench.write("words", [{ key: "x", value: "unspeakable" }]);
     await assert.rejects(
@@ -63,16 +64,17 @@ describe("an application on two threads", () => {
     assert.equal(await app.state(), "ERROR");
   });
 
-  test("replaces a thread as often as it is told to", async () => {
+  test("replaces a thread as long as onUncaughtError asks for it", async () => {
     let errors = 0;
     const onUncaughtError = () => ((errors += 1) < 3 ? "replace-thread" : "stop");
-    // The word is there already: the last error may come before all threads have started, or after that.
+    // The bad word is already in the topic, so the last error can occur before or after all threads
+    // have started.
     const ended = running("replacing", { onUncaughtError }).then((app) => app.finished());
     await assert.rejects(ended, /that word/);
     assert.equal(errors, 3);
   });
 
-  test("has not started while none of its threads can", async () => {
+  test("start() rejects if no thread can start", async () => {
     let errors = 0;
     const onUncaughtError = () => ((errors += 1) < 2 ? "replace-thread" : "stop");
     const options = { applicationId: "nowhere", threads: 1, ...bench.options };
@@ -82,7 +84,7 @@ describe("an application on two threads", () => {
     assert.equal(errors, 2);
   });
 
-  test("refuses what no thread can be sent", () => {
+  test("rejects options that can't be sent to a thread", () => {
     const options = { applicationId: "a", ...bench.options, brokers: () => [""] };
     const make = (more: object) => () =>
       new ThreadedStreams(module, { threads: 2, ...options, ...more });
@@ -95,6 +97,6 @@ describe("an application on two threads", () => {
       make({ brokers: "a:1", sasl }),
       /sasl\.oauthBearerProvider is a function.* as options\.sasl/,
     );
-    assert.throws(make({ threads: 0 }), /threads has to be a number from 1 to 1024, not 0/);
+    assert.throws(make({ threads: 0 }), /threads must be a number from 1 to 1024, not 0/);
   });
 });

@@ -1,4 +1,4 @@
-// A topology as threads import it, with a question to its store.
+// A topology module for threads to import, with queries for its store.
 
 import { StreamsBuilder, int64, keyValueStore, text } from "../../src/index.ts";
 import type { Streams } from "../../src/index.ts";
