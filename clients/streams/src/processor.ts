@@ -39,7 +39,6 @@ export type Change<V> = {
   readonly isOutOfOrder?: true;
 };
 
-
 /**
  * Custom processing logic. Each task has its own instance. All methods must be synchronous; use
  * `mapAsync` for async work.

@@ -95,8 +95,7 @@ export function jsonSerde<T>(options: JsonOptions, numberOf: NumberOf): JsonSerd
 /** Serde for 8-byte big-endian integers, like Java's `Long`. Throws outside ±(2^53 - 1). */
 export const int64: Serde<number> = {
   serialize(value) {
-    if (!Number.isSafeInteger(value))
-      throw new RangeError(`${value} isn't an integer below 2^53`);
+    if (!Number.isSafeInteger(value)) throw new RangeError(`${value} isn't an integer below 2^53`);
     const written = Buffer.allocUnsafe(8);
     written.writeInt32BE(Math.floor(value / 2 ** 32), 0);
     written.writeUInt32BE(value >>> 0, 4);

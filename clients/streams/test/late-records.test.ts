@@ -35,7 +35,9 @@ describe("late records", () => {
         `${record.value} [${start},${end}] ${lateMs} ms, ${place?.topic}@${place?.offset}`,
       );
     };
-    const reportedBy = (windowed: (all: Group) => Pick<WindowedStream<string, string>, "count">) => {
+    const reportedBy = (
+      windowed: (all: Group) => Pick<WindowedStream<string, string>, "count">,
+    ) => {
       const { driver, pipe } = grouped((all) => windowed(all).count());
       for (const timestamp of [4, 25, 4, 12]) pipe(timestamp);
       assert.equal(driver.droppedCount, reported.length);
@@ -88,10 +90,7 @@ describe("late records", () => {
 
     const nowhere = grouped(count, { onFailure: "continue" });
     for (const timestamp of [4, 25]) nowhere.pipe(timestamp);
-    assert.throws(
-      () => nowhere.pipe(4),
-      /no topic to send it to; set deadLetterTopic/,
-    );
+    assert.throws(() => nowhere.pipe(4), /no topic to send it to; set deadLetterTopic/);
   });
 
   test("can't be dead-lettered after onLate has returned", () => {

@@ -164,7 +164,10 @@ test("misspelled and missing options are reported by name", () => {
     /^TypeError: count, reduce or aggregate has no option stores; did you mean store\?$/,
   );
   const keyless = { value: text } as typeof texts;
-  assert.throws(() => builder.table("in", keyless), /table\("in"\) needs a serde to read keys, such as/);
+  assert.throws(
+    () => builder.table("in", keyless),
+    /table\("in"\) needs a serde to read keys, such as/,
+  );
   const wrong = { key: "text", value: text } as unknown as typeof texts;
   assert.throws(() => builder.stream("other", wrong), /key has to be a serde/);
 });

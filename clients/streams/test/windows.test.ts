@@ -208,13 +208,16 @@ describe("suppress", () => {
     assert.deepEqual(Object.fromEntries(counts), { red: 1, blue: 1, none: 1 });
   });
 
-  test("stops the application when its buffer is full and whenFull is \"stop\"", () => {
+  test('stops the application when its buffer is full and whenFull is "stop"', () => {
     const driver = suppressed({ until: "1h", maxRecords: 1, whenFull: "stop" });
     pipe(driver, ["a", 1]);
-    assert.throws(() => pipe(driver, ["b", 2]), /buffer is full with 2 updates .* raise maxRecords/);
+    assert.throws(
+      () => pipe(driver, ["b", 2]),
+      /buffer is full with 2 updates .* raise maxRecords/,
+    );
   });
 
-  test("rejects until: \"close\" without windows or with early emits", () => {
+  test('rejects until: "close" without windows or with early emits', () => {
     assert.throws(() => suppressed({ until: "close" }), /no window upstream ever closes/);
     assert.throws(() => suppressed({ until: "close", whenFull: "emit" }), /isn't final/);
   });

@@ -195,7 +195,9 @@ export class ChangelogReader {
         cursor.nextOffset = nextOffset;
         events.records(records, Math.min(nextOffset, until));
         if (read.damaged) {
-          throw new StreamsError(`can't read ${keyOf(cursor)} at offset ${nextOffset}: the batch is corrupt`);
+          throw new StreamsError(
+            `can't read ${keyOf(cursor)} at offset ${nextOffset}: the batch is corrupt`,
+          );
         }
         if (!this.#isWanted(cursor)) break;
       }

@@ -81,7 +81,6 @@ function changelogConfigs({ changelog }: StoreDefinition): Record<string, string
   };
 }
 
-
 const configsApi = { request: DescribeConfigsRequest, response: DescribeConfigsResponse };
 /** Resource type in DescribeConfigs. */
 const TOPIC = 2;

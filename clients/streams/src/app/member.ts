@@ -336,9 +336,7 @@ export class Member {
     const { taskTimeoutMs } = this.#settings;
     const hasTimedOut = this.#nowMs() - this.#failingSinceMs > taskTimeoutMs;
     if (hasTimedOut || isFatal(failure)) {
-      return this.#fail(
-        new StreamsError(`can't commit: ${failure.message}`, { cause: failure }),
-      );
+      return this.#fail(new StreamsError(`can't commit: ${failure.message}`, { cause: failure }));
     }
     this.#taskManager.restartAll(this.#failures);
     this.#reportRunning();
@@ -371,7 +369,6 @@ export class Member {
     this.#maybeLeave();
   }
 }
-
 
 const EVERY_MS = 30_000;
 

@@ -132,7 +132,9 @@ export class TopicPreparation {
       // Check again. Another instance may have created some of the topics in the meantime.
       this.#retry(
         attempt,
-        outcome.ok ? "the internal topics were created but don't appear in the metadata" : outcome.detail,
+        outcome.ok
+          ? "the internal topics were created but don't appear in the metadata"
+          : outcome.detail,
       );
     });
   }
@@ -195,7 +197,6 @@ function rejectionIn({ topics }: CreateTopicsResponse): string | undefined {
   }
   return undefined;
 }
-
 
 type ChosenNames = {
   readonly topology: Topology;

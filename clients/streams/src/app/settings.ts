@@ -198,7 +198,6 @@ function withoutUndefined<T extends object>(given: T): T {
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as T;
 }
 
-
 /**
  * Returns each source topic's offset reset policy. Repartition topics always start at the
  * beginning, or records that the application wrote to them would be skipped.
@@ -219,7 +218,6 @@ export function offsetResets(
   }
   return (topic) => resets.get(topic) ?? offsetReset;
 }
-
 
 type Times = Pick<ResolvedSettings, "commitIntervalMs" | "transactionTimeoutMs">;
 

@@ -222,7 +222,6 @@ export class ExactlyOnceProducer implements StreamsProducer {
   }
 }
 
-
 export type Clock = Cluster["ports"]["clock"];
 
 /** Part of the session timeout to rely on. The rest covers clock drift and writes in flight. */

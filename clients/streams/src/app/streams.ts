@@ -98,7 +98,9 @@ export class StreamsBase {
    */
   async start(): Promise<void> {
     if (this.#state !== "CREATED") {
-      throw new StreamsError("an application can be started only once; create a new Streams to run it again");
+      throw new StreamsError(
+        "an application can be started only once; create a new Streams to run it again",
+      );
     }
     const warn = (message: string): void => this.#session.settings.logger.warn(message);
     const { applicationId, stateDirectory: path } = this.#settings;
@@ -217,7 +219,9 @@ export class StreamsBase {
   #fail(reason: unknown): void {
     if (this.#error !== undefined) return;
     this.#error = reason instanceof Error ? reason : new StreamsError(String(reason));
-    this.#session.settings.logger.error(`${this.#settings.applicationId} is stopping: ${String(reason)}`);
+    this.#session.settings.logger.error(
+      `${this.#settings.applicationId} is stopping: ${String(reason)}`,
+    );
     this.#state = "PENDING_ERROR";
     void this.close();
   }

@@ -363,8 +363,6 @@ export class TopologyTestDriver {
     for (const node of this.#topology.nodes.values()) {
       if (node.kind === "sink" && node.topic === topic) return node as unknown as Serdes<K, V>;
     }
-    throw new RangeError(
-      `no sink names the topic ${topic}; pass { key, value } serdes to read it`,
-    );
+    throw new RangeError(`no sink names the topic ${topic}; pass { key, value } serdes to read it`);
   }
 }

@@ -95,7 +95,6 @@ export function joinedTables<K, V1, V2, V>({
   return { flow, rows };
 }
 
-
 type JoinedRowsOptions<K, V1, V2, V> = {
   readonly left: TableRows<K, V1>;
   readonly right: TableRows<K, V2>;

@@ -57,7 +57,6 @@ export function tableStore<K, V>(
   return hasChangelog === false ? { ...store, changelog: undefined } : store;
 }
 
-
 export interface TableRows<K, V> {
   /** The table's own store, if it has one. */
   readonly store: StoreDefinition<KeptByKey<K, V>> | undefined;

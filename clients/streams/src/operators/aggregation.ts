@@ -51,7 +51,6 @@ export class StreamAggregation<K, V, A> implements Processor<K, V, K, Change<A>>
   }
 }
 
-
 /** JavaScript callers may omit fields, which then become `null`. */
 type Selected<K, V> = { readonly key?: K | null; readonly value?: V | null };
 
@@ -110,7 +109,6 @@ export class TableSelection<K, V, K2, V2> implements Processor<K, Change<V>, K2,
     return Buffer.compare(this.#key.serialize(a), this.#key.serialize(b)) === 0;
   }
 }
-
 
 type Update<K, V, A> = (aggregate: A, row: { readonly key: K; readonly value: V }) => A | null;
 

@@ -79,7 +79,8 @@ export function responseSerde<V>(values: Serde<V>): Serde<SubscriptionResponse<V
     deserialize(bytes) {
       const version = versionOf(bytes, RESPONSE_VERSION, "response");
       const at = version & NO_HASH ? 1 : 1 + HASH_BYTES;
-      if (bytes.byteLength < at) throw new RangeError("a subscription response is too short for its hash");
+      if (bytes.byteLength < at)
+        throw new RangeError("a subscription response is too short for its hash");
       const hasValue = bytes.byteLength > at;
       return {
         hash: version & NO_HASH ? null : bytes.subarray(1, at),

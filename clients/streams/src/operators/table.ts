@@ -77,7 +77,6 @@ export class SourceTable<K, V> implements Processor<K, V, K, Change<V>> {
   }
 }
 
-
 /** `null` means no row, as both argument and result. */
 export type RowMapper<K, V, V2> = (key: K, value: V | null) => V2 | null;
 
@@ -122,7 +121,6 @@ export class TableMapping<K, V, V2> implements Processor<K, Change<V>, K, Change
     this.#context.forward({ key, value, timestamp, headers });
   }
 }
-
 
 type TableJoinOptions<K, V, V2, VOut> = {
   readonly other: TableView<K, V2>;

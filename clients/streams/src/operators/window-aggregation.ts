@@ -53,7 +53,6 @@ function firstStart({ sizeMs, advanceMs }: TimeWindows, timestamp: number): numb
   return least - (least % advanceMs);
 }
 
-
 /** Combines the aggregates of two sessions that a record connects. */
 export type Merge<K, A> = (earlier: A, later: A, key: K) => A | null;
 
@@ -121,7 +120,6 @@ export class SessionAggregation<K, V, A> implements Processor<K, V, Windowed<K>,
     return all;
   }
 }
-
 
 type Window<K, A> = StoredRow<Windowed<K>, A>;
 

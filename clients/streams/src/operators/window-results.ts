@@ -165,7 +165,6 @@ function reportLate(
   isInCallback = false;
 }
 
-
 type OpenWindow<K> = { readonly key: Windowed<K>; readonly closesMs: number; readonly id: string };
 
 export type ClosesAt = (window: { readonly start: number; readonly end: number }) => number;
@@ -248,7 +247,6 @@ function isBefore(a: OpenWindow<unknown>, b: OpenWindow<unknown>): boolean {
   if (a.closesMs !== b.closesMs) return a.closesMs < b.closesMs;
   return a.key.start === b.key.start ? a.id < b.id : a.key.start < b.key.start;
 }
-
 
 /**
  * Persists the stream time up to which windows are closed, so that after a restart late records

@@ -104,7 +104,6 @@ class JoinRows<K, V> implements JoinStore<K, V> {
   }
 }
 
-
 export type Side = "left" | "right";
 type Unmatched<K, V> = StreamRecord<K, V> & { readonly side: Side };
 

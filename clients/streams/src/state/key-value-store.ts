@@ -149,7 +149,6 @@ export function successorOf(key: Uint8Array): Uint8Array {
   return next;
 }
 
-
 /** Fixed size per entry, since long values aren't cached. */
 const VALUE_BYTES = entryBytes(0);
 /** A cache may grow to this size even if other stores use up the budget. */

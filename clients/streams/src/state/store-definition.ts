@@ -55,7 +55,6 @@ export interface StoreDefinition<S = unknown> {
   open(environment: StoreContext): S;
 }
 
-
 export type Row = {
   readonly key: Uint8Array;
   readonly value: Uint8Array;

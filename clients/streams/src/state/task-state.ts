@@ -172,9 +172,7 @@ export class TaskState {
   #saveFailed(detail: string): void {
     if (this.#saveError === detail) return;
     this.#saveError = detail;
-    this.#options.warn?.(
-      `can't save a task's state; keeping it in memory and retrying: ${detail}`,
-    );
+    this.#options.warn?.(`can't save a task's state; keeping it in memory and retrying: ${detail}`);
   }
 
   /**
@@ -328,7 +326,6 @@ function parsed(
     return undefined;
   }
 }
-
 
 type ChangelogBounds = {
   readonly startOffset: number;

@@ -326,7 +326,6 @@ function passOn(): { init(context: RunningNode): void; process(record: StreamRec
   };
 }
 
-
 type Due = { readonly everyMs: number; readonly call: Punctuator; isEnded: boolean };
 
 /** Scheduled punctuators. After a jump in time each runs once, not once per missed interval. */
@@ -365,7 +364,6 @@ class Punctuations {
     }
   }
 }
-
 
 type NamedTimeListener = TimeListener & { readonly operator: string };
 

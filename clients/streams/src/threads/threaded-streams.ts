@@ -85,7 +85,9 @@ export class StreamThreads {
   /** Resolves once all threads are running. If one can't start, stops them all and rejects. */
   async start(): Promise<void> {
     if (this.#process !== undefined) {
-      throw new StreamsError("an application can be started only once; create a new one to run it again");
+      throw new StreamsError(
+        "an application can be started only once; create a new one to run it again",
+      );
     }
     this.#process = this.#ports.takeProcess(this.#options);
     const numbers = Array.from({ length: this.#count }, (_, index) => index + 1);

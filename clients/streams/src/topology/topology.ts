@@ -238,8 +238,7 @@ export class Topology {
   }
 
   #checkParents(name: string, parents: readonly string[]): void {
-    if (parents.length === 0)
-      throw new RangeError(`${name} needs at least one parent`);
+    if (parents.length === 0) throw new RangeError(`${name} needs at least one parent`);
     for (const parent of parents) {
       const node = this.nodes.get(parent);
       if (node === undefined)

@@ -106,7 +106,10 @@ test("the test driver accepts records for any matching topic", () => {
     driver.read("counts").map(({ value }) => value),
     [1, 2, 3],
   );
-  assert.throws(() => driver.pipe("refunds", { value: "a" }), /doesn't read refunds; it reads .*\^orders/);
+  assert.throws(
+    () => driver.pipe("refunds", { value: "a" }),
+    /doesn't read refunds; it reads .*\^orders/,
+  );
   assert.match(topology.describe(), /Source: KSTREAM-SOURCE-0000000000 \(topics: \^orders\)/);
   assert.match(topology.toMermaid(), /\(\["\/\^orders\/"\]\)/);
 });

@@ -153,17 +153,20 @@ test("offset metadata stores operator times in the format of Kafka Streams", () 
 });
 
 test("rejects invalid settings by name", () => {
-  assert.throws(
-    () => resolveSettings({ applicationId: "a b" }),
-    /applicationId must be 1 to 200/,
-  );
+  assert.throws(() => resolveSettings({ applicationId: "a b" }), /applicationId must be 1 to 200/);
   const misspelt = { applicationId: "a", garantee: "exactly-once" };
   assert.throws(() => resolveSettings(misspelt), /no option garantee; did you mean guarantee\?/);
   const wrong: readonly [given: object, message: RegExp][] = [
     [{ offsetReset: "newest" }, /offsetReset has to be earliest, latest, none or by_duration/],
     [{ offsetReset: "by_duration:7d" }, /offsetReset has to be/],
-    [{ onError: "continue" }, /onError has to be stop, restart or a function that returns one of them/],
-    [{ onFailure: "skip" }, /onFailure has to be continue, fail or a function that returns one of them/],
+    [
+      { onError: "continue" },
+      /onError has to be stop, restart or a function that returns one of them/,
+    ],
+    [
+      { onFailure: "skip" },
+      /onFailure has to be continue, fail or a function that returns one of them/,
+    ],
   ];
   for (const [given, message] of wrong) {
     assert.throws(() => resolveSettings({ applicationId: "a", ...given }), message);

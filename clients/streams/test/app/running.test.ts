@@ -73,12 +73,12 @@ describe("an application", () => {
 
   test("reports missing topics and mismatched partition counts", async () => {
     const builder = new StreamsBuilder();
-    builder.stream(["nobody-made-this", "nor-this"]).to("out");
+    builder.stream(["missing-one", "missing-two"]).to("out");
     const logger = { debug() {}, info() {}, warn() {}, error() {} };
     const starting = running(builder.build(), { logger });
     await assert.rejects(
       starting,
-      failsWith(/reads nobody-made-this, nor-this, which the cluster does/),
+      failsWith(/reads missing-one, missing-two, which the cluster does/),
     );
     const [one, two] = [await bench.topic(2), await bench.topic(3)];
     const joining = new StreamsBuilder();
@@ -172,7 +172,7 @@ describe("an application", () => {
     await app.close();
   });
 
-  test("restarts after an error with onError: \"restart\"", async () => {
+  test('restarts after an error with onError: "restart"', async () => {
     const [input, output] = [await bench.topic(1), await bench.topic(1)];
     let attempts = 0;
     const builder = new StreamsBuilder();
@@ -185,7 +185,12 @@ describe("an application", () => {
       })
       .to(output, { value: text });
     const warnings: string[] = [];
-    const logger = { debug() {}, info() {}, warn: (line: string) => warnings.push(line), error() {} };
+    const logger = {
+      debug() {},
+      info() {},
+      warn: (line: string) => warnings.push(line),
+      error() {},
+    };
     const app = await running(builder.build(), {
       guarantee: "exactly-once",
       onError: "restart",

@@ -142,7 +142,10 @@ test("warns when the stores have rows but the group's offsets are gone", async (
   await admin.deleteGroups(["forgotten"]);
   await admin.disconnect();
   await run(5);
-  assert.match(warnings.join(), /group forgotten has no committed offsets .* Reset the application/);
+  assert.match(
+    warnings.join(),
+    /group forgotten has no committed offsets .* Reset the application/,
+  );
 });
 
 test("warns about internal topics whose retention is too short", async () => {

@@ -132,7 +132,11 @@ function withoutSecondResults(java: CaseOutput, ours: CaseOutput): string[] {
  * Every unmatched record must be emitted no later than in Kafka Streams, unless a late match finds
  * it first or the grace period isn't over.
  */
-function lateness({ topology, inputs }: Case, java: CaseOutput, ours: CaseOutput): string | undefined {
+function lateness(
+  { topology, inputs }: Case,
+  java: CaseOutput,
+  ours: CaseOutput,
+): string | undefined {
   const hasGrace = topology.some(({ withinMs, graceMs }) => withinMs !== undefined && graceMs! > 0);
   const waiting: string[] = [];
   const withinGrace: string[] = [];

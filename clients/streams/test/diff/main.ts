@@ -82,7 +82,9 @@ async function show(given: Case): Promise<void> {
   const [theirs, ours] = [await java.runOne(one), writtenByUs(one)];
   console.log(`seed ${one.seed}: ${differenceOf(one, theirs, ours)}`);
   for (const node of one.topology) console.log(`  ${JSON.stringify(node)}`);
-  one.inputs.forEach((_, at) => console.log(`  ${describeInput(one, at, theirs, ours).slice(0, LINE_MAX)}`));
+  one.inputs.forEach((_, at) =>
+    console.log(`  ${describeInput(one, at, theirs, ours).slice(0, LINE_MAX)}`),
+  );
 }
 
 function describeInput({ inputs }: Case, at: number, theirs: CaseOutput, ours: CaseOutput): string {

@@ -17,8 +17,7 @@ const QUIET_MS = 150;
 
 /** Returns the reason why an example can't run on a cluster, if any. */
 export function leftOut({ inputs, quirk, error, config = {} }: Example): string | undefined {
-  if (quirk !== undefined || error !== undefined)
-    return "it differs from Kafka Streams on purpose";
+  if (quirk !== undefined || error !== undefined) return "it differs from Kafka Streams on purpose";
   if (inputs.some((input) => "advanceWallClockMs" in input)) return "it moves the clock";
   if (Object.keys(config).some((name) => name.startsWith("errors."))) return "it names topics";
   return undefined;

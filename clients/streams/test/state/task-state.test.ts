@@ -259,7 +259,10 @@ describe("TaskState", () => {
     assert.equal(second.rowsOf(counts).latestMs, 5);
     assert.equal(second.restoreFrom("counts", { startOffset: 0, endOffset: 20, topicId: "A" }), 9);
     const shorter = { startOffset: 0, endOffset: 8, topicId: "A" };
-    assert.throws(() => second.restoreFrom("counts", shorter), /ends at offset 8.*at offset 9.*remove/);
+    assert.throws(
+      () => second.restoreFrom("counts", shorter),
+      /ends at offset 8.*at offset 9.*remove/,
+    );
     const other = { startOffset: 0, endOffset: 20, topicId: "B" };
     assert.throws(
       () => second.restoreFrom("counts", other),
@@ -342,9 +345,6 @@ describe("TaskState", () => {
     assert.deepEqual([...long.rowsOf(short).range({})], []);
     long.restoreFrom("counts", { startOffset: 0, endOffset: 0 });
     long.close();
-    assert.throws(
-      () => open(counts),
-      /store counts has changed its kind.*another name, or reset/,
-    );
+    assert.throws(() => open(counts), /store counts has changed its kind.*another name, or reset/);
   });
 });

@@ -42,7 +42,7 @@ describe("an application on two threads", () => {
       (counts) => counts.size === 10 && [...counts.values()].every((count) => count === 4),
     );
     assert.equal(await app.ask("countOf", "word-7"), 4);
-    assert.equal(await app.ask("countOf", "nobody"), undefined);
+    assert.equal(await app.ask("countOf", "unknown"), undefined);
     await assert.rejects(app.ask("howMany"), /no question howMany; it has never, countOf/);
     const threads = (await app.metrics()).filter(({ name }) => name === "alive-stream-threads");
     assert.equal(threads.length, 2);

@@ -133,7 +133,6 @@ function faultOf(error: unknown): Outcome<never> {
   throw error;
 }
 
-
 const NO_KEY = new Uint8Array(0);
 
 /** The table of one store, with a cache of recently used rows. */

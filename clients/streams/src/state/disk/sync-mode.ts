@@ -127,7 +127,6 @@ export class SyncMode {
   }
 }
 
-
 /** Returns the id of the kernel boot that holds this path's unsynced writes, or null if unknown. */
 export type BootIdAt = (path: string) => string | null;
 
