@@ -1,5 +1,5 @@
-// What clients need to be allowed, API by API, as the handlers declare it: the table of docs/AUTHORIZATION.md.
-// Declarations are functions of requests, so they are asked about sample requests of every version.
+// Generates the permissions table in docs/AUTHORIZATION.md. Handlers declare their needs as
+// functions of the request, so we evaluate them on sample requests of every version.
 
 import type { Fields, Rules } from "../src/actors/front-door/access.ts";
 import type { Handler } from "../src/actors/front-door/handlers/handler.ts";
@@ -10,10 +10,10 @@ import type { Need, ResourceType } from "../src/security/authorizer.ts";
 import { SampleRequests } from "../test/support/sample-requests.ts";
 
 const sample = new SampleRequests(["a", "b"], (name) => name.padEnd(22, "A"));
-/** What makes a difference in one API or another. */
+/** Request values that change the needs of at least one API. */
 const variations: readonly Fields[] = [
   {},
-  // Bytes in which every flag of a batch is set.
+  // A batch with every attribute flag set.
   { transactionalId: "t", records: new Uint8Array(70).fill(0xff) },
   { keyType: 1 },
   { ownerPrincipalName: "another" },
@@ -31,7 +31,7 @@ const nameOf: Readonly<Record<ResourceType, string>> = {
   USER: "user",
 };
 
-/** Empty: nothing is needed. */
+/** Returns an empty string if no permission is needed. */
 function describeNeed(need: Need): string {
   if ("anyOf" in need) return [...new Set(need.anyOf.map(describeNeed))].join(" or ");
   if ("allOf" in need) {
@@ -44,23 +44,23 @@ function describeNeed(need: Need): string {
 
 export type Note = (need: Need, refused: string) => void;
 
-/** Kinds of rules that do nothing but tell what they need. */
+/** Rules that only report their needs to `note`. */
 function recordingRules(note: Note, request: Fields, response: Fields, context: RequestContext) {
   const passThrough = () => ({ request });
   const listIn = (fields: Fields, name: string) => (fields[name] ?? []) as readonly Fields[];
   const rules: Rules<Fields, Fields> = {
     whole: ({ needs }) => {
-      note(needs(request, context), "the whole request");
+      note(needs(request, context), "the request fails");
       return passThrough;
     },
     each: ({ of, needs, all }) => {
       for (const element of all?.(request, context) ?? listIn(request, of)) {
-        note(needs(element as never, context, request), "that part of the request");
+        note(needs(element as never, context, request), "that resource gets an error");
       }
       return passThrough;
     },
     shown: ({ in: list, needs, refused }) => {
-      const how = refused === undefined ? "left out of the response" : "that part of the response";
+      const how = refused === undefined ? "it's omitted from the response" : "an error replaces that result";
       for (const element of listIn(response, list)) note(needs(element as never, context), how);
       return passThrough;
     },
@@ -71,7 +71,7 @@ function recordingRules(note: Note, request: Fields, response: Fields, context: 
       return passThrough;
     },
     sessionTopics: ({ needs, isShown }) => {
-      const how = isShown === true ? "left out of the response" : "that part of the request";
+      const how = isShown === true ? "it's omitted from the response" : "that resource gets an error";
       note(needs(context.image.topicById("")!.name, request), how);
       return passThrough;
     },
@@ -83,12 +83,12 @@ type SampleRequest = {
   readonly apiVersion: number;
   readonly values: Fields;
   readonly names: SampleRequests;
-  /** Of the only topic. */
+  /** Name of the only topic. */
   readonly topic: string;
   readonly autoCreateTopics: boolean;
 };
 
-/** Tells of each need of one request, and of its response. */
+/** Calls `note` for each need of a sample request and its response. */
 export function collectNeeds({ apiKey, access }: Handler, spec: SampleRequest, note: Note): void {
   const { apiVersion, values, names, topic, autoCreateTopics } = spec;
   const { request, response } = apiOf(apiKey)!;
@@ -100,7 +100,7 @@ export function collectNeeds({ apiKey, access }: Handler, spec: SampleRequest, n
   const principal = { type: "User", name: "somebody" };
   const context = { apiVersion, image, principal, config: { autoCreateTopics } } as never;
   const sent = names.decoded(request, apiVersion, values) as Fields;
-  // Who asks about nothing by name is told of all.
+  // A request for all topics gets a response that lists them, so drop the empty values.
   const named = Object.entries(values).filter(
     ([, value]) => value !== null && !(Array.isArray(value) && value.length === 0),
   );
@@ -108,7 +108,7 @@ export function collectNeeds({ apiKey, access }: Handler, spec: SampleRequest, n
   access(recordingRules(note, sent!, answered!, context));
 }
 
-/** For each need of an API, in words, what is refused to those who do not have it. */
+/** Maps each of an API's needs to what happens if it's denied. */
 export function needsOf(handler: Handler): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   const note: Note = (need, refused) => {

@@ -1,5 +1,5 @@
-// Random ACLs and questions, as lines that Kafka's authorizer and ours are both asked by. Names, users and
-// addresses are few, so that ACLs meet.
+// Random ACLs and queries, in a line format that both Kafka's authorizer and ours can run. The sets
+// of names, users and addresses are small so that ACLs overlap.
 //
 //   settings  super users  allow.everyone.if.no.acl.found
 //   acl       resource type  name  pattern type  principal  host  operation  permission      (codes)
@@ -49,7 +49,7 @@ export class Cases {
     return ["one", ...asked, this.#one([...names, "abcd", "c"])];
   }
 
-  /** The only operation that Kafka asks so. */
+  /** Kafka only makes this kind of query for WRITE on topics. */
   anyQuestion(): readonly string[] {
     return ["any", this.#one(users.slice(0, 3)), this.#one(addresses), "WRITE", "TOPIC"];
   }
@@ -58,7 +58,7 @@ export class Cases {
     for (let index = 0; index < scenarios; index++) {
       yield ["settings", this.#one(["", "User:root"]), this.#one(["true", "false", "false"])];
       const acls = Array.from({ length: this.#random.below(12) }, () => this.acl());
-      // Kafka's authorizer fails over one that it has.
+      // Kafka's authorizer throws on a duplicate ACL.
       yield* new Map(acls.map((acl) => [textOf(acl), aclLine(acl)])).values();
       for (let count = 0; count < 25; count++) yield this.question();
       for (let count = 0; count < 5; count++) yield this.anyQuestion();
@@ -96,7 +96,7 @@ export function askerOf(name: string, clientAddress: string): Requester {
   return { principal: { type: "User", name }, clientAddress };
 }
 
-/** Our answer to each question among the lines, beside the one that the line has. */
+/** Yields our verdict for each query, along with the recorded one. */
 export function* verdicts(lines: Iterable<string>): Generator<{
   readonly line: string;
   readonly ours: string;

@@ -1,4 +1,4 @@
-// Which tokens are believed, and the login that shows one.
+// JWT validation and the OAUTHBEARER login.
 
 import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync, sign } from "node:crypto";
@@ -30,7 +30,7 @@ const judge = (token: string, how: Partial<TokenRules> = {}) =>
   readToken(token, keys, { ...rules, ...how }, Date.now());
 
 describe("a token", () => {
-  it("names a user until its end", () => {
+  it("yields its user and expiry", () => {
     const endsAtMs = (NOW_S + 60) * 1000;
     assert.deepEqual(judge(issuer.token({ exp: NOW_S + 60 })), { user: "alice", endsAtMs });
     const other = issuer.token({ name: "bob", aud: ["x", "other"], scope: ["a", "b"] });
@@ -39,7 +39,7 @@ describe("a token", () => {
     assert.ok(typeof judge(any, { audiences: [], issuer: null }) !== "string");
   });
 
-  it("may be signed by RSA", () => {
+  it("can be signed with RSA", () => {
     const { privateKey, publicKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     const [, body = ""] = issuer.token().split(".");
     const signed = `${Buffer.from('{"alg":"RS256"}').toString("base64url")}.${body}`;
@@ -58,45 +58,45 @@ describe("a token", () => {
   const otherBody = Buffer.from(JSON.stringify({ sub: "admin", exp: NOW_S + 9, iat: 0 }));
   const refused: readonly (readonly [string, string, RegExp])[] = [
     ["without a signature", `${withHeader({ alg: "none" })}.${body}.`, /no signed token/],
-    ["of algorithm none", `${withHeader({ alg: "none" })}.${body}.${signature}`, /algorithm/],
-    ["signed with what is published", `${symmetric}.${mac}`, /algorithm/],
+    ["with algorithm none", `${withHeader({ alg: "none" })}.${body}.${signature}`, /algorithm/],
+    ["signed with the public key as an HMAC secret", `${symmetric}.${mac}`, /algorithm/],
     [
-      "of an algorithm that is an object's own",
+      "whose algorithm is an Object.prototype property",
       `${withHeader({ alg: "constructor" })}.${body}.x`,
       /algorithm/,
     ],
     [
-      "of which the claims were changed",
+      "with modified claims",
       `${head}.${otherBody.toString("base64url")}.${signature}`,
       /signature/,
     ],
-    ["that another has signed", new TokenIssuer().token(), /signature/],
-    ["by a key that is not published", new TokenIssuer("second").token(), /key is not among/],
-    ["that demands an extension", issuer.token({}, { crit: ["b64"] }), /demands/],
-    ["that has ended", issuer.token({ exp: NOW_S - 31 }), /has ended \(alice\)/],
-    ["that has not begun", issuer.token({ nbf: NOW_S + 40 }), /not valid yet/],
-    ["without an end", issuer.token({ exp: undefined }), /no end/],
-    ["of another issuer", issuer.token({ iss: "x" }), /issuer/],
+    ["signed with the wrong key", new TokenIssuer().token(), /signature/],
+    ["signed with an unpublished key", new TokenIssuer("second").token(), /key is not among/],
+    ["that requires an extension", issuer.token({}, { crit: ["b64"] }), /demands/],
+    ["that has expired", issuer.token({ exp: NOW_S - 31 }), /has ended \(alice\)/],
+    ["that isn't valid yet", issuer.token({ nbf: NOW_S + 40 }), /not valid yet/],
+    ["without an expiry", issuer.token({ exp: undefined }), /no end/],
+    ["from another issuer", issuer.token({ iss: "x" }), /issuer/],
     ["for another audience", issuer.token({ aud: "x" }), /audience/],
     ["without a user", issuer.token({ sub: " " }), /no claim sub/],
-    ["with a scope that is none", issuer.token({ scope: 5 }), /claim scope/],
-    ["that is none", "a.b", /no signed token/],
-    ["of garbage", "e30.e30.e30", /algorithm/],
+    ["with an invalid scope", issuer.token({ scope: 5 }), /claim scope/],
+    ["with only two parts", "a.b", /no signed token/],
+    ["with empty parts", "e30.e30.e30", /algorithm/],
   ];
   for (const [what, token, why] of refused) {
-    it(`${what} is not believed`, () => {
+    it(`${what} is rejected`, () => {
       const said = judge(token);
       assert.ok(typeof said === "string", JSON.stringify(said));
       assert.match(said, why);
     });
   }
 
-  it("is believed by the clock of the node, with some leave", () => {
+  it("is accepted within the allowed clock skew", () => {
     assert.ok(typeof judge(issuer.token({ exp: NOW_S - 20 })) !== "string");
   });
 });
 
-it("keys that are no keys are told of", () => {
+it("reports an invalid key set", () => {
   for (const wrong of [
     "",
     "[]",
@@ -114,20 +114,20 @@ describe("OAUTHBEARER", () => {
   const first = (token: string, name = "") =>
     bytesOf(`n,${name},\u0001auth=Bearer ${token}\u0001trace=1\u0001\u0001`);
 
-  it("lets in who shows a token", () => {
+  it("accepts a valid token", () => {
     const step = exchange().take(first(issuer.token()));
     assert.equal(step.is === "accepted" && step.user, "alice");
     assert.equal(exchange().take(first(issuer.token(), "a=alice")).is, "accepted");
   });
 
-  it("says that a token is not believed, and then refuses", () => {
+  it("sends an error challenge for an invalid token, and then fails", () => {
     const refusing = exchange();
     const step = refusing.take(first(issuer.token({ aud: "x" })));
     assert.equal(step.is === "challenge" && textOf(step.bytes), '{"status":"invalid_token"}');
     assert.equal(refusing.take(first(issuer.token())).is, "refused");
   });
 
-  it("refuses who asks to be somebody else, or says something else", () => {
+  it("rejects another authorization id or a malformed message", () => {
     assert.equal(exchange().take(first(issuer.token(), "a=admin")).is, "refused");
     assert.equal(exchange().take(bytesOf("n,,\u0001\u0001")).is, "refused");
   });

@@ -1,4 +1,5 @@
-// The permission matrix: every API, in every version, is refused by ACLs as real Kafka refuses it (matrix/kafka.tsv).
+// The permission matrix: every API and version must be denied exactly as in real Kafka
+// (matrix/kafka.tsv).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -43,7 +44,7 @@ function logIn(client: TestClient): void {
   assert.equal(client.take(SaslAuthenticateResponse, 2).errorCode, 0);
 }
 
-/** What a client hears that has these ACLs alone, from a node where all else goes well. */
+/** Our verdict for a client with only these ACLs, on a node where everything else succeeds. */
 function ours(cell: Cell): string {
   const { handler, version, values, acls } = cell;
   const authorizer = new StandardAuthorizer({ superUsers: [], allowEveryoneIfNoAclFound: false });
@@ -57,7 +58,7 @@ function ours(cell: Cell): string {
   return client.ended === undefined ? verdictOf(cell, client.take(response, version)) : "closed";
 }
 
-test("who lacks a permission is refused as by Kafka", () => {
+test("denies the same requests as Kafka", () => {
   const answers = Answers.recorded();
   const different: string[] = [];
   for (const cell of matrix.cells()) {
@@ -65,9 +66,9 @@ test("who lacks a permission is refused as by Kafka", () => {
     const gofka = ours(cell);
     if (kafka === gofka) continue;
     const { request, version, given } = cell;
-    different.push(`${request} v${version}, ${given}: ${kafka} by Kafka, here ${gofka}`);
+    different.push(`${request} v${version}, ${given}: Kafka ${kafka}, Gofka ${gofka}`);
   }
   const how =
-    "of a new API have Kafka's answers recorded: node test/security/matrix/record.ts --api NAME";
+    "for a new API, record Kafka's verdicts with: node test/security/matrix/record.ts --api NAME";
   assert.deepEqual(different, [], how);
 });

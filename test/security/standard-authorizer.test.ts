@@ -1,5 +1,5 @@
-// The rules of ACLs: held against answers of Kafka's own authorizer, and the index against a model that looks at
-// every ACL, while ACLs come and go.
+// Compares our authorizer with Kafka's recorded verdicts, and with a linear-scan model while ACLs
+// are added and removed.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -34,7 +34,7 @@ function authorizerWith(...acls: readonly Partial<Acl>[]): StandardAuthorizer {
 const mayRead = (authorizer: StandardAuthorizer, address: string, name = "orders"): boolean =>
   authorizer.allows(askerOf("alice", address), "READ", { type: "TOPIC", name });
 
-test("every recorded answer of Kafka's authorizer is ours, too", () => {
+test("matches every recorded verdict of Kafka's authorizer", () => {
   const lines = readFileSync(join(import.meta.dirname, "kafka/verdicts.tsv"), "utf8").trimEnd();
   const all = [...verdicts(lines.split("\n"))];
   assert.deepEqual(
@@ -44,7 +44,7 @@ test("every recorded answer of Kafka's authorizer is ours, too", () => {
   assert.ok(all.filter(({ ours }) => ours === "ALLOWED").length > all.length / 10);
 });
 
-/** The codes of operations that allow one, beside itself and ALL. */
+/** Codes of the operations that imply each operation, other than itself and ALL. */
 const impliedBy: Partial<Record<Operation, readonly number[]>> = {
   DESCRIBE: [3, 4, 6, 7],
   DESCRIBE_CONFIGS: [11],
@@ -75,7 +75,7 @@ function model(acls: readonly Acl[], asked: readonly string[]): boolean {
   );
 }
 
-test("while ACLs come and go, each answer is that of a look at all of them", () => {
+test("matches a linear scan while ACLs are added and removed", () => {
   for (let seed = 1; seed <= 30; seed++) {
     const random = new Prng(seed);
     const cases = new Cases(seed);
@@ -101,7 +101,7 @@ test("while ACLs come and go, each answer is that of a look at all of them", () 
   }
 });
 
-describe("the host of an ACL", () => {
+describe("an ACL's host", () => {
   const cases: readonly (readonly [host: string, address: string, isMeant: boolean])[] = [
     ["10.0.0.1", "10.0.0.1", true],
     ["10.0.0.1", "10.0.0.10", false],
@@ -128,19 +128,19 @@ describe("the host of an ACL", () => {
     ["*", "", true],
   ];
   for (const [host, address, isMeant] of cases) {
-    test(`${JSON.stringify(host)} ${isMeant ? "is" : "is not"} ${address}`, () => {
+    test(`${JSON.stringify(host)} ${isMeant ? "matches" : "doesn't match"} ${address}`, () => {
       assert.equal(mayRead(authorizerWith({ host }), address), isMeant);
     });
   }
 
-  test("denies where another allows", () => {
+  test("can deny a range that another ACL allows", () => {
     const authorizer = authorizerWith({}, { host: "10.0.0.0/24", permissionType: 2 });
     assert.equal(mayRead(authorizer, "10.0.0.7"), false);
     assert.equal(mayRead(authorizer, "10.0.1.7"), true);
   });
 });
 
-test("an ACL that is there twice holds until both are gone", () => {
+test("a duplicated ACL applies until both copies are removed", () => {
   const authorizer = authorizerWith({}, {});
   authorizer.remove(reading);
   assert.equal(mayRead(authorizer, "10.0.0.1"), true);
@@ -150,7 +150,7 @@ test("an ACL that is there twice holds until both are gone", () => {
   assert.equal(mayRead(authorizer, "10.0.0.1"), false);
 });
 
-test("what was found of a client is forgotten when ACLs change", () => {
+test("cached results are discarded when ACLs change", () => {
   const authorizer = new StandardAuthorizer(strict);
   const alice = askerOf("alice", "10.0.0.1");
   assert.equal(authorizer.allowsOnAny(alice, "WRITE", "TOPIC"), false);

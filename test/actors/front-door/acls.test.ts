@@ -1,4 +1,4 @@
-// A front door keeps to the ACLs of the metadata as they are at each moment.
+// A front door enforces the ACLs in the current metadata image.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -34,10 +34,10 @@ function seenBy(client: TestClient): readonly (string | null)[] {
 const warnings = (door: TestDoor): readonly string[] =>
   door.harness.logged.filter(({ level }) => level === "warn").map(({ event }) => event);
 
-describe("the ACLs of a front door", () => {
+describe("ACLs at the front door", () => {
   const topics = ["a", "b"].flatMap((name) => topicRecords(name, 1));
 
-  test("come and go with the metadata", () => {
+  test("take effect as they're added and removed", () => {
     const door = new TestDoor({ properties, records: [...topics, acl("1", "a")] });
     const client = door.connect();
     assert.deepEqual(seenBy(client), ["a"]);
@@ -50,14 +50,14 @@ describe("the ACLs of a front door", () => {
     assert.deepEqual(warnings(door), []);
   });
 
-  test("tell clients apart by their addresses", () => {
+  test("distinguish clients by address", () => {
     const records = [...topics, acl("1", "a", "10.0.0.0/24"), acl("2", "b", "10.0.1.5")];
     const door = new TestDoor({ properties, records });
     const seen = ["10.0.0.9", "10.0.1.5", "10.0.1.6"].map((host) => seenBy(door.connect(host)));
     assert.deepEqual(seen, [["a"], ["b"], []]);
   });
 
-  test("are told to be missing where nobody could do anything", () => {
+  test("log a warning if every client is locked out", () => {
     const shutOut = /^all clients will be refused/;
     assert.match(warnings(new TestDoor({ properties }))[0] ?? "", shutOut);
     for (const more of [
@@ -70,7 +70,7 @@ describe("the ACLs of a front door", () => {
     }
   });
 
-  test("hold nobody where there is no authorizer", () => {
+  test("are ignored without an authorizer", () => {
     const door = new TestDoor({ records: [...topics, acl("1", "a")] });
     const client = door.connect();
     assert.deepEqual(seenBy(client), ["a", "b"]);

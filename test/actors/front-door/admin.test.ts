@@ -32,11 +32,11 @@ function created(name: string) {
   };
 }
 
-/** For the history. */
+/** The client description that's recorded in the history. */
 const askedBy = "User:ANONYMOUS, client test, from 10.0.0.1";
 
-describe("create topics", () => {
-  test("the controller creates, and the response tells what came of it in every version", () => {
+describe("CreateTopics", () => {
+  test("forwards to the controller and returns its result in every version", () => {
     for (let version = 2; version <= 7; version++) {
       const d = door();
       const client = d.connect();
@@ -61,7 +61,7 @@ describe("create topics", () => {
     }
   });
 
-  test("refusals of the controller, and its silence", () => {
+  test("returns the controller's error, or REQUEST_TIMED_OUT if it doesn't reply", () => {
     const d = door();
     const client = d.connect();
     const request = { topics: [newTopic("a")], timeoutMs: 2000 };
@@ -77,14 +77,14 @@ describe("create topics", () => {
   });
 });
 
-describe("delete topics", () => {
+describe("DeleteTopics", () => {
   function codes(client: ReturnType<TestDoor["connect"]>, version: number): string[] {
     return client
       .take(deleteTopics.DeleteTopicsResponse, version)
       .responses.map(({ name, errorCode }) => `${name} ${errorCode}`);
   }
 
-  test("by name, and from version 6 by id", () => {
+  test("deletes by name, and by id from v6", () => {
     const d = door();
     const client = d.connect();
     client.send(deleteTopics.DeleteTopicsRequest, 1, { topicNames: ["a"], timeoutMs: 1000 });
@@ -103,7 +103,7 @@ describe("delete topics", () => {
     assert.deepEqual(codes(client, 6), ["a 0"]);
   });
 
-  test("disabled deletion is told as each version knows it", () => {
+  test("reports disabled deletion with the error code that each version knows", () => {
     const d = door();
     const client = d.connect();
     for (const [version, code] of [
@@ -117,7 +117,7 @@ describe("delete topics", () => {
     }
   });
 
-  test("a silent controller", () => {
+  test("returns REQUEST_TIMED_OUT if the controller doesn't reply", () => {
     const d = door();
     const client = d.connect();
     client.send(deleteTopics.DeleteTopicsRequest, 5, { topicNames: ["a"], timeoutMs: 1 });
@@ -126,8 +126,8 @@ describe("delete topics", () => {
   });
 });
 
-describe("create partitions", () => {
-  test("goes to the controller", () => {
+describe("CreatePartitions", () => {
+  test("forwards to the controller", () => {
     const d = door();
     const client = d.connect();
     const topics = [
@@ -162,7 +162,7 @@ describe("create partitions", () => {
   });
 });
 
-describe("describe configs", () => {
+describe("DescribeConfigs", () => {
   function describeOne(
     d: TestDoor,
     resource: { resourceType: number; resourceName: string; configurationKeys?: string[] | null },
@@ -178,7 +178,7 @@ describe("describe configs", () => {
     return client.take(describeConfigs.DescribeConfigsResponse, version).results[0]!;
   }
 
-  test("a topic: overrides, defaults, synonyms and types", () => {
+  test("returns a topic's overrides, defaults, synonyms and types", () => {
     const d = door();
     d.change({
       kind: "ConfigRecord",
@@ -205,7 +205,7 @@ describe("describe configs", () => {
     }
   });
 
-  test("the broker itself, all brokers, and no other", () => {
+  test("describes this broker and the cluster defaults, but rejects other brokers", () => {
     const d = door({ "log.segment.bytes": "1048576" });
     const own = describeOne(d, { resourceType: BROKER, resourceName: "1" });
     const segment = own.configs.find(({ name }) => name === "log.segment.bytes");
@@ -223,7 +223,7 @@ describe("describe configs", () => {
     assert.equal(describeOne(d, { resourceType: BROKER, resourceName: "x" }).errorCode, 42);
   });
 
-  test("what is not there", () => {
+  test("rejects unknown topics, invalid names and unknown resource types", () => {
     const d = door();
     assert.equal(describeOne(d, { resourceType: TOPIC, resourceName: "nobody" }).errorCode, 3);
     assert.equal(describeOne(d, { resourceType: TOPIC, resourceName: "no/body" }).errorCode, 17);
@@ -231,7 +231,7 @@ describe("describe configs", () => {
   });
 });
 
-describe("alter configs", () => {
+describe("altering configs", () => {
   const set = (name: string, value: string | null, configOperation = 0) => ({
     name,
     value,
@@ -247,7 +247,7 @@ describe("alter configs", () => {
     configs,
   });
 
-  test("incremental edits reach the controller as they are", () => {
+  test("forwards incremental edits to the controller unchanged", () => {
     const d = door();
     const client = d.connect();
     client.send(incremental.IncrementalAlterConfigsRequest, 1, {
@@ -276,7 +276,7 @@ describe("alter configs", () => {
     ]);
   });
 
-  test("the old way replaces all of a resource's configs", () => {
+  test("replaces all of a resource's configs with AlterConfigs", () => {
     const d = door();
     const client = d.connect();
     const configs = [{ name: "x", value: "1" }];
@@ -295,7 +295,7 @@ describe("alter configs", () => {
   });
 });
 
-describe("list config resources", () => {
+describe("ListConfigResources", () => {
   function list(d: TestDoor, resourceTypes: number[], version = 1) {
     const client = d.connect();
     client.send(
@@ -310,7 +310,7 @@ describe("list config resources", () => {
     return { errorCode, names: configResources.map((r) => `${r.resourceType}/${r.resourceName}`) };
   }
 
-  test("by type, all types, and types that are not known", () => {
+  test("filters by type and rejects unknown types", () => {
     const d = door();
     assert.deepEqual(list(d, [TOPIC]).names, ["2/a"]);
     assert.deepEqual(list(d, [BROKER, TOPIC]).names, ["4/1", "2/a"]);

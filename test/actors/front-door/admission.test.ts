@@ -9,7 +9,7 @@ import {
 describe("admission pools", () => {
   const KIB = 1024;
 
-  test("tiny, small and large frames have their own, and wait for their like only", () => {
+  test("keeps a separate pool and queue for each frame size class", () => {
     const pools = new AdmissionPools(4_000 * KIB);
     const admitted: number[] = [];
     const take = (id: number, bytes: number): boolean =>
@@ -33,14 +33,14 @@ describe("admission pools", () => {
 });
 
 describe("admission pool", () => {
-  test("gives out what it has and makes the rest wait in line", () => {
+  test("admits frames that fit and queues the rest", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
     const take = (id: number, bytes: number): boolean =>
       pool.take(id, bytes, () => admitted.push(id));
     assert.equal(take(1, 60), true);
     assert.equal(take(2, 60), false);
-    // There is room for it, but it came later than one that waits.
+    // This frame would fit, but an earlier one is waiting.
     assert.equal(take(3, 10), false);
     assert.equal(pool.waiting, 2);
     pool.giveBack(60);
@@ -48,7 +48,7 @@ describe("admission pool", () => {
     assert.equal(pool.bytes, 70);
   });
 
-  test("a frame larger than the pool is admitted alone", () => {
+  test("admits a frame larger than the pool on its own", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
     assert.equal(
@@ -69,7 +69,7 @@ describe("admission pool", () => {
     assert.deepEqual(admitted, [2, 3]);
   });
 
-  test("who stops waiting makes room for those behind", () => {
+  test("admits the next frame when a connection stops waiting", () => {
     const pool = new AdmissionPool(100);
     const admitted: number[] = [];
     pool.take(1, 50, () => {});
@@ -81,7 +81,7 @@ describe("admission pool", () => {
     assert.equal(pool.bytes, 100);
   });
 
-  test("admits in the order of arrival, whatever the sizes, and never more than it has", () => {
+  test("admits frames in arrival order and never exceeds its limit", () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ bytes: fc.integer({ min: 1, max: 150 }), release: fc.boolean() })),

@@ -1,4 +1,4 @@
-// Allowances of several workers, as their front doors have them: nothing is shared, and the sum keeps to the limit.
+// Workers don't share memory, but their allowances must still add up to one limit.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -7,7 +7,7 @@ import { Prng } from "../../../src/base/prng.ts";
 
 type Message = { readonly names: readonly string[]; readonly usedMs: readonly number[] };
 
-/** Workers with a clock of their own making; messages take a moment. */
+/** Workers with a fake clock and a short message delay. */
 class Workers {
   nowMs = 1_000_000;
   readonly #due: { atMs: number; run: () => void }[] = [];
@@ -54,7 +54,7 @@ class Workers {
 
 describe("allowances", () => {
   for (const kind of ["produce", "fetch"] as const) {
-    test(`of four workers: what clients ${kind} keeps to the limit within 5 %`, () => {
+    test(`keep ${kind} traffic across four workers within 5% of the limit`, () => {
       const prng = new Prng(7);
       const workers = new Workers(4);
       const limit = 1_000_000;
@@ -81,7 +81,7 @@ describe("allowances", () => {
     });
   }
 
-  test("what is given back is there for clients of all workers", () => {
+  test("make a refund available on all workers", () => {
     const workers = new Workers(3);
     const used = workers.doors.map((allowances) => allowances.of("everybody", 10));
     const owedSeconds = () =>
@@ -94,7 +94,7 @@ describe("allowances", () => {
     assert.deepEqual(owedSeconds(), [10, 10, 10]);
   });
 
-  test("of a hundred thousand clients take bounded memory, and debts are remembered", () => {
+  test("use bounded memory for 100,000 clients and keep their debts", () => {
     const workers = new Workers(1);
     const [allowances] = workers.doors;
     const debtor = allowances!.of("debtor", 1);
@@ -106,6 +106,6 @@ describe("allowances", () => {
     assert.equal(allowances!.of("debtor", 1), debtor);
     workers.nowMs += 2_000_000;
     for (let client = 0; client < ALLOWANCES_MAX; client++) allowances!.of(`new ${client}`, 1);
-    assert.ok(debtor.isForgotten, "nobody need remember who owes nothing");
+    assert.ok(debtor.isForgotten, "a client without debt can be evicted");
   });
 });

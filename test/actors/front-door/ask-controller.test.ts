@@ -1,4 +1,4 @@
-// Requests for the controller while there is none: they wait for the next one, within their own time.
+// Controller requests wait for an election to finish, up to their own timeout.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -35,13 +35,13 @@ function told(errorCode: ErrorCode) {
 }
 
 describe("without a controller", () => {
-  test("a request waits until there is one", () => {
+  test("retries a request until a controller is elected", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
     for (let refusals = 0; refusals < 20; refusals++) {
       door.answer("createTopics", told(ErrorCode.NOT_CONTROLLER));
-      assert.deepEqual(door.asked("createTopics"), [], "it does not ask at once again");
+      assert.deepEqual(door.asked("createTopics"), [], "it pauses before retrying");
       door.advance(100);
       assert.equal(door.asked("createTopics").length, 1);
     }
@@ -49,7 +49,7 @@ describe("without a controller", () => {
     assert.equal(client.take(CreateTopicsResponse, version).topics[0]!.errorCode, ErrorCode.NONE);
   });
 
-  test("it hears that there is none when its time is over", () => {
+  test("returns NOT_CONTROLLER when the request times out", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
@@ -63,7 +63,7 @@ describe("without a controller", () => {
     assert.equal(topic!.errorCode, ErrorCode.NOT_CONTROLLER);
   });
 
-  test("each part of a request hears that its time is over when nobody answers", () => {
+  test("returns REQUEST_TIMED_OUT for each element if there's no reply", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
@@ -80,7 +80,7 @@ describe("without a controller", () => {
     );
   });
 
-  test("nobody waits for one at a node that stops", () => {
+  test("doesn't retry while the node is shutting down", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
@@ -90,7 +90,7 @@ describe("without a controller", () => {
     assert.equal(topic!.errorCode, ErrorCode.NOT_CONTROLLER);
   });
 
-  test("a producer gets its id all the same", () => {
+  test("retries allocating producer ids", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(InitProducerIdRequest, 4, { transactionalId: null, transactionTimeoutMs: 1 });
@@ -101,7 +101,7 @@ describe("without a controller", () => {
     assert.equal(client.take(InitProducerIdResponse, 4).producerId, 7_000);
   });
 
-  test("an election of all leaders waits as well, though it names no topic", () => {
+  test("retries ElectLeaders for all partitions, although it names no topic", () => {
     const door = new TestDoor();
     const client = door.connect();
     const all = { electionType: 0, topicPartitions: null, timeoutMs: 5_000 };
@@ -115,10 +115,10 @@ describe("without a controller", () => {
   });
 });
 
-describe("when the controller was lost over a request", () => {
+describe("when the controller fails during a request", () => {
   const errorMessage = "The controller was lost.";
 
-  test("a topic is not created twice: the client hears that nobody knows", () => {
+  test("returns the error instead of creating a topic twice", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
@@ -128,7 +128,7 @@ describe("when the controller was lost over a request", () => {
     assert.deepEqual([topic!.errorCode, topic!.errorMessage], [41, errorMessage]);
   });
 
-  test("what comes to the same when it is done twice is sent again", () => {
+  test("retries an idempotent request", () => {
     const door = new TestDoor();
     const client = door.connect();
     const resources = [{ resourceType: 2, resourceName: "a", configs: [] }];
@@ -142,7 +142,7 @@ describe("when the controller was lost over a request", () => {
     assert.equal(client.take(AlterConfigsResponse, 2).responses[0]!.errorCode, ErrorCode.NONE);
   });
 
-  test("nor does it matter to it that topics have changed since", () => {
+  test("retries an idempotent request regardless of topic changes", () => {
     const door = new TestDoor();
     const client = door.connect();
     const resources = [{ resourceType: 2, resourceName: "a", configs: [] }];
@@ -154,7 +154,7 @@ describe("when the controller was lost over a request", () => {
     assert.deepEqual(door.asked("replaceConfigs")[0]!.args, first!.args);
   });
 
-  test("a topic is created later where nothing has changed since", () => {
+  test("retries CreateTopics only if no topics have changed", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);

@@ -1,4 +1,4 @@
-// The file of an audit log: lines stay whole and in order, and old files go.
+// Audit file rotation keeps lines whole and in order, and deletes old files.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -7,7 +7,7 @@ import type { Routine } from "../../../src/runtime/routine.ts";
 import { memoryDisk } from "../../../src/storage/memory-disk.ts";
 import { driverOver } from "../../support/run-routine.ts";
 
-test("an audit file makes room for the next one, and goes on where it was", () => {
+test("an audit file rotates when full and appends after reopening", () => {
   const disk = memoryDisk();
   const logged: string[] = [];
   const driver = driverOver(disk);

@@ -1,6 +1,6 @@
-// Every API that is served, in every version, for a client that is refused one thing: Kafka's error code
-// stands where Kafka has it, the rest is served as for everybody, and nobody behind the front door hears of
-// what was refused. The table is Kafka's ("Operations and Resources on Protocols", KafkaApis).
+// Denies one permission at a time, for every API and version. The error code must appear where
+// Kafka puts it, the rest of the request must be served normally, and no other actor may see the
+// denied part. The table follows Kafka's "Operations and Resources on Protocols" and `KafkaApis`.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -13,8 +13,9 @@ import { oblige } from "./obliging-node.ts";
 import { apiMessages, batch, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 /**
- * whole: the request is refused; each: an element of it; shown: an element of the response, which is left out
- * where no place is named for the code. Behind "or" is what also suffices.
+ * The third column says what is denied: the `whole` request, `each` element, or an element that's
+ * `shown` in the response (omitted if the row names no error field). "or" separates alternative
+ * permissions.
  */
 const table = `
 Produce                      |       | each  | WRITE TOPIC                                | responses.partitionResponses.errorCode
@@ -105,7 +106,7 @@ RemoveRaftVoter              |       | whole | ALTER CLUSTER                    
 
 const ALLOWED = "allowed";
 const REFUSED = "refused";
-/** Of a batch's attributes. */
+/** The transactional bit in a batch's attributes. */
 const TRANSACTIONAL = 0x10;
 const codeOf: Readonly<Record<string, number>> = {
   TOPIC: 29,
@@ -121,7 +122,7 @@ type Row = {
   readonly api: string;
   readonly versions: readonly [number, number] | undefined;
   readonly kind: string;
-  /** Any of them is enough. */
+  /** Any one of these is enough. */
   readonly needs: readonly Need[];
   readonly at: string;
   readonly code: number;
@@ -149,7 +150,9 @@ const rows = table
     };
   });
 
-/** Refuses these operations on whatever is named as refused, on the cluster, and on any. */
+/**
+ * Denies the given operations on resources named "refused", on the cluster, and on "any" resource.
+ */
 class Refusing implements Authorizer {
   readonly allowsEverything = false;
   readonly asked = new Set<string>();
@@ -176,7 +179,7 @@ class Refusing implements Authorizer {
 
 const sample = new SampleRequests([ALLOWED, REFUSED], topicId);
 
-/** What the client hears, and what the node behind the front door. */
+/** Returns the client's response and the calls that reached other actors. */
 function answerOf(
   apiKey: number,
   version: number,
@@ -201,7 +204,7 @@ function answerOf(
   return { response: client.take(response, version) as Values, heard };
 }
 
-/** Where a response says that something is not authorized, and with which code. */
+/** Lists the path and code of each authorization error in a response. */
 function refusalsIn(value: unknown, path = ""): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((each) => refusalsIn(each, path));
   if (typeof value !== "object" || value === null) return [];
@@ -218,7 +221,7 @@ const textOf = (value: unknown): string =>
 const mentionsRefused = (value: unknown): boolean =>
   [REFUSED, topicId(REFUSED)].some((name) => textOf(value).includes(`"${name}"`));
 
-/** Elements that have nothing to do with what was refused, wherever they stand. */
+/** Elements at any depth that don't mention the denied resource. */
 function untouched(value: unknown): readonly string[] {
   if (typeof value !== "object" || value === null) return [];
   const fields = Object.values(value).flatMap(untouched);
@@ -229,7 +232,7 @@ function untouched(value: unknown): readonly string[] {
 const recordsOf = (request: Values): Uint8Array =>
   batch(70, "transactionalId" in request ? TRANSACTIONAL : 0);
 
-/** A request in which nothing else is called like what is refused. */
+/** Request values in which only the resource under test has the denied name. */
 function valuesOf({ needs, request }: Row): Values {
   const isOfGroup = needs[0]!.type === "GROUP";
   const others = isOfGroup ? { name: "topic", topic: "topic" } : { groupId: "group" };
@@ -261,26 +264,26 @@ function eachVersion(
   for (let version = from; version <= upTo; version++) check(handler.apiKey, version);
 }
 
-describe("a client that is refused", () => {
+describe("authorization", () => {
   for (const row of rows) {
     test(row.line, () => eachVersion(row, (apiKey, version) => check(row, apiKey, version)));
   }
 
-  test("a topic by name cannot tell whether there is one", () => {
+  test("doesn't reveal whether a denied topic name exists", () => {
     const named = rows.filter(({ needs, kind }) => needs[0]!.type === "TOPIC" && kind === "each");
     for (const row of named) {
       eachVersion(row, (apiKey, version) => {
         const [there, missing] = [[ALLOWED, REFUSED], [ALLOWED]].map((topics) =>
           answerOf(apiKey, version, valuesOf(row), new Refusing(row.needs), topics),
         );
-        // An id that there is not is no secret.
+        // An unknown topic id isn't secret.
         if (textOf(there!.response).includes(topicId(REFUSED))) return;
         assert.deepEqual(missing!.response, there!.response, row.line);
       });
     }
   });
 
-  test("one of two operations that suffice is served", () => {
+  test("serves a client that has one of two alternative permissions", () => {
     for (const row of rows.filter(({ needs }) => needs.length > 1)) {
       for (const need of row.needs) {
         eachVersion(row, (apiKey, version) => {
@@ -291,7 +294,7 @@ describe("a client that is refused", () => {
     }
   });
 
-  test("nothing has been asked for what stands in the table, and no more", () => {
+  test("checks exactly the permissions in the table", () => {
     const asked = new Map(handlers.map(({ name }) => [name, new Refusing([])]));
     const plain = handlers.map(({ name: api, versions }) => ({ api, versions, request: {} }));
     for (const each of [...plain, ...rows]) {
@@ -300,7 +303,7 @@ describe("a client that is refused", () => {
         answerOf(apiKey, version, values, asked.get(each.api)!);
       });
     }
-    // It tells of all operations whether they are allowed.
+    // This API checks every operation to report the authorized ones.
     asked.delete("DescribeTopicPartitions");
     for (const [name, authorizer] of asked) {
       const needs = rows.filter(({ api }) => api === name).flatMap((row) => row.needs);
@@ -310,9 +313,10 @@ describe("a client that is refused", () => {
   });
 });
 
-describe("a client that has to slow down", () => {
-  test("is told by every response that has a field for it", () => {
-    // Whoever is asked gets the request's context; here it says what a quota would.
+describe("a throttled client", () => {
+  test("gets the throttle time in every response that has the field", () => {
+    // The authorizer receives the request context, so it can set a throttle time like a quota
+    // would.
     const quota: Authorizer = {
       allowsEverything: false,
       allows: (context) => Object.assign(context, { throttleTimeMs: 250 }) !== undefined,

@@ -10,7 +10,7 @@ describe("connection limits", () => {
     maxConnectionsPerIpOverrides: { "10.0.0.1": 3, "10.0.0.2": 0 },
   };
 
-  test("counts per address, with overrides, and in total", () => {
+  test("enforces per-address limits, overrides and the total", () => {
     const limits = new ConnectionLimits(settings, 1);
     assert.equal(limits.open("10.0.0.9"), undefined);
     assert.equal(limits.open("10.0.0.9"), undefined);
@@ -23,7 +23,7 @@ describe("connection limits", () => {
     assert.equal(limits.count, 5);
   });
 
-  test("an address is itself however it is written", () => {
+  test("treats all spellings of an address as the same", () => {
     const maxConnectionsPerIpOverrides = { "FE80:0:0:0:0:0:0:1": 0, "::ffff:10.0.0.3": 0 };
     const limits = new ConnectionLimits({ ...settings, maxConnectionsPerIpOverrides }, 1);
     assert.equal(limits.open("fe80::1"), "max.connections.per.ip");
@@ -31,13 +31,13 @@ describe("connection limits", () => {
     assert.equal(limits.open("fe80::2"), undefined);
   });
 
-  test("each worker keeps its share of the total", () => {
+  test("gives each worker a share of the total", () => {
     const limits = new ConnectionLimits({ ...settings, maxConnectionsPerIp: 100 }, 2);
     for (let i = 0; i < 3; i++) assert.equal(limits.open("10.0.0.9"), undefined);
     assert.equal(limits.open("10.0.0.9"), "max.connections");
   });
 
-  test("what there are descriptors for is the most, whatever the settings say", () => {
+  test("never exceeds the available file descriptors", () => {
     const many = { ...settings, maxConnections: 1e9, maxConnectionsPerIp: 1e9 };
     const limits = new ConnectionLimits(many, 2, 5);
     for (let i = 0; i < 3; i++) assert.equal(limits.open("10.0.0.9"), undefined);
@@ -46,7 +46,7 @@ describe("connection limits", () => {
     assert.equal(limits.open("10.0.0.9"), undefined);
   });
 
-  test("an address that was never counted in is not counted out", () => {
+  test("ignores a close for an address that was never opened", () => {
     const limits = new ConnectionLimits(settings, 1);
     limits.close("10.0.0.9");
     assert.equal(limits.count, 0);
@@ -64,7 +64,7 @@ describe("idle rules", () => {
     untakenBytes: 0,
   } as const;
 
-  test("who takes no answers is let go when they fill the memory, and only then", () => {
+  test("closes a client that doesn't read responses only when response memory is full", () => {
     const deaf = { ...facts, untakenBytes: 1 };
     const crowd = { ...calm, answersPileUp: true };
     assert.equal(rules.judge(deaf, 31_000, calm), undefined);
@@ -73,7 +73,7 @@ describe("idle rules", () => {
     assert.equal(rules.judge(facts, 31_000, crowd), undefined);
   });
 
-  test("half a frame is awaited for a while, less when others wait for its memory", () => {
+  test("times out a partial frame sooner when others are waiting for memory", () => {
     const half = { ...facts, awaitsRestOfFrame: true };
     assert.equal(rules.judge(half, 3_000, calm), undefined);
     const crowd = { ...calm, framesWait: true };
@@ -82,7 +82,7 @@ describe("idle rules", () => {
     assert.equal(rules.judge(half, 31_000, calm), "halfFrame");
   });
 
-  test("idle is who has nothing going on for connections.max.idle.ms", () => {
+  test("closes a connection with no activity for connections.max.idle.ms", () => {
     assert.equal(rules.judge(facts, 600_000, calm), undefined);
     assert.equal(rules.judge(facts, 600_001, calm), "idle");
     assert.equal(rules.judge({ ...facts, runningRequests: 1 }, 700_000, calm), undefined);
@@ -90,7 +90,7 @@ describe("idle rules", () => {
 });
 
 describe("log limiter", () => {
-  test("lets a few lines of each event through and counts the others", () => {
+  test("allows a few lines per event and counts the rest", () => {
     const limiter = new LogLimiter(2, 1000);
     assert.equal(limiter.allow("bad frame", 0), 0);
     assert.equal(limiter.allow("bad frame", 1), 0);

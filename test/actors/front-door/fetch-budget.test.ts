@@ -5,7 +5,7 @@ import type { Signal } from "../../../src/runtime/routine.ts";
 
 const MIB = 1024 * 1024;
 
-/** A fetch that has asked for its budget: what it waits for, or what it got. */
+/** A fetch that has requested its budget, and is either waiting or has been granted bytes. */
 class Taking {
   readonly #routine: ReturnType<FetchBudget["take"]>;
   signal: Signal | undefined;
@@ -38,7 +38,7 @@ function stage(unsentBytes = 0) {
 }
 
 describe("fetch budget", () => {
-  test("everybody gets half of what is free, and no more than it wants", () => {
+  test("grants half of the free memory, up to the requested amount", () => {
     const { budget } = stage();
     assert.equal(new Taking(budget, 50 * MIB).bytes, 16 * MIB);
     assert.equal(new Taking(budget, 3 * MIB).bytes, 3 * MIB);
@@ -46,7 +46,7 @@ describe("fetch budget", () => {
     assert.equal(budget.granted, 25.5 * MIB);
   });
 
-  test("who would be left with little waits for those who read, in turn", () => {
+  test("queues fetches that would get little until running reads finish", () => {
     const { budget } = stage();
     for (let i = 0; i < 7; i++) assert.ok(new Taking(budget, 6 * MIB).bytes >= MIB);
     const [first, second] = [new Taking(budget, 6 * MIB), new Taking(budget, 6 * MIB)];
@@ -58,18 +58,18 @@ describe("fetch budget", () => {
     assert.ok(second.goOn({ ok: true, value: true }).bytes >= MIB);
   });
 
-  test("nobody waits for clients that do not take their answers, nor long for a disk", () => {
+  test("doesn't wait for slow clients, and waits only briefly for a slow disk", () => {
     const { memory, budget } = stage(32 * MIB);
     const only = new Taking(budget, 6 * MIB);
     assert.equal(only.bytes, FETCH_BUDGET_LEAST);
     const next = new Taking(budget, 6 * MIB);
     assert.equal(next.bytes, -1);
-    assert.ok(next.waitMs <= 10, "a disk that stands still is to hold up nobody else");
-    // The time is over.
+    assert.ok(next.waitMs <= 10, "a stalled disk must not block other fetches");
+    // The wait times out.
     assert.equal(next.goOn({ ok: true, value: false }).bytes, FETCH_BUDGET_LEAST);
     const last = new Taking(budget, 6 * MIB);
     for (const { bytes } of [only, next]) budget.giveBack(bytes);
-    assert.ok(last.isCalled, "with nobody reading there is nobody to wait for");
+    assert.ok(last.isCalled, "no reads are left to wait for");
     memory.unsentBytes = 0;
     assert.equal(last.goOn({ ok: true, value: true }).bytes, 6 * MIB);
   });

@@ -30,7 +30,7 @@ function partitions(count: number): FetchSet {
 }
 
 describe("fetch session cache", () => {
-  test("the longest unused session goes first, once nobody has used it for long", () => {
+  test("evicts the least recently used session once it has been idle long enough", () => {
     const cache = cacheOf();
     const [one, two] = [0, 1].map(() => cache.create(partitions(3), true, 0)!);
     assert.equal(cache.create(partitions(9), true, EVICTION_AFTER_MS), undefined);
@@ -43,7 +43,7 @@ describe("fetch session cache", () => {
     assert.equal(cache.evictions, 1);
   });
 
-  test("among old sessions in use the smallest makes way for one that is no smaller", () => {
+  test("evicts the smallest old session for a new one that's at least as large", () => {
     const cache = cacheOf();
     const small = cache.create(partitions(3), true, 0)!;
     const large = cache.create(partitions(5), true, 0)!;
@@ -56,7 +56,7 @@ describe("fetch session cache", () => {
     assert.equal(cache.get(large.id), large);
   });
 
-  test("partitions are counted, and bounded over all sessions", () => {
+  test("limits the partitions across all sessions", () => {
     const cache = cacheOf({ slots: 10, partitionsMax: 10 });
     const session = cache.create(partitions(6), true, 0)!;
     assert.equal(cache.create(partitions(5), true, 0), undefined);
@@ -70,7 +70,7 @@ describe("fetch session cache", () => {
     assert.equal(cache.partitionCount, 0);
   });
 
-  test("ids tell the worker, so workers never take each other's sessions for their own", () => {
+  test("encodes the worker in each session id", () => {
     const cache = cacheOf({ slots: 50, workerIndex: 2, workerCount: 3 });
     const ids = Array.from({ length: 50 }, () => cache.create(partitions(1), true, 0)!.id);
     assert.equal(new Set(ids).size, 50);
@@ -80,7 +80,7 @@ describe("fetch session cache", () => {
     }
   });
 
-  test("no slots, no sessions", () => {
+  test("creates no sessions with zero slots", () => {
     const cache = cacheOf({ slots: 0 });
     assert.equal(cache.create(partitions(1), true, 0), undefined);
   });

@@ -21,7 +21,7 @@ function send(
   });
 }
 
-/** Opens a session over the partitions, all of them empty at offset 5; its id. */
+/** Opens a session whose partitions are all caught up at offset 5, and returns its id. */
 function openSession(d: TestDoor, client: TestClient, indexes: number[]): number {
   send(
     client,
@@ -43,7 +43,7 @@ function refusal(client: TestClient): { errorCode: number; sessionId: number } {
 }
 
 describe("fetch sessions", () => {
-  test("a full fetch tells of every partition and founds a session; -1 founds none", () => {
+  test("a full fetch returns every partition and creates a session unless its epoch is -1", () => {
     const d = door();
     const client = d.connect();
     send(
@@ -67,17 +67,17 @@ describe("fetch sessions", () => {
     assert.equal(d.counters.fetchSessions, 1);
   });
 
-  test("an incremental fetch tells only what is new", () => {
+  test("an incremental fetch returns only partitions that changed", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0, 1, 2]);
     readable(d, 1, 8, 210);
     send(client, [id, 1], [[1, 6]]);
-    assert.deepEqual(asked(d), ["1@6 1000 whole"], "the others stand under a watch");
+    assert.deepEqual(asked(d), ["1@6 1000 whole"], "the others are watched");
     d.answer("fetch", fetched({ highWatermark: 8, records: batch() }));
     assert.deepEqual(told(client), ["1: 0 8 70"]);
 
-    // A high watermark that moved is news too, a log start as well.
+    // A new high watermark or log start offset is also a change.
     send(client, [id, 2], [[1, 9]]);
     d.answer("fetch", fetched({ highWatermark: 9, logStartOffset: 0 }));
     d.advance(500);
@@ -89,20 +89,20 @@ describe("fetch sessions", () => {
     assert.deepEqual(told(client), ["1: 0 9 0"]);
   });
 
-  test("a client at the end of its partitions costs no question and no watch per fetch", () => {
+  test("a caught-up client causes no reads or watch messages", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0, 1, 2, 3]);
     for (let epoch = 1; epoch <= 5; epoch++) {
       send(client, [id, epoch], []);
-      assert.ok(client.isSilent, "it waits over the partitions of the session");
+      assert.ok(client.isSilent, "it waits on the session's partitions");
       d.advance(500);
       assert.deepEqual(told(client), []);
     }
     assert.deepEqual(d.harness.take(), []);
   });
 
-  test("a record at the end wakes the fetch, and the next one parks again by itself", () => {
+  test("a new record wakes the fetch, and the next fetch parks without a read", () => {
     const d = door();
     const client = d.connect();
     send(client, [0, 0], [[0, 5]]);
@@ -111,7 +111,7 @@ describe("fetch sessions", () => {
     const { sessionId } = client.take(FetchResponse, VERSION);
     for (let offset = 5, epoch = 1; offset < 10; offset++, epoch++) {
       send(client, [sessionId, epoch], offset === 5 ? [] : [[0, offset]]);
-      assert.deepEqual(asked(d), [], "nothing is asked of a partition that has nothing");
+      assert.deepEqual(asked(d), [], "a caught-up partition isn't read");
       readable(d, 0, offset + 1, 70);
       assert.deepEqual(asked(d), [`0@${offset} 1000 whole`]);
       d.answer("fetch", fetched({ highWatermark: offset + 1, records: batch() }));
@@ -120,7 +120,7 @@ describe("fetch sessions", () => {
     assert.equal(watches(d).length, 1, "one watch has served them all");
   });
 
-  test("what comes while the client is busy is read by its next fetch", () => {
+  test("records that arrive between fetches are read by the next one", () => {
     const d = door();
     const client = d.connect();
     send(client, [0, 0], [[0, 5]]);
@@ -133,13 +133,13 @@ describe("fetch sessions", () => {
       ["watch", "unwatch"],
       "a partition that is read all the time is not watched",
     );
-    // Said before the unwatch was heard.
+    // This notification was sent before the unwatch arrived.
     readable(d, 0, 7, 70);
     send(client, [sessionId, 1], []);
     assert.deepEqual(asked(d), ["0@5 1000 whole"]);
   });
 
-  test("wrong epochs, unknown ids and mixed ways of naming topics are refused as a whole", () => {
+  test("a wrong epoch, unknown id, or switch to topic ids fails the whole request", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0]);
@@ -156,10 +156,10 @@ describe("fetch sessions", () => {
     assert.equal(client.take(FetchResponse, 13).errorCode, 106);
     send(client, [id, 1], []);
     d.advance(500);
-    assert.deepEqual(told(client), [], "none of these has hurt the session");
+    assert.deepEqual(told(client), [], "the session is unaffected");
   });
 
-  test("epoch 0 replaces the session, -1 ends it", () => {
+  test("epoch 0 replaces the session, and -1 closes it", () => {
     const d = door();
     const client = d.connect();
     const first = openSession(d, client, [0]);
@@ -169,21 +169,21 @@ describe("fetch sessions", () => {
     assert.notEqual(second, first);
     assert.equal(d.counters.fetchSessions, 1);
     readable(d, 0, 6, 70);
-    assert.equal(d.counters.fetchWatches, 0, "the first session's watch is nobody's");
+    assert.equal(d.counters.fetchWatches, 0, "the first session's watch is removed");
 
     send(client, [second, -1], []);
     assert.deepEqual(told(client), []);
     assert.equal(d.counters.fetchSessions, 0);
   });
 
-  test("forgotten partitions leave; a session without any is over", () => {
+  test("forgotten partitions are removed, and an empty session is closed", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0, 1]);
     send(client, [id, 1], [], [0]);
     assert.equal(d.counters.fetchSessionPartitions, 1);
     readable(d, 0, 6, 70);
-    assert.ok(client.isSilent, "nobody is woken for what was forgotten");
+    assert.ok(client.isSilent, "a forgotten partition doesn't wake the fetch");
     assert.deepEqual(
       watches(d).map(({ message, index }) => `${message} ${index}`),
       ["unwatch 0"],
@@ -195,7 +195,7 @@ describe("fetch sessions", () => {
     assert.equal(d.counters.fetchSessions, 0);
   });
 
-  test("after an error the partition is told again once it is well", () => {
+  test("a partition is sent again after it recovers from an error", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0]);
@@ -204,10 +204,10 @@ describe("fetch sessions", () => {
     assert.deepEqual(told(client), ["0: 1 -1 0"]);
     send(client, [id, 2], [[0, 5]]);
     d.advance(500);
-    assert.deepEqual(told(client), ["0: 0 5 0"], "the same as told before the error");
+    assert.deepEqual(told(client), ["0: 0 5 0"], "sent although it's the same as before the error");
   });
 
-  test("who was served goes behind who was not", () => {
+  test("a partition that returned data moves behind the others", () => {
     const d = door();
     const client = d.connect();
     const id = openSession(d, client, [0, 1, 2]);
@@ -221,7 +221,7 @@ describe("fetch sessions", () => {
     assert.deepEqual(asked(d), ["1@4 1000 whole", "2@4 1000", "0@4 1000"]);
   });
 
-  test("an id that names no topic stays in the session until it does", () => {
+  test("an unknown topic id stays in the session until the topic exists", () => {
     const d = door();
     d.change(...topicRecords("b", 1));
     const client = d.connect();
@@ -240,11 +240,11 @@ describe("fetch sessions", () => {
       ...fetchRequest("", [], { sessionId, sessionEpoch: 1 }),
       topics: [],
     });
-    // The puppets do not play this partition; that it was asked is what counts.
+    // No puppet plays this partition. The error shows that it was read.
     assert.equal(client.take(FetchResponse, 13).responses[0]!.partitions[0]!.errorCode, 6);
   });
 
-  test("a partition that is not there is told of each time, wherever the client stands", () => {
+  test("a missing partition is reported in every response, whatever its offset", () => {
     const d = door(1);
     const client = d.connect();
     send(client, [0, 0], [[7, -1]]);
@@ -254,7 +254,7 @@ describe("fetch sessions", () => {
     assert.deepEqual(told(client), ["7: 3 -1 0"]);
   });
 
-  test("a fetch costs what has changed, not what the session has", () => {
+  test("a fetch reads only the partitions that changed", () => {
     const d = door(4);
     const client = d.connect();
     const id = openSession(d, client, [0, 1, 2, 3]);
@@ -265,7 +265,7 @@ describe("fetch sessions", () => {
     assert.deepEqual(told(client), ["2: 0 6 70"]);
   });
 
-  test("somebody else's use of the session in the meantime is noticed", () => {
+  test("concurrent use of a session fails the older fetch", () => {
     const d = door();
     const [one, other] = [d.connect(), d.connect()];
     const id = openSession(d, one, [0]);
@@ -276,7 +276,7 @@ describe("fetch sessions", () => {
     assert.deepEqual(told(other), []);
   });
 
-  test("one that has to go for another still answers the fetch that waits", () => {
+  test("an evicted session still answers its parked fetch", () => {
     const properties = { "max.incremental.fetch.session.cache.slots": "1" };
     const d = new TestDoor({ records: topicRecords("a", 2), properties });
     const [client, newcomer] = [d.connect(), d.connect()];
@@ -291,7 +291,7 @@ describe("fetch sessions", () => {
     d.answer("fetch", fetched({ highWatermark: 6, records: batch() }));
     assert.deepEqual(told(client), ["0: 0 6 70"]);
     readable(d, 0, 7, 70);
-    assert.equal(d.counters.fetchWatches, 1, "nobody hears of it any more");
+    assert.equal(d.counters.fetchWatches, 1, "the evicted session's watch is removed");
   });
 
   test("a session outlives its connection", () => {

@@ -1,4 +1,4 @@
-// What tests of fetches have in common: requests, and what puppets and clients saw of them.
+// Helpers for fetch tests: build requests, and summarize what puppets and clients received.
 
 import { FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
 import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
@@ -46,7 +46,7 @@ export function asked(d: TestDoor): string[] {
   });
 }
 
-/** What each partition of the response says: `index: error hw bytes`. */
+/** Takes the next response and summarizes each partition as `index: error highWatermark bytes`. */
 export function told(client: TestClient, version = 12): string[] {
   const { responses } = client.take(FetchResponse, version);
   return responses.flatMap(({ partitions }) =>

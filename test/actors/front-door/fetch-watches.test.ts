@@ -29,7 +29,7 @@ class Stage {
     });
   }
 
-  /** A fetch that has read up to `visibleEnd`, and is parked. */
+  /** Parks a fetch that has read up to `fetchableEnd`. */
   park(fetchableEnd: number, { index = 0, readCommitted = false, nowMs = 0 } = {}): FetchPartition {
     const partition = reader(fetchableEnd, index, readCommitted);
     const set = new FetchSet(new Map([["a", partition]]));
@@ -64,7 +64,7 @@ function reader(fetchableEnd: number, index = 0, readCommitted = false): FetchPa
 }
 
 describe("fetch watches", () => {
-  test("one watch serves all who wait; told while nobody does, it is taken off", () => {
+  test("shares one watch between fetches, and removes it if it fires with none parked", () => {
     const it = new Stage();
     const { watches, told } = it;
     const waiting = [it.park(5), it.park(5), it.park(5)];
@@ -84,24 +84,24 @@ describe("fetch watches", () => {
     assert.equal(watches.size, 0);
   });
 
-  test("nobody is woken for what it has read, nor misses what it has not", () => {
+  test("wakes exactly the fetches that haven't read the new data", () => {
     const it = new Stage();
     const { told } = it;
     const behind = it.park(5);
-    // It has read what the partition is about to tell of.
+    // This fetch has already read the data that the partition is about to report.
     const ahead = it.park(6);
-    assert.deepEqual(told, ["watch 0 after 5"], "it is not moved forwards: one waits for 6");
+    assert.deepEqual(told, ["watch 0 after 5"], "the watch stays at 5 because a fetch still waits for 6");
     it.readable(6);
     assert.deepEqual(
       [behind, ahead].map((each) => it.isAwake(each)),
       [true, false],
     );
-    // It has read before that, and parks only now.
+    // This fetch read before the notification, but only parks now.
     const late = it.park(5);
     assert.deepEqual(
       told.slice(1),
       ["watch 0 after 5"],
-      "moved back: told at once by the partition",
+      "the watch moves back, so the partition fires it immediately",
     );
     it.readable(6);
     assert.deepEqual(
@@ -112,9 +112,10 @@ describe("fetch watches", () => {
     assert.ok(it.isAwake(ahead));
   });
 
-  test("who is not told any more is looked at by the next fetch", () => {
+  test("marks a partition as due when its watch is removed", () => {
     const it = new Stage();
-    // A session's partition at its end, between two fetches; and word of what was read before.
+    // A caught-up session partition between two fetches gets a notification for data it already
+    // read.
     const partition = it.park(5);
     const set = it.sets.get(partition)!;
     set.unpark(set.parked!);
@@ -124,7 +125,7 @@ describe("fetch watches", () => {
     assert.deepEqual(set.due.all(), [partition]);
   });
 
-  test("what comes between two fetches, or while one reads, is told again to who parks", () => {
+  test("sets the watch again when a fetch parks after data arrived", () => {
     const it = new Stage();
     const partition = it.park(5);
     const set = it.sets.get(partition)!;
@@ -136,20 +137,20 @@ describe("fetch watches", () => {
     assert.deepEqual(it.told.slice(2), ["watch 0 after 5"]);
   });
 
-  test("word that is overtaken by a read does not hide what others have not read", () => {
+  test("doesn't let a stale notification hide data from other fetches", () => {
     const it = new Stage();
     it.park(7);
-    // Told before the watch was heard of, which asks for what comes after 7.
+    // Sent before the partition received the watch for offsets after 7.
     it.readable(5);
     it.park(6);
     assert.deepEqual(it.told, ["watch 0 after 7", "watch 0 after 6"]);
   });
 
-  test("what the partition said last is the answer for all at the end, until there is news", () => {
+  test("reuses the last reply for caught-up fetches until there's new data", () => {
     const it = new Stage();
     const { watches } = it;
     const first = it.park(5);
-    assert.equal(watches.answerAtEnd(reader(5), 0), undefined, "nothing has been heard yet");
+    assert.equal(watches.answerAtEnd(reader(5), 0), undefined, "no reply is cached yet");
     const reply = fetched({ highWatermark: 5 });
     watches.noteAnswer(first, reply);
     assert.equal(watches.answerAtEnd(reader(5), 0), reply);
@@ -158,15 +159,15 @@ describe("fetch watches", () => {
     assert.equal(watches.answerAtEnd(reader(5, 1), 0), undefined);
     it.readable(6);
     assert.equal(watches.answerAtEnd(reader(6), 0), undefined);
-    // Who reads the news learns where the end is, and nobody else has to ask for that.
+    // The first read of the new data caches the reply for later fetches.
     watches.noteAnswer(reader(6), fetched({ highWatermark: 6, records: batch() }));
     assert.deepEqual(watches.answerAtEnd(reader(6), 0), fetched({ highWatermark: 6 }));
-    // The log starts elsewhere now.
+    // The log start offset moves.
     it.readable(6, 0);
     assert.equal(watches.answerAtEnd(reader(6), 0), undefined);
   });
 
-  test("one on our own worker stands for good, one on another must be set again", () => {
+  test("keeps a local watch indefinitely, but expires one on another worker", () => {
     const it = new Stage(2);
     const { watches, told } = it;
     const [own, remote] = [0, 1].map((worker) =>
@@ -183,7 +184,7 @@ describe("fetch watches", () => {
     assert.deepEqual(told, [`watch ${remote} after 5`]);
   });
 
-  test("what a session does not look at is watched anew on another worker every few seconds", () => {
+  test("renews a skipped partition's watch on another worker every few seconds", () => {
     const it = new Stage(2);
     const remote = [0, 1].find((index) => placePartition(`${ID}-${index}`, 2) === 1)!;
     const partition = it.park(5, { index: remote });
@@ -194,10 +195,10 @@ describe("fetch watches", () => {
     assert.equal(it.told.length, 1);
     it.watches.renew(set, 5000);
     assert.deepEqual(it.told.slice(1), [`watch ${remote} after 5`]);
-    assert.equal(set.due.size, 0, "it is not asked");
+    assert.equal(set.due.size, 0, "the partition isn't read");
   });
 
-  test("isolation levels have a watch each", () => {
+  test("keeps one watch per isolation level", () => {
     const it = new Stage();
     const { watches, told } = it;
     it.park(5);
@@ -206,7 +207,7 @@ describe("fetch watches", () => {
     assert.equal(watches.size, 2);
   });
 
-  test("a partition that serves nobody any more wakes all, and its watch is gone", () => {
+  test("wakes all fetches and drops the watch when a partition reports an error", () => {
     const it = new Stage();
     const { watches, told } = it;
     const waiting = [it.park(5), it.park(5)];

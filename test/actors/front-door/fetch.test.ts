@@ -6,7 +6,7 @@ import { asked, door, fetchRequest, told } from "./fetch-steps.ts";
 import { batch, fetched, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 describe("fetch", () => {
-  test("all versions are served: what there is comes back as it is", () => {
+  test("returns the records unchanged in every version", () => {
     for (let version = 4; version <= 18; version++) {
       const d = door();
       const client = d.connect();
@@ -25,7 +25,7 @@ describe("fetch", () => {
     }
   });
 
-  test("records leave by reference, between the pieces of the response", () => {
+  test("writes records to the socket without copying them", () => {
     const d = door();
     const client = d.connect();
     const [first, second] = [batch(5000), batch(6000)];
@@ -44,7 +44,7 @@ describe("fetch", () => {
     assert.deepEqual(told(client), ["0: 0 5 5000", "1: 0 5 6000"]);
   });
 
-  test("isolation and epochs are passed on; aborted transactions come back", () => {
+  test("passes on the isolation level and epochs, and returns aborted transactions", () => {
     const d = door();
     const client = d.connect();
     const body = fetchRequest("a", [[0, 7]], { isolationLevel: 1 });
@@ -68,7 +68,7 @@ describe("fetch", () => {
     assert.deepEqual(response.abortedTransactions, abortedTransactions);
   });
 
-  test("errors come at once, with empty records and a high watermark of -1", () => {
+  test("returns errors immediately, with empty records and a high watermark of -1", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -85,7 +85,7 @@ describe("fetch", () => {
     assert.deepEqual(told(client), ["0: 1 -1 0", "1: 0 0 0", "9: 3 -1 0"]);
   });
 
-  test("a diverging epoch comes at once", () => {
+  test("returns a diverging epoch immediately", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]]));
@@ -94,7 +94,7 @@ describe("fetch", () => {
     assert.deepEqual(partition.divergingEpoch, { epoch: 1, endOffset: 3 });
   });
 
-  test("a storage error is told to old clients in words they know", () => {
+  test("reports a storage error to old clients as NOT_LEADER_OR_FOLLOWER", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 5, fetchRequest("a", [[0, 5]]));
@@ -102,7 +102,7 @@ describe("fetch", () => {
     assert.deepEqual(told(client, 5), ["0: 6 -1 0"]);
   });
 
-  test("a partition that is not there is error 6 with a hint from version 16", () => {
+  test("returns NOT_LEADER_OR_FOLLOWER for an unopened partition, with a leader hint from v16", () => {
     const d = door(1);
     d.change(...topicRecords("late", 1));
     const client = d.connect();
@@ -118,7 +118,7 @@ describe("fetch", () => {
     assert.equal(response.nodeEndpoints[0]!.host, "broker.test");
   });
 
-  test("who says it is a replica is told that it is none", () => {
+  test("rejects a client that claims to be a replica", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, { ...fetchRequest("a", [[0, 0]]), replicaId: 2 });
@@ -127,12 +127,12 @@ describe("fetch", () => {
     const topics = [{ ...body.topics[0]!, topicId: topicId("a") }];
     client.send(FetchRequest, 16, { ...body, topics, replicaState: { replicaId: 2 } });
     const { nodeEndpoints } = client.take(FetchResponse, 16);
-    assert.deepEqual(nodeEndpoints, [], "it knows the others' addresses");
+    assert.deepEqual(nodeEndpoints, [], "replicas get no address hints");
   });
 });
 
-describe("fetch within limits", () => {
-  test("partitions are asked together as far as the bytes allow, then the next ones", () => {
+describe("fetch limits", () => {
+  test("reads as many partitions in parallel as the byte limit allows", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -159,7 +159,7 @@ describe("fetch within limits", () => {
     assert.deepEqual(told(client), ["0: 0 1 900", "1: 0 0 0", "2: 0 1 1000", "3: 0 1 0"]);
   });
 
-  test("the first partition with anything gives its first batch whole, whatever the limits", () => {
+  test("returns the first available batch whole, even above the limits", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -177,16 +177,16 @@ describe("fetch within limits", () => {
     );
     assert.deepEqual(asked(d), ["0@0 1000 whole", "1@0 1000", "2@0 1000"]);
     d.answer("fetch", fetched());
-    // There is something, but its first batch is larger than the limit.
+    // This partition has data, but its first batch exceeds the limit.
     d.answer("fetch", fetched({ highWatermark: 5 }));
     d.answer("fetch", fetched({ highWatermark: 5, records: batch(900) }));
     assert.deepEqual(asked(d), ["1@0 1000 whole"]);
     d.answer("fetch", fetched({ highWatermark: 5, records: batch(3500) }));
-    // The third has read within its limit, but there is no room left for it.
+    // The third partition stayed within its own limit, but the response has no room left.
     assert.deepEqual(told(client), ["0: 0 0 0", "1: 0 5 3500", "2: 0 5 0"]);
   });
 
-  test("fetch.max.bytes bounds what the request allows", () => {
+  test("caps the request's limit at fetch.max.bytes", () => {
     const d = new TestDoor({
       records: topicRecords("a", 1),
       properties: { "fetch.max.bytes": "2048" },
@@ -196,7 +196,7 @@ describe("fetch within limits", () => {
     assert.deepEqual(asked(d), ["0@0 2048 whole"]);
   });
 
-  test("one fetch of a connection at a time; other requests pass it", () => {
+  test("runs one fetch per connection at a time, without blocking other requests", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 0]]));

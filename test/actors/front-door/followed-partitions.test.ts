@@ -1,4 +1,4 @@
-// What is asked of a node that follows, or has nothing of, a partition that somebody else leads.
+// Requests for partitions that another node leads, with and without a local replica.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -40,7 +40,7 @@ function door(): TestDoor {
   });
 }
 
-/** By topic, and by the leader epoch that the client goes by. */
+/** Topic, the client's leader epoch, and the expected error. */
 const refusals = [
   ["followed", -1, ErrorCode.NOT_LEADER_OR_FOLLOWER],
   ["followed", EPOCH, ErrorCode.NOT_LEADER_OR_FOLLOWER],
@@ -52,7 +52,7 @@ const refusals = [
 
 describe("a partition that another node leads", () => {
   for (const [name, currentLeaderEpoch, expected] of refusals) {
-    test(`${name}, asked with leader epoch ${currentLeaderEpoch}: error ${expected}`, () => {
+    test(`returns error ${expected} for "${name}" with leader epoch ${currentLeaderEpoch}`, () => {
       const client = door().connect();
       client.send(ListOffsetsRequest, 8, {
         replicaId: -1,
@@ -81,7 +81,7 @@ describe("a partition that another node leads", () => {
     });
   }
 
-  test("its replica here tells its size and its producers", () => {
+  test("reports the size and producers of the local replica", () => {
     const d = door();
     const client = d.connect();
     client.send(DescribeLogDirsRequest, 4, { topics: null });

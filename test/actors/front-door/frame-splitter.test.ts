@@ -21,7 +21,7 @@ function framed(bodies: readonly Uint8Array[]): Uint8Array {
 const newSplitter = (frameBytesMax: number): FrameSplitter =>
   new FrameSplitter(frameBytesMax, new BufferPool(2 ** 20));
 
-/** Cuts at the given places (taken modulo the length). */
+/** Splits the bytes at the given positions, modulo the length. */
 function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
   const sorted = [...new Set(places.map((place) => place % (bytes.length + 1)))].sort(
     (a, b) => a - b,
@@ -29,14 +29,14 @@ function cut(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
   const chunks: Uint8Array[] = [];
   let from = 0;
   for (const to of [...sorted, bytes.length]) {
-    // Each chunk in a buffer of its own, as a socket gives them.
+    // Each chunk gets its own buffer, as it would from a socket.
     chunks.push(bytes.slice(from, to));
     from = to;
   }
   return chunks;
 }
 
-/** Everything that can be read now, admitting whatever asks. */
+/** Reads all available frames, admitting each one. */
 function readAll(splitter: FrameSplitter): Frame[] {
   const frames: Frame[] = [];
   for (;;) {
@@ -52,7 +52,7 @@ function firstBytes(text: string): Uint8Array {
 }
 
 describe("frame splitter", () => {
-  test("any cut of the stream gives the same frames", () => {
+  test("returns the same frames however the stream is split", () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
@@ -70,7 +70,8 @@ describe("frame splitter", () => {
           );
           assert.equal(splitter.isInsideFrame, false);
           for (const { bytes, ownsBuffer, lender } of frames) {
-            // Besides the frame there may be its own length, and behind it what a lent buffer has too many.
+            // An owned buffer holds only the frame and possibly its length. A pooled one can be
+            // larger.
             const others = bytes.buffer.byteLength - bytes.length;
             if (ownsBuffer && lender === undefined) assert.ok(others === 0 || others === 4);
           }
@@ -81,7 +82,7 @@ describe("frame splitter", () => {
     );
   });
 
-  test("a frame within one chunk is a view of it, one that spans chunks has its own buffer", () => {
+  test("returns a view for a frame within one chunk, and a copy for one that spans chunks", () => {
     const splitter = newSplitter(1000);
     const chunk = framed([new Uint8Array(10).fill(1), new Uint8Array(5)]);
     splitter.push(chunk);
@@ -101,10 +102,10 @@ describe("frame splitter", () => {
     assert.deepEqual(spanning!.bytes, new Uint8Array(10).fill(2));
   });
 
-  test("a chunk is freed when it is used up, unless a frame is a view of it", () => {
+  test("frees a consumed chunk unless a frame is a view of it", () => {
     const splitter = newSplitter(1000);
     const bytes = framed([new Uint8Array(10), new Uint8Array(10).fill(1), new Uint8Array(10)]);
-    // The first holds a whole frame and the next one's beginning, the second is gathered alone.
+    // The first chunk has a whole frame and the start of the next. The second is only copied from.
     const chunks = cut(bytes, [20, 25]);
     for (const chunk of chunks) splitter.push(chunk);
     const frames = readAll(splitter);
@@ -118,7 +119,7 @@ describe("frame splitter", () => {
     );
   });
 
-  test("the body waits for admission, the bytes behind it wait too", () => {
+  test("reads nothing past the length until the frame is admitted", () => {
     const splitter = newSplitter(1000);
     splitter.push(framed([new Uint8Array(3), new Uint8Array(5)]));
     assert.equal(splitter.next(), "admit");
@@ -131,14 +132,14 @@ describe("frame splitter", () => {
     assert.equal(splitter.frameLength, 5);
   });
 
-  test("a length costs nothing before it is admitted", () => {
+  test("allocates nothing before a frame is admitted", () => {
     const splitter = newSplitter(0x7fff_ffff);
     splitter.push(Uint8Array.of(0x7f, 0xff, 0xff, 0xff, 1, 2, 3));
     assert.equal(splitter.next(), "admit");
     assert.equal(splitter.frameLength, 0x7fff_ffff);
   });
 
-  test("who announces much and sends little has little allocated", () => {
+  test("allocates little for a large frame until its bytes arrive", () => {
     const taken: number[] = [];
     class Counting extends BufferPool {
       override take(length: number): Uint8Array<ArrayBuffer> {
@@ -157,7 +158,7 @@ describe("frame splitter", () => {
     assert.deepEqual(taken, [64 * 1024, 16 * 2 ** 20]);
   });
 
-  test("a large frame that came in pieces is whole, and has a buffer of its own", () => {
+  test("assembles a large frame from pieces in its own buffer", () => {
     const lender = new BufferPool(2 ** 26);
     const body = new Uint8Array(17 * 2 ** 20).map((_, at) => at % 251);
     const splitter = new FrameSplitter(2 ** 26, lender);
@@ -168,10 +169,10 @@ describe("frame splitter", () => {
     }
     assert.equal(frames.length, 1);
     assert.ok(Buffer.from(body.buffer).equals(frames[0]!.bytes));
-    assert.ok(lender.keptBytes > 0, "the pieces before it were not given back");
+    assert.ok(lender.keptBytes > 0, "the smaller buffers weren't returned to the pool");
   });
 
-  test("the next large frame goes straight to the buffer of the last", () => {
+  test("reuses a large frame's buffer for the next one", () => {
     const lender = new BufferPool(2 ** 26);
     const splitter = new FrameSplitter(2 ** 26, lender);
     const buffers = [20, 18].map((size) => {
@@ -187,7 +188,7 @@ describe("frame splitter", () => {
     assert.equal(buffers[0], buffers[1]);
   });
 
-  test("what was gathered for a frame that will not come is freed, what a frame views is not", () => {
+  test("frees a partial frame on stop, but not a chunk that a frame still uses", () => {
     const splitter = newSplitter(1000);
     const chunks = cut(framed([new Uint8Array(10).fill(1), new Uint8Array(20)]), [20]);
     splitter.push(chunks[0]!);
@@ -207,7 +208,7 @@ describe("frame splitter", () => {
     assert.equal(lent.next(), "needBytes");
   });
 
-  test("lengths that cannot be are refused, and nothing after them is read", () => {
+  test("rejects invalid lengths and reads nothing after them", () => {
     const cases: [Uint8Array, string][] = [
       [Uint8Array.of(0xff, 0xff, 0xff, 0xff), "negativeLength"],
       [Uint8Array.of(0x80, 0, 0, 0), "negativeLength"],
@@ -227,7 +228,7 @@ describe("frame splitter", () => {
     }
   });
 
-  test("what looks like HTTP in a later frame is a length like any other", () => {
+  test("detects HTTP only in the first frame", () => {
     const splitter = newSplitter(1000);
     splitter.push(framed([new Uint8Array(1)]));
     splitter.push(firstBytes("GET "));
@@ -235,7 +236,7 @@ describe("frame splitter", () => {
     assert.equal(splitter.problem, "tooLong");
   });
 
-  test("knows whether a frame has begun", () => {
+  test("reports whether it's inside a frame", () => {
     const splitter = newSplitter(1000);
     assert.equal(splitter.isInsideFrame, false);
     splitter.push(Uint8Array.of(0));

@@ -28,7 +28,7 @@ function ascii(text: string): Uint8Array {
 }
 
 describe("pipelined requests", () => {
-  test("are served side by side and answered in order", () => {
+  test("are served in parallel and answered in order", () => {
     const d = door();
     const client = d.connect();
     const ids = [0, 1, 2].map((index) => client.send(ProduceRequest, 9, produce(index)));
@@ -63,7 +63,7 @@ describe("pipelined requests", () => {
     );
   });
 
-  test("more than a hundred at once wait, and the socket with them", () => {
+  test("pause the socket when 100 are in flight", () => {
     const d = door();
     const client = d.connect();
     for (let i = 0; i < 120; i++) client.send(ProduceRequest, 9, produce(0));
@@ -75,7 +75,7 @@ describe("pipelined requests", () => {
     d.assertAtRest();
   });
 
-  test("a client that does not read is not served on", () => {
+  test("stop being served while the client isn't reading", () => {
     const d = door();
     const client = d.connect();
     client.bufferedBytes = 2_000_000;
@@ -96,7 +96,7 @@ describe("pipelined requests", () => {
 describe("admission", () => {
   const smallPool = { "queued.max.request.bytes": "2000", "socket.request.max.bytes": "2000" };
 
-  test("a worker out of memory for requests reads no bodies until some are answered", () => {
+  test("stops reading request bodies while request memory is full", () => {
     const d = door({ ...smallPool });
     const [one, other] = [d.connect(), d.connect()];
     one.send(ProduceRequest, 9, produce(0, batch(1500)));
@@ -112,7 +112,7 @@ describe("admission", () => {
     d.assertAtRest();
   });
 
-  test("who waits and closes lets the next one in", () => {
+  test("admits the next connection when a waiting one closes", () => {
     const d = door({ ...smallPool });
     const clients = [0, 1, 2].map(() => d.connect());
     for (const client of clients) client.send(ProduceRequest, 9, produce(0, batch(1500)));
@@ -124,7 +124,7 @@ describe("admission", () => {
     d.assertAtRest();
   });
 
-  test("answers for clients that are gone free what their requests held", () => {
+  test("releases a request's memory after its client disconnects", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, produce(0));
@@ -135,8 +135,8 @@ describe("admission", () => {
   });
 });
 
-describe("what is no request", () => {
-  test("ends its own connection with one line, and no other", () => {
+describe("invalid requests", () => {
+  test("close only their own connection, with one log line", () => {
     const cases: [string, Uint8Array, RegExp][] = [
       ["negative length", Uint8Array.of(0xff, 0xff, 0xff, 0xff), /negative size/],
       ["a frame of 2 GiB", Uint8Array.of(0x7f, 0xff, 0xff, 0xff, 0, 0), /socket.request.max.bytes/],
@@ -161,7 +161,7 @@ describe("what is no request", () => {
         /Produce is not served in version 0/,
       ],
       [
-        "a metadata of the future",
+        "a future Metadata version",
         Uint8Array.of(0, 0, 0, 8, 0, 3, 0, 99, 0, 0, 0, 1),
         /Metadata is not served in version 99/,
       ],
@@ -187,7 +187,7 @@ describe("what is no request", () => {
     }
   });
 
-  test("what was asked before is still answered", () => {
+  test("don't prevent responses to earlier requests", () => {
     const d = door();
     const client = d.connect();
     const correlationId = client.send(ProduceRequest, 9, produce(0));
@@ -198,7 +198,7 @@ describe("what is no request", () => {
     assert.equal(client.ended, "end");
   });
 
-  test("a thousand bad clients cost a few lines", () => {
+  test("produce only a few log lines for 1,000 clients", () => {
     const d = door();
     for (let i = 0; i < 1000; i++) d.connect().sendBytes(ascii("GET / HTTP/1.0\r\n\r\n"));
     assert.equal(d.refusals.length, 10);
@@ -210,7 +210,7 @@ describe("what is no request", () => {
 });
 
 describe("connections", () => {
-  test("above a limit are closed at once", () => {
+  test("are closed immediately above a limit", () => {
     const d = door({ "max.connections.per.ip": "2" });
     const clients = [0, 1, 2].map(() => d.connect("10.0.0.7"));
     assert.deepEqual(
@@ -223,7 +223,7 @@ describe("connections", () => {
     assert.equal(d.counters.connections, 3);
   });
 
-  test("idle for too long are closed, busy ones are not", () => {
+  test("are closed when idle for too long, but not while a request is running", () => {
     const d = door({ "connections.max.idle.ms": "60000" });
     const [idle, busy, active] = [d.connect(), d.connect(), d.connect()];
     busy.send(ProduceRequest, 9, { ...produce(0), timeoutMs: 300_000 });
@@ -239,10 +239,10 @@ describe("connections", () => {
     assert.equal(active.ended, "destroy");
     assert.equal(busy.ended, "destroy");
     d.advance(300_000);
-    assert.equal(d.harness.clock.timerCount, 0, "nobody is left to be looked after");
+    assert.equal(d.harness.clock.timerCount, 0, "no timers remain without connections");
   });
 
-  test("half a frame and then silence is closed sooner, with a line", () => {
+  test("are closed and logged sooner if they stall in mid-frame", () => {
     const d = door();
     const [half, whole] = [d.connect(), d.connect()];
     half.sendBytes(frameOf(ProduceRequest, 9, produce(0)).subarray(0, 40));
@@ -254,7 +254,7 @@ describe("connections", () => {
     d.assertAtRest();
   });
 
-  test("who claims much and sends nothing keeps nobody from asking, and others for seconds", () => {
+  test("that announce a large frame and stall only block other large frames, for seconds", () => {
     const d = door({
       "queued.max.request.bytes": "100000000",
       "socket.request.max.bytes": "70000000",
@@ -275,7 +275,7 @@ describe("connections", () => {
     d.advance(9_000);
     large.sendBytes(new Uint8Array(10));
     d.advance(2_000);
-    // Though a request of its own is being served.
+    // Closed although one of its requests is still running.
     assert.equal(busy.ended, "destroy");
     assert.equal(d.counters.admissionsWaiting, 0);
     assert.equal(other.ended, undefined);
@@ -283,7 +283,7 @@ describe("connections", () => {
     d.answer("produce", produced());
   });
 
-  test("whose turn comes when another is closed has not been silent: its bytes were not read", () => {
+  test("aren't timed out for the time they waited for admission", () => {
     const d = door({ "queued.max.request.bytes": "2000", "socket.request.max.bytes": "2000" });
     const [stuck, ...patient] = [0, 1, 2, 3].map(() => d.connect());
     const frame = frameOf(ProduceRequest, 9, produce(0, batch(1500)));
@@ -300,7 +300,7 @@ describe("connections", () => {
     d.assertAtRest();
   });
 
-  test("while memory for answers is full, who leaves them lying is closed, not who waits for one", () => {
+  test("are closed for unread responses when memory is full, but not for pending ones", () => {
     const d = door();
     const [patient, deaf] = [d.connect(), d.connect()];
     patient.send(ProduceRequest, 9, { ...produce(0), timeoutMs: 300_000 });
@@ -315,7 +315,7 @@ describe("connections", () => {
     patient.take(ApiVersionsResponse, 0);
   });
 
-  test("five thousand idle connections are just there", () => {
+  test("stay open when 5,000 of them are idle", () => {
     const d = door();
     for (let i = 0; i < 5000; i++) d.connect();
     d.advance(300_000);
@@ -323,8 +323,8 @@ describe("connections", () => {
   });
 });
 
-describe("a front door of a worker that starts", () => {
-  test("takes connections only when it knows what there is", () => {
+describe("a starting front door", () => {
+  test("doesn't listen until it has metadata", () => {
     const door = new TestDoor();
     assert.equal(door.listenedUninformed, false);
     assert.equal(door.isListening, true);
@@ -332,7 +332,7 @@ describe("a front door of a worker that starts", () => {
 });
 
 describe("drain", () => {
-  test("accepts no more, answers what is in flight, ends every connection", () => {
+  test("stops accepting, answers running requests, and closes every connection", () => {
     const d = door();
     const [busy, idle] = [d.connect(), d.connect()];
     busy.send(ProduceRequest, 9, produce(0));
@@ -342,7 +342,7 @@ describe("drain", () => {
     assert.equal(idle.ended, "end");
     assert.equal(busy.ended, undefined);
     busy.send(ProduceRequest, 9, produce(1));
-    assert.equal(d.asked("produce").length, 1, "nothing new is begun");
+    assert.equal(d.asked("produce").length, 1, "no new request is dispatched");
     assert.equal(drained.answered, false);
     d.answer("produce", produced());
     busy.take(ProduceResponse, 9);
@@ -352,7 +352,7 @@ describe("drain", () => {
     d.assertAtRest();
   });
 
-  test("takes no longer than it may", () => {
+  test("closes the remaining connections at its timeout", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, produce(0));
@@ -365,7 +365,7 @@ describe("drain", () => {
     assert.equal(d.connect().ended, "destroy");
   });
 
-  test("without connections is over at once, and again", () => {
+  test("completes immediately without connections, and can be repeated", () => {
     const d = door();
     assert.ok(d.drain(1000).answered);
     assert.ok(d.drain(1000).answered);
@@ -373,7 +373,7 @@ describe("drain", () => {
 });
 
 describe("settings", () => {
-  test("dynamic configs of this broker and of all brokers take effect", () => {
+  test("applies dynamic configs for this broker and for the cluster", () => {
     const d = door();
     const client = d.connect();
     const set = (resourceName: string, name: string, value: string) =>

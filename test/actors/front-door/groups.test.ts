@@ -16,8 +16,8 @@ function door(): TestDoor {
   });
 }
 
-describe("requests that name groups", () => {
-  test("a found coordinator has words, in versions that Kafka has them in", () => {
+describe("group requests", () => {
+  test("FindCoordinator returns Kafka's success message for each version", () => {
     const d = door();
     const client = d.connect();
     for (const [version, words] of [
@@ -34,7 +34,7 @@ describe("requests that name groups", () => {
     }
   });
 
-  test("members that wait for one another hold no memory for requests", () => {
+  test("parked JoinGroup and SyncGroup requests hold no request memory", () => {
     const properties = { "queued.max.request.bytes": "2000", "socket.request.max.bytes": "2000" };
     const records = [...topicRecords("__consumer_offsets", 1), ...topicRecords("a", 1)];
     const d = new TestDoor({ records, properties });
@@ -54,7 +54,7 @@ describe("requests that name groups", () => {
     assert.deepEqual(joined!.metadata, metadata);
   });
 
-  test("SyncGroup must say its protocol from version 5", () => {
+  test("SyncGroup requires the protocol from v5", () => {
     const d = door();
     const client = d.connect();
     const body = { groupId: "g", generationId: 1, memberId: "m", assignments: [] };
@@ -64,7 +64,7 @@ describe("requests that name groups", () => {
     assert.equal(d.asked("syncGroup").length, 1);
   });
 
-  test("topics without partitions are not answered in OffsetCommit", () => {
+  test("OffsetCommit omits topics without partitions", () => {
     const d = door();
     const client = d.connect();
     const one = { partitionIndex: 1, committedOffset: 5n, committedMetadata: null };
@@ -85,7 +85,7 @@ describe("requests that name groups", () => {
     );
   });
 
-  test("a topic that comes while offsets are asked for is none of that answer", () => {
+  test("OffsetFetch ignores a topic that's created during the request", () => {
     const d = door();
     const client = d.connect();
     const topics = ["new", "a"].map((name) => ({ topicId: topicId(name), partitionIndexes: [0] }));
@@ -103,7 +103,7 @@ describe("requests that name groups", () => {
     ]);
   });
 
-  test("a partition that comes while others are committed leaves them their answers", () => {
+  test("OffsetCommit keeps results aligned when a partition is created during the request", () => {
     const d = door();
     const client = d.connect();
     const partitions = [2, 0, 1].map((partitionIndex) => ({
@@ -126,7 +126,7 @@ describe("requests that name groups", () => {
     ]);
   });
 
-  test("the group without a name is one like others", () => {
+  test("an empty group id can be described and deleted", () => {
     const d = door();
     const client = d.connect();
     client.send(describeGroups.DescribeGroupsRequest, 6, {

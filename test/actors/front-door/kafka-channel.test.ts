@@ -13,7 +13,7 @@ import type { FrameProblem } from "../../../src/actors/front-door/connection/fra
 
 const BULKY = 9;
 
-/** A frame whose only byte names it. */
+/** A frame whose first byte identifies it. */
 function frame(name: number, length = 1): Uint8Array {
   const bytes = new Uint8Array(4 + length);
   new DataView(bytes.buffer).setInt32(0, length);
@@ -67,7 +67,7 @@ class TestOwner implements ConnectionOwner {
     this.garbage.push(problem);
   }
 
-  /** What other connections have not taken. */
+  /** Simulates unread responses on other connections. */
   fill(bytes: number): void {
     this.memory.count(bytes);
   }
@@ -98,7 +98,7 @@ class TestOwner implements ConnectionOwner {
 }
 
 describe("connection", () => {
-  test("requests are dispatched without waiting for answers, answers leave in request order", () => {
+  test("dispatches requests without waiting, and responds in request order", () => {
     const owner = new TestOwner();
     owner.receive(1, 2, 3);
     assert.deepEqual(owner.running, [1, 2, 3]);
@@ -110,7 +110,7 @@ describe("connection", () => {
     assert.equal(owner.pool.bytes, 0);
   });
 
-  test("a request without an answer holds nobody up and gives no bytes", () => {
+  test("writes nothing for a request without a response, and doesn't block later ones", () => {
     const owner = new TestOwner();
     owner.receive(1, 2);
     owner.answer(2, 22);
@@ -118,7 +118,7 @@ describe("connection", () => {
     assert.deepEqual(owner.take(), ["write 22"]);
   });
 
-  test("too many requests in flight pause the socket until one is answered", () => {
+  test("pauses the socket at the in-flight limit until a request is answered", () => {
     const owner = new TestOwner({ requestsInFlightMax: 2 });
     owner.receive(1, 2, 3);
     assert.deepEqual(owner.running, [1, 2]);
@@ -129,7 +129,7 @@ describe("connection", () => {
     assert.deepEqual(owner.take(), ["write 11", "write 22", "resume"]);
   });
 
-  test("a muted client gets its answers, and nothing more of it is read until its time is over", () => {
+  test("sends responses while muted, but reads nothing until unmuted", () => {
     const owner = new TestOwner();
     owner.receive(1, 2);
     owner.connection.mute(0, 500);
@@ -138,14 +138,14 @@ describe("connection", () => {
     owner.connection.mute(100, 300);
     owner.answer(2, 2);
     owner.receive(3);
-    assert.deepEqual(owner.take(), ["write 2"], "the longer time counts");
+    assert.deepEqual(owner.take(), ["write 2"], "the longer mute wins");
     assert.deepEqual(owner.running, []);
     owner.connection.unmute();
     assert.deepEqual(owner.running, [3]);
     assert.deepEqual(owner.take(), ["resume"]);
   });
 
-  test("a frame of which half is there when its client is muted holds no memory for long", () => {
+  test("finishes a partial frame while muted, so its memory is released", () => {
     const owner = new TestOwner();
     owner.receive(1);
     const next = frame(2, 50);
@@ -160,7 +160,7 @@ describe("connection", () => {
     assert.deepEqual(owner.running, []);
   });
 
-  test("a client that does not read its answers is not served further", () => {
+  test("stops serving a client that doesn't read its responses", () => {
     const owner = new TestOwner();
     owner.receive(1);
     owner.answer(1, 1);
@@ -175,7 +175,7 @@ describe("connection", () => {
     assert.equal(owner.memory.unsentBytes, 0);
   });
 
-  test("when memory is full nothing is dispatched until all answers are taken", () => {
+  test("dispatches nothing until its responses are read when memory is full", () => {
     const owner = new TestOwner();
     owner.receive(1);
     owner.answer(1, 1);
@@ -190,7 +190,7 @@ describe("connection", () => {
     assert.deepEqual(owner.running, [3]);
   });
 
-  test("while memory fills a large answer counts as untaken until it is told what has left", () => {
+  test("treats a large write as unread until it's confirmed when memory is filling", () => {
     const owner = new TestOwner();
     const others = owner.memory.bytesMax / 2 + 1;
     owner.fill(others);
@@ -201,8 +201,8 @@ describe("connection", () => {
     assert.equal(owner.memory.unsentBytes - others, 70_000);
     owner.take();
     owner.receive(2);
-    assert.deepEqual(owner.running, [], "whoever does not read has one answer in memory, not two");
-    assert.deepEqual(owner.take(), [], "it is told in a moment: no pause");
+    assert.deepEqual(owner.running, [], "a client that isn't reading gets only one response");
+    assert.deepEqual(owner.take(), [], "the socket isn't paused for an unconfirmed write");
     owner.connection.buffered(30_000);
     assert.equal(owner.memory.unsentBytes - others, 30_000);
     assert.deepEqual(owner.running, []);
@@ -212,7 +212,7 @@ describe("connection", () => {
     assert.deepEqual(owner.running, [2]);
   });
 
-  test("while memory is full a bulky request gets on only when its client has read the last answer", () => {
+  test("delays a pipelined bulky request while memory is full", () => {
     const owner = new TestOwner();
     const fullBytes = owner.memory.bytesMax + 1;
     owner.fill(fullBytes);
@@ -227,7 +227,7 @@ describe("connection", () => {
     owner.answer(1, 6);
     owner.answer(BULKY, 5);
     owner.receive(BULKY);
-    assert.deepEqual(owner.running, [BULKY], "it was sent when nothing else was under way");
+    assert.deepEqual(owner.running, [BULKY], "it wasn't pipelined");
     owner.receive(BULKY);
     owner.answer(BULKY, 5);
     assert.equal(owner.memory.waiting, 1);
@@ -235,7 +235,7 @@ describe("connection", () => {
     assert.equal(owner.memory.waiting, 0);
   });
 
-  test("answers that wait for an earlier one count as unsent", () => {
+  test("includes responses that wait for an earlier one in the unsent bytes", () => {
     const owner = new TestOwner({ unsentBytesMax: 2 });
     owner.receive(1, 2);
     owner.answer(2, 1, 2, 3);
@@ -247,19 +247,19 @@ describe("connection", () => {
     assert.deepEqual(owner.running, [3]);
   });
 
-  test("one bulky request at a time; others pass while it runs", () => {
+  test("runs one bulky request at a time, without blocking other requests", () => {
     const owner = new TestOwner({ requestsInFlightMax: 10 });
     owner.receive(BULKY, 1);
     const first = owner.requests.get(BULKY)!;
     assert.deepEqual(owner.running, [BULKY, 1]);
     owner.requests.delete(BULKY);
     owner.receive(BULKY, 2);
-    assert.deepEqual(owner.running, [1], "the second waits, and so does what is behind it");
+    assert.deepEqual(owner.running, [1], "the second waits and blocks later requests");
     owner.connection.answer(first, [Uint8Array.of(5)], 0);
     assert.deepEqual(owner.running, [1, BULKY, 2]);
   });
 
-  test("no room in the pool pauses the socket; room resumes it", () => {
+  test("pauses the socket while the pool is full", () => {
     const owner = new TestOwner({}, 10);
     owner.pool.take(99, 10, () => {});
     owner.receive(1, 2);
@@ -271,7 +271,7 @@ describe("connection", () => {
     assert.equal(owner.pool.bytes, 2);
   });
 
-  test("a connection that closes gives back what it held and frees its place in line", () => {
+  test("releases its memory and leaves the admission queue when closed", () => {
     const owner = new TestOwner({}, 10);
     owner.receive(1);
     owner.connection.received(frame(2, 8).subarray(0, 6), 0);
@@ -289,7 +289,7 @@ describe("connection", () => {
     assert.equal(waiting.pool.waiting, 0);
   });
 
-  test("an answer that closes lets the earlier ones leave and drops the later ones", () => {
+  test("sends earlier responses and drops later ones when a response closes the connection", () => {
     const owner = new TestOwner();
     owner.receive(1, 2, 3);
     owner.answer(3, 33);
@@ -303,7 +303,7 @@ describe("connection", () => {
     assert.equal(owner.memory.unsentBytes, 0);
   });
 
-  test("garbage ends the connection after the answers that are due", () => {
+  test("sends pending responses before closing on invalid input", () => {
     const owner = new TestOwner();
     owner.receive(1);
     owner.connection.received(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 1, 2), 0);
@@ -313,7 +313,7 @@ describe("connection", () => {
     assert.deepEqual(owner.take(), ["write 11", "resume", "end"]);
   });
 
-  test("a drain answers what was dispatched and leaves the rest", () => {
+  test("answers dispatched requests during a drain, and drops the rest", () => {
     const owner = new TestOwner({ requestsInFlightMax: 1 });
     owner.receive(1, 2);
     owner.connection.endAfterAnswers();

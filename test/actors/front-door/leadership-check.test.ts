@@ -45,7 +45,7 @@ function afterStandstill({ level = 2, brokers = 3, listens = true }) {
   return { leadership, isConfirmed, questions };
 }
 
-/** What a request waits for; undefined if it doesn't wait. */
+/** The signal that a request waits for, or undefined if it doesn't wait. */
 function requestOf(
   leadership: LeadershipCheck,
 ): Extract<Effect, { effect: "signal" }>["signal"] | undefined {
@@ -55,27 +55,27 @@ function requestOf(
   return waits.value.signal;
 }
 
-test("after a standstill a node of a cluster asks, once, whether it still leads", () => {
+test("a cluster node checks its leadership once after a standstill", () => {
   const { isConfirmed, questions } = afterStandstill({});
   assert.deepEqual([isConfirmed, questions.length], [false, 1]);
 });
 
-test("a node that doesn't listen for others doesn't ask", () => {
+test("a node without a quorum listener skips the check", () => {
   const { isConfirmed, questions } = afterStandstill({ listens: false });
   assert.deepEqual([isConfirmed, questions.length], [true, 0]);
 });
 
-test("the only registered broker doesn't ask, even if it listens for others", () => {
+test("the only registered broker skips the check, even with a quorum listener", () => {
   const { isConfirmed, questions } = afterStandstill({ brokers: 1 });
   assert.deepEqual([isConfirmed, questions.length], [true, 0]);
 });
 
-test("nodes of 0.1.0 could not answer, and have no replicas of what it leads", () => {
+test("a cluster at the feature level of 0.1.0 skips the check", () => {
   const { isConfirmed, questions } = afterStandstill({ level: 1 });
   assert.deepEqual([isConfirmed, questions.length], [true, 0]);
 });
 
-test("requests wait until it is sure", () => {
+test("requests wait until leadership is confirmed", () => {
   const { leadership, questions } = afterStandstill({});
   const request = requestOf(leadership);
   assert.equal(questions[0]!.next().done, false);
@@ -85,7 +85,7 @@ test("requests wait until it is sure", () => {
   assert.equal(leadership.isConfirmed, true);
 });
 
-test("when the controller is silent, only partitions with replicas elsewhere are refused", () => {
+test("only replicated partitions are rejected when the controller doesn't reply", () => {
   const { leadership, questions } = afterStandstill({});
   const request = requestOf(leadership);
   questions[0]!.next();

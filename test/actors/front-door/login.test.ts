@@ -1,4 +1,4 @@
-// Logins at a front door: what a client may say when, how long it may take, and what the others notice of it.
+// SASL logins at the front door: allowed requests in each phase, timeouts, and reauthentication.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -75,7 +75,7 @@ const NOT_ALLOWED = 29;
 const UNKNOWN_TOPIC = 3;
 
 describe("a login", () => {
-  it("makes a user of a connection", () => {
+  it("sets the connection's user", () => {
     const door = newDoor();
     const [alice, bob] = [door.connect(), door.connect()];
     login(alice);
@@ -85,7 +85,7 @@ describe("a login", () => {
     door.assertAtRest();
   });
 
-  it("goes by SCRAM, with users of the metadata, as they stand", () => {
+  it("checks SCRAM against the current credentials in the metadata", () => {
     const door = newDoor();
     const client = door.connect();
     const scram = new ScramClient("sha256", "carol", new Uint8Array(18));
@@ -109,7 +109,7 @@ describe("a login", () => {
     assert.equal(late.take(SaslAuthenticateResponse, 2).errorCode, FAILED);
   });
 
-  it("has its time from when it is heard, where many connect at once", () => {
+  it("starts its timeout after the connection rate delay", () => {
     const door = newDoor({ "max.connection.creation.rate": "1", "quota.window.num": "2" });
     const clients = Array.from({ length: 15 }, () => door.connect());
     const last = clients.at(-1)!;
@@ -121,7 +121,7 @@ describe("a login", () => {
     assert.equal(authenticate(last, plain("alice", "hers")).errorCode, 0);
   });
 
-  it("may be sent in one go, with what comes after it", () => {
+  it("can be pipelined with the requests that follow it", () => {
     const client = newDoor().connect();
     client.sendBytes(
       Buffer.concat([
@@ -135,7 +135,7 @@ describe("a login", () => {
     assert.equal(client.take(MetadataResponse, 9).topics[0]!.errorCode, UNKNOWN_TOPIC);
   });
 
-  it("goes by bare tokens after the oldest handshake", () => {
+  it("uses raw tokens after SaslHandshake v0", () => {
     const door = newDoor();
     const [alice, wrong] = [door.connect(), door.connect()];
     const token = (text: Uint8Array) => Buffer.concat([Buffer.from([0, 0, 0, text.length]), text]);
@@ -153,7 +153,7 @@ describe("a login", () => {
     assert.equal(wrong.ended, "end");
   });
 
-  it("waits for the key of its token, however many others do at the same time", () => {
+  it("waits for its token's signing key, along with concurrent logins", () => {
     const door = newDoor({
       "sasl.enabled.mechanisms": "OAUTHBEARER",
       "sasl.oauthbearer.jwks.endpoint.url": "file:///keys.json",
@@ -177,7 +177,7 @@ describe("a login", () => {
     }
   });
 
-  it("that fails is answered late, and ends the connection", () => {
+  it("reports a failure after a delay and closes the connection", () => {
     const door = newDoor();
     const answers = ["alice", "nobody"].map((user) => {
       const client = door.connect();
@@ -190,7 +190,7 @@ describe("a login", () => {
       assert.equal(client.ended, "end");
       return answer;
     });
-    assert.deepEqual(answers[0], answers[1], "an unknown user is answered as a wrong password");
+    assert.deepEqual(answers[0], answers[1], "an unknown user looks like a wrong password");
     assert.equal(answers[0]!.errorCode, FAILED);
     assert.equal(answers[0]!.authBytes.length, 0);
     assert.equal(door.refusals.length, 2);
@@ -198,7 +198,7 @@ describe("a login", () => {
     door.assertAtRest();
   });
 
-  it("has to be over within ten seconds", () => {
+  it("times out after ten seconds", () => {
     const door = newDoor();
     const [silent, chatty, quick] = [door.connect(), door.connect(), door.connect()];
     login(quick);
@@ -209,7 +209,7 @@ describe("a login", () => {
     assert.deepEqual([silent.ended, chatty.ended, quick.ended], ["destroy", "destroy", undefined]);
   });
 
-  it("takes small frames alone", () => {
+  it("accepts only small frames until it completes", () => {
     const door = newDoor();
     const client = door.connect();
     client.sendBytes(Buffer.from([0, 1, 0, 1]));
@@ -220,13 +220,13 @@ describe("a login", () => {
     assert.equal(quick.ended, undefined);
   });
 
-  it("by a mechanism that there is not is told which there are", () => {
+  it("lists the supported mechanisms if the client picks another", () => {
     const client = newDoor().connect();
     assert.equal(choose(client, "GSSAPI"), UNSUPPORTED_MECHANISM);
     assert.equal(client.ended, "end");
   });
 
-  it("is not asked for where there is no need for one", () => {
+  it("returns ILLEGAL_SASL_STATE on a listener without SASL", () => {
     const client = new TestDoor().connect();
     assert.equal(choose(client), ILLEGAL_STATE);
     assert.equal(authenticate(client, plain("alice", "hers")).errorCode, ILLEGAL_STATE);
@@ -234,7 +234,7 @@ describe("a login", () => {
   });
 });
 
-describe("each message in each state of a login", () => {
+describe("each message in each login phase", () => {
   const states: Readonly<Record<string, (client: TestClient, door: TestDoor) => void>> = {
     begins: () => {},
     tokens: (client) => void choose(client),
@@ -256,7 +256,7 @@ describe("each message in each state of a login", () => {
     metadata: (client) => void client.send(MetadataRequest, 9, metadata),
     garbage: (client) => client.sendBytes(Buffer.from([0, 0, 0, 4, 0, 36, 0, 2])),
   };
-  /** Whether the connection is still there a moment later, and whether anything was answered. */
+  /** Whether the connection is still open shortly after, and whether it got a response. */
   const expected: Readonly<Record<string, string>> = {
     "begins versions": "open, answered",
     "begins handshake": "open, answered",
@@ -298,10 +298,10 @@ describe("each message in each state of a login", () => {
   }
 });
 
-describe("a session that has an end", () => {
+describe("a session with a lifetime", () => {
   const limited = { "connections.max.reauth.ms": "60000" };
 
-  it("is told, and goes on after another login by the same user", () => {
+  it("reports its lifetime and continues after reauthentication", () => {
     const door = newDoor(limited);
     const client = door.connect();
     choose(client);
@@ -309,11 +309,11 @@ describe("a session that has an end", () => {
     assert.equal(
       choose(client),
       0,
-      "the first may come at once, as with tokens that last a second",
+      "the first reauthentication can be immediate, for short-lived tokens",
     );
     assert.equal(authenticate(client, plain("alice", "hers")).errorCode, 0);
     door.advance(999);
-    assert.equal(choose(client), ILLEGAL_STATE, "later ones have a second between them");
+    assert.equal(choose(client), ILLEGAL_STATE, "later ones must be a second apart");
     for (let round = 0; round < 3; round++) {
       door.advance(50_000);
       login(client);
@@ -321,7 +321,7 @@ describe("a session that has an end", () => {
     }
   });
 
-  it("ends the connection that goes on without", () => {
+  it("closes the connection if the client doesn't reauthenticate", () => {
     const door = newDoor(limited);
     const client = door.connect();
     login(client);
@@ -331,7 +331,7 @@ describe("a session that has an end", () => {
     assert.match(door.refusals.join(), /the session expired/);
   });
 
-  it("cannot become another user's, nor go on by another mechanism", () => {
+  it("can't switch to another user or mechanism", () => {
     const door = newDoor(limited);
     const [one, other] = [door.connect(), door.connect()];
     for (const client of [one, other]) login(client);
@@ -346,7 +346,7 @@ describe("a session that has an end", () => {
   });
 });
 
-it("a session is over when what the client has shown ends, though others last for ever", () => {
+it("a session expires with its token even if sessions are otherwise unlimited", () => {
   const clock = { nowMs: 0, wallMs: () => clock.nowMs, monotonicMs: () => clock.nowMs };
   const bytes = new Uint8Array(0);
   const token = { is: "accepted", bytes, user: "alice", endsAtMs: 5_000 } as const;

@@ -6,7 +6,7 @@ const mebibyte = 2 ** 20;
 const settings = { queuedMaxRequestBytes: 128 * mebibyte, staticProperties: {} };
 
 describe("memory bounds", () => {
-  test("are those of the settings where there is enough memory", () => {
+  test("match the settings when there's enough memory", () => {
     const bounds = memoryBounds(settings, 24_000 * mebibyte, 1);
     assert.deepEqual(bounds, {
       requestBytesMax: 128 * mebibyte,
@@ -14,7 +14,7 @@ describe("memory bounds", () => {
     });
   });
 
-  test("leave a node room to live in a small container, at the worst", () => {
+  test("fit in a small container even in the worst case", () => {
     for (const containerMiB of [256, 400, 512, 1_024]) {
       const bounds = memoryBounds(settings, containerMiB * mebibyte, 1);
       const worstBytes = 2 * (bounds.requestBytesMax + bounds.answerBytesMax);
@@ -22,19 +22,19 @@ describe("memory bounds", () => {
     }
   });
 
-  test("never fall so low that clients cannot be served", () => {
+  test("never fall below a minimum", () => {
     const { requestBytesMax, answerBytesMax } = memoryBounds(settings, 100 * mebibyte, 1);
     assert.equal(Math.round(requestBytesMax / mebibyte), 16);
     assert.equal(Math.round(answerBytesMax / mebibyte), 8);
   });
 
-  test("are shared by the worker threads", () => {
+  test("are split between the worker threads", () => {
     const one = memoryBounds(settings, 400 * mebibyte, 1);
     const four = memoryBounds(settings, 400 * mebibyte, 4);
     assert.equal(four.requestBytesMax, Math.ceil(one.requestBytesMax / 4));
   });
 
-  test("keep to a size of requests that the user chose", () => {
+  test("respect an explicit queued.max.request.bytes", () => {
     const staticProperties = { "queued.max.request.bytes": "134217728" };
     const bounds = memoryBounds({ ...settings, staticProperties }, 400 * mebibyte, 1);
     assert.equal(bounds.requestBytesMax, 128 * mebibyte);

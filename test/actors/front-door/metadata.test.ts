@@ -35,8 +35,8 @@ function take(client: ReturnType<TestDoor["connect"]>, version: number) {
   return client.take(MetadataResponse, version);
 }
 
-describe("metadata", () => {
-  test("all versions tell of brokers, cluster and topics", () => {
+describe("Metadata", () => {
+  test("returns brokers, cluster id and topics in every version", () => {
     for (let version = 0; version <= 13; version++) {
       const d = door();
       const client = d.connect();
@@ -62,7 +62,7 @@ describe("metadata", () => {
     }
   });
 
-  test("no topics means all in version 0 and none later; null means all", () => {
+  test("treats an empty list as all topics in v0, and null as all topics later", () => {
     const d = door();
     const client = d.connect();
     client.send(MetadataRequest, 0, named());
@@ -73,7 +73,7 @@ describe("metadata", () => {
     assert.deepEqual(topicsOf(take(client, 1)), ["a 0 2", "b 0 1"]);
   });
 
-  test("topics by id: from version 12, and then names are not looked at", () => {
+  test("accepts topic ids from v12, and then ignores names", () => {
     const d = door();
     const client = d.connect();
     const byId = { topicId: topicId("b"), name: null };
@@ -86,7 +86,7 @@ describe("metadata", () => {
     assert.deepEqual([tooEarly.brokers, tooEarly.clusterId, tooEarly.controllerId], [[], null, -1]);
   });
 
-  test("illegal names are told from unknown ones", () => {
+  test("distinguishes invalid names from unknown ones", () => {
     const d = door({ "auto.create.topics.enable": "false" });
     const client = d.connect();
     client.send(MetadataRequest, 9, named("nobody", "no/body", "", "x".repeat(250)));
@@ -95,7 +95,7 @@ describe("metadata", () => {
     assert.deepEqual(d.asked("createTopics"), []);
   });
 
-  test("a missing topic is error 3 at first and created meanwhile, once", () => {
+  test("returns UNKNOWN_TOPIC_OR_PARTITION for a missing topic and creates it once", () => {
     const d = door();
     const [one, other] = [d.connect(), d.connect()];
     one.send(MetadataRequest, 9, named("new", "no/body"));
@@ -117,7 +117,7 @@ describe("metadata", () => {
     assert.equal(d.counters.topicsBeingCreated, 0);
   });
 
-  test("a topic that could not be created is told of with the reason", () => {
+  test("logs why a topic couldn't be auto-created", () => {
     const d = door();
     const client = d.connect();
     client.send(MetadataRequest, 9, named("a.b"));
@@ -129,7 +129,7 @@ describe("metadata", () => {
     assert.deepEqual(told.fields, { name: "a.b", reason: errorMessage });
   });
 
-  test("nothing is created when the request, the broker or the name forbids it", () => {
+  test("doesn't auto-create if the request forbids it or the topic is internal", () => {
     const d = door();
     const client = d.connect();
     client.send(MetadataRequest, 9, { ...named("new"), allowAutoTopicCreation: false });
@@ -140,7 +140,7 @@ describe("metadata", () => {
     assert.deepEqual(d.asked("createTopics"), []);
   });
 
-  test("a partition without a living leader says so", () => {
+  test("returns LEADER_NOT_AVAILABLE for a partition without a live leader", () => {
     const d = new TestDoor({
       records: [brokerRecord(2), ...topicRecords("here", 1), ...topicRecords("gone", 1, 7)],
     });
@@ -162,7 +162,7 @@ describe("metadata", () => {
     assert.deepEqual(take(client, 0).topics[0]!.partitions[0]!.replicaNodes, []);
   });
 
-  test("replicas in a data directory that has failed are offline", () => {
+  test("lists replicas in a failed data directory as offline", () => {
     const [lost, online] = ["L", "O"].map((letter) => `${letter.repeat(21)}A`);
     const broker = brokerRecord(2);
     const [topic, partition] = topicRecords("orders", 1, 2);
@@ -180,7 +180,7 @@ describe("metadata", () => {
     assert.deepEqual([offlineIn(online!), offlineIn(lost!)], [[], [2]]);
   });
 
-  test("authorized operations are told when asked for, else the mark that they were not", () => {
+  test("returns authorized operations only on request", () => {
     const d = door();
     const client = d.connect();
     client.send(MetadataRequest, 8, {
@@ -201,8 +201,8 @@ describe("metadata", () => {
   });
 });
 
-describe("describe cluster", () => {
-  test("tells of living brokers, and of fenced ones when asked", () => {
+describe("DescribeCluster", () => {
+  test("returns live brokers, and fenced ones on request", () => {
     const fenced = brokerRecord(3);
     assert.ok(fenced.kind === "RegisterBrokerRecord");
     const d = new TestDoor({
@@ -237,7 +237,7 @@ describe("describe cluster", () => {
   });
 });
 
-describe("describe topic partitions", () => {
+describe("DescribeTopicPartitions", () => {
   function pages(d: TestDoor, names: string[], responsePartitionLimit: number): string[][] {
     const client = d.connect();
     const told: string[][] = [];
@@ -258,7 +258,7 @@ describe("describe topic partitions", () => {
     return told;
   }
 
-  test("pages go on where the cursor says, across topics", () => {
+  test("continues each page at the cursor, across topics", () => {
     const d = new TestDoor({
       records: [...topicRecords("b", 2), ...topicRecords("a", 3), ...topicRecords("c", 1)],
     });
@@ -277,7 +277,7 @@ describe("describe topic partitions", () => {
     assert.deepEqual(pages(d, ["b"], 0), [["b-0"], ["b-1"]]);
   });
 
-  test("the broker bounds the pages, whatever the client would take", () => {
+  test("caps the page size at the broker's limit", () => {
     const d = new TestDoor({
       records: topicRecords("a", 3),
       properties: { "max.request.partition.size.limit": "2" },
@@ -285,7 +285,7 @@ describe("describe topic partitions", () => {
     assert.deepEqual(pages(d, ["a"], 2000), [["a-0", "a-1"], ["a-2"]]);
   });
 
-  test("a cursor must be at one of the topics that are asked for", () => {
+  test("rejects a cursor outside the requested topics", () => {
     const d = door();
     const client = d.connect();
     const topics = [{ name: "b" }, { name: "nobody" }];

@@ -9,7 +9,7 @@ import { apiMessages, batch, TestDoor, topicId, topicRecords } from "./test-door
 
 const FRAMES = Number(process.env["FRAMES"] ?? 10_000);
 
-// ------------------------------------------------ a request of any API and version, all fields drawn
+// ------------------------------------------------------------ random requests
 
 function drawField(prng: Prng, spec: Spec, version: number): unknown {
   if (spec.nullableSince <= version && prng.chance(0.1)) return null;
@@ -76,7 +76,7 @@ function drawFrame(prng: Prng): Uint8Array {
   return writer.finish().slice();
 }
 
-/** Keeps the length right more often than not, so that the damage reaches the decoders. */
+/** Usually keeps the length prefix correct, so the corruption reaches the decoders. */
 function mutate(prng: Prng, frame: Uint8Array): Uint8Array {
   let bytes = frame.slice();
   for (let times = prng.below(4); times > 0; times--) {
@@ -142,14 +142,14 @@ describe("mutated frames", () => {
         to.ended = "destroy";
         to.close();
       }
-      // What came back is not looked at; it must not pile up either.
+      // Discard the responses so they don't pile up.
       for (const client of clients) {
         client.received = new Uint8Array(0);
         client.chunks = [];
       }
     }
     assert.equal(bystander.ended, undefined);
-    // Everything that is still waited for ends with its deadline.
+    // Let all pending calls time out.
     for (const client of clients) {
       if (client.ended === undefined) client.close();
     }
@@ -166,7 +166,7 @@ describe("mutated frames", () => {
   });
 });
 
-/** The puppets leave most questions to their deadlines; this keeps the list short. */
+/** Answers some of the puppets' calls and lets the others time out. Clears the list either way. */
 function answerSomething(d: TestDoor, prng: Prng): void {
   const errorCode = prng.pick([0, 0, 3, 6]);
   for (const call of d.harness.heard.splice(0)) {

@@ -1,5 +1,5 @@
-// What consoles ask a broker as they open, where there are no ACLs, quotas, users, tokens, reassignments or
-// transactions. Real Kafka's answers are held against these by `npm run diff:kafka`.
+// Requests that admin consoles send at startup, on a node without ACLs, quotas, users, tokens,
+// reassignments or transactions. `npm run diff:kafka` compares the responses with real Kafka's.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -25,8 +25,8 @@ const anyAcl = {
 
 const ALTER_REPLICA_LOG_DIRS = 34;
 
-describe("a node where nobody has set anything up", () => {
-  test("says that there is no authorizer", () => {
+describe("an unconfigured node", () => {
+  test("returns SECURITY_DISABLED for ACL requests", () => {
     const client = new TestDoor().connect();
     for (const version of [1, 2, 3]) {
       client.send(acls.DescribeAclsRequest, version, anyAcl);
@@ -43,7 +43,7 @@ describe("a node where nobody has set anything up", () => {
     }
   });
 
-  test("answers with empty lists", () => {
+  test("returns empty lists", () => {
     const client = new TestDoor().connect();
     client.send(reassignments.ListPartitionReassignmentsRequest, 0, {});
     const moving = client.take(reassignments.ListPartitionReassignmentsResponse, 0);
@@ -63,7 +63,7 @@ describe("a node where nobody has set anything up", () => {
     assert.deepEqual(open.unknownStateFilters, ["asleep"]);
   });
 
-  test("does not make clients believe in changes that nobody carries out", () => {
+  test("doesn't advertise AlterReplicaLogDirs", () => {
     const advertised = new Set(supportedApis.map(({ apiKey }) => apiKey));
     assert.ok(!advertised.has(ALTER_REPLICA_LOG_DIRS));
   });

@@ -1,9 +1,9 @@
-// What partitions, groups, the controller and the broker say behind a front door when all goes well.
+// Successful replies from the partitions, coordinators, controller and broker behind a front door.
 
 import { fetched, produced, topicId } from "./test-door.ts";
 import type { TestDoor } from "./test-door.ts";
 
-// Each takes what its message has; their types are forgotten on the way to a puppet.
+// Messages lose their types on the way to a puppet.
 // eslint-disable-next-line typescript/no-explicit-any
 type Args = any;
 
@@ -11,7 +11,7 @@ const errorCode = 0;
 const fine = { errorCode, errorMessage: null };
 const noBytes = new Uint8Array(0);
 
-/** Of a node with two groups and two topics, named `names`. */
+/** Replies of a node whose two groups and two topics are named `names`. */
 function repliesOf(names: readonly string[]): Readonly<Record<string, (args: Args) => unknown>> {
   const assigned = names.map((name) => ({ topicId: topicId(name), partitions: [0] }));
   const consumer = { memberId: "m", instanceId: null, rackId: null, memberEpoch: 1 };
@@ -110,7 +110,7 @@ function repliesOf(names: readonly string[]): Readonly<Record<string, (args: Arg
   };
 }
 
-/** Of two transactional ids, named `names`, that write to both topics. */
+/** Replies for two transactional ids named `names`, each writing to both topics. */
 function transactionRepliesOf(names: readonly string[]) {
   return {
     initProducerId: () => ({ errorCode, producerId: 1, producerEpoch: 0 }),
@@ -132,7 +132,7 @@ function transactionRepliesOf(names: readonly string[]) {
   };
 }
 
-/** Answers for the node until nobody asks any more; what it was asked, in the order of asking. */
+/** Answers the front door's calls until there are none left, and returns them in order. */
 export function oblige(door: TestDoor, names: readonly string[]): readonly unknown[] {
   const replies = repliesOf(names);
   const asked: unknown[] = [];
@@ -140,7 +140,7 @@ export function oblige(door: TestDoor, names: readonly string[]): readonly unkno
     const next = door.harness.heard.find(({ replyTo, answered }) => replyTo && !answered);
     if (next === undefined) return asked;
     const reply = replies[next.message];
-    if (reply === undefined) throw new Error(`nobody answers ${next.message}`);
+    if (reply === undefined) throw new Error(`no reply is defined for ${next.message}`);
     asked.push([next.who, next.message, next.args]);
     door.answer(next.message, reply(next.args));
   }

@@ -12,7 +12,7 @@ function batchAt(baseOffset: number, length?: number): Uint8Array {
 }
 
 describe("parked fetches", () => {
-  test("nothing to read parks the fetch until a partition has something", () => {
+  test("parks a fetch until a partition has data", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -41,11 +41,11 @@ describe("parked fetches", () => {
     assert.deepEqual(asked(d), ["1@3 1000 whole"], "only what has changed is read again");
     d.answer("fetch", fetched({ highWatermark: 4, records: batch() }));
     assert.deepEqual(told(client), ["0: 0 5 0", "1: 0 4 70"]);
-    assert.deepEqual(watches(d), [], "the watches stay for whoever comes next");
+    assert.deepEqual(watches(d), [], "the watches remain for the next fetch");
     d.assertAtRest();
   });
 
-  test("the time is over: what is known is the answer", () => {
+  test("responds without another read when max_wait expires", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]]));
@@ -58,7 +58,7 @@ describe("parked fetches", () => {
     d.assertAtRest();
   });
 
-  test("max_wait 0 never parks, nor does a fetch of nothing or of the unknown alone", () => {
+  test("doesn't park with max_wait 0, no partitions, or only unknown ones", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { maxWaitMs: 0 }));
@@ -70,7 +70,7 @@ describe("parked fetches", () => {
     assert.deepEqual(told(client), ["0: 3 -1 0"]);
   });
 
-  test("min_bytes counts over all partitions, each up to its own limit", () => {
+  test("counts min_bytes across partitions, each up to its own limit", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -87,7 +87,7 @@ describe("parked fetches", () => {
     );
     d.answer("fetch", fetched({ highWatermark: 6, records: batchAt(5, 80) }));
     d.answer("fetch", fetched({ highWatermark: 3 }));
-    // Already counted when it was read.
+    // These bytes were already counted by the read.
     readable(d, 0, 6, 80);
     readable(d, 1, 9, 5000);
     assert.equal(d.counters.parkedFetches, 1, "80 and 100 bytes are less than 250");
@@ -98,7 +98,7 @@ describe("parked fetches", () => {
     assert.deepEqual(told(client), ["0: 0 7 150", "1: 0 9 90"]);
   });
 
-  test("min_bytes holds for a client that would take more than there is memory for", () => {
+  test("respects min_bytes even if max_bytes exceeds the memory budget", () => {
     const d = door();
     const client = d.connect();
     const maxBytes = 55 * 1024 * 1024;
@@ -107,7 +107,7 @@ describe("parked fetches", () => {
     assert.equal(d.counters.parkedFetches, 1);
   });
 
-  test("min_bytes holds up to max_bytes", () => {
+  test("waits for min_bytes only while more data fits in max_bytes", () => {
     const d = door();
     const client = d.connect();
     const fetch = fetchRequest("a", [[0, 5]], { minBytes: 1000, maxBytes: 1000 });
@@ -118,13 +118,13 @@ describe("parked fetches", () => {
     d.answer("fetch", fetched({ highWatermark: 6, records: batchAt(5, 900) }));
     assert.deepEqual(told(client), ["0: 0 6 900"]);
 
-    // The next batch doesn't fit into the answer, so there is nothing to wait for.
+    // The next batch doesn't fit in the response, so there's nothing to wait for.
     client.send(FetchRequest, 12, fetch);
     d.answer("fetch", fetched({ highWatermark: 7, records: batchAt(5, 900) }));
     assert.deepEqual(told(client), ["0: 0 7 900"]);
   });
 
-  test("too little at the end of the time is given all the same", () => {
+  test("returns less than min_bytes when max_wait expires", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { minBytes: 1000 }));
@@ -134,7 +134,7 @@ describe("parked fetches", () => {
     assert.deepEqual(told(client), ["0: 0 6 70"]);
   });
 
-  test("a partition that can no longer serve ends the wait", () => {
+  test("wakes when a partition reports an error", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -154,7 +154,7 @@ describe("parked fetches", () => {
     assert.equal(d.counters.fetchWatches, 0);
   });
 
-  test("a connection that closes takes its parked fetch along, and nobody is watched for it", () => {
+  test("drops a parked fetch and its watch when the connection closes", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { maxWaitMs: 2 ** 31 - 1 }));
@@ -167,7 +167,7 @@ describe("parked fetches", () => {
     d.assertAtRest();
   });
 
-  test("a connection that closes while its fetch reads leaves nothing behind", () => {
+  test("leaves no session or watch if the connection closes during a read", () => {
     for (const version of [6, 12]) {
       const d = door();
       const client = d.connect();
@@ -183,7 +183,7 @@ describe("parked fetches", () => {
     }
   });
 
-  test("a drain answers parked fetches at once", () => {
+  test("answers parked fetches immediately on drain", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { maxWaitMs: 60_000 }));

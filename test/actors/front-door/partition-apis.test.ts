@@ -19,8 +19,8 @@ function door(): TestDoor {
   return new TestDoor({ records: [...topicRecords("a", 2), ...topicRecords("b", 1)] });
 }
 
-describe("list offsets", () => {
-  test("asks each partition in the terms of every version", () => {
+describe("ListOffsets", () => {
+  test("passes each version's fields to the partition", () => {
     for (let version = 1; version <= 11; version++) {
       const d = door();
       const client = d.connect();
@@ -52,7 +52,7 @@ describe("list offsets", () => {
     }
   });
 
-  test("a time of any size", () => {
+  test("accepts any int64 timestamp", () => {
     const d = door();
     const client = d.connect();
     for (const asked of [0x7fff_ffff_ffff_ffffn, -0x8000_0000_0000_0000n]) {
@@ -68,7 +68,7 @@ describe("list offsets", () => {
     }
   });
 
-  test("the unknown, the silent and the named twice", () => {
+  test("returns errors for unknown, unresponsive and duplicated partitions", () => {
     const d = door();
     const client = d.connect();
     const wanted = (...indexes: number[]) =>
@@ -91,7 +91,7 @@ describe("list offsets", () => {
     assert.equal(response.topics[1]!.partitions[2]!.offset, -1);
   });
 
-  test("an isolation level that there is not", () => {
+  test("rejects an invalid isolation level", () => {
     const d = door();
     const client = d.connect();
     const topics = [{ name: "a", partitions: [{ partitionIndex: 1, timestamp: -1n }] }];
@@ -102,8 +102,8 @@ describe("list offsets", () => {
   });
 });
 
-describe("single questions to partitions", () => {
-  test("delete records", () => {
+describe("per-partition queries", () => {
+  test("DeleteRecords merges duplicates and returns the low watermarks", () => {
     const d = door();
     const client = d.connect();
     client.send(deleteRecords.DeleteRecordsRequest, 2, {
@@ -122,7 +122,7 @@ describe("single questions to partitions", () => {
     });
     assert.deepEqual(d.asked("deleteRecords")[0]!.args, { offset: -1 });
     d.answer("deleteRecords", { errorCode: 0, lowWatermark: 12 });
-    // As Kafka merges them: of a partition named twice the last word counts.
+    // As in Kafka, the last entry for a duplicated partition wins.
     const partitions = [
       { partitionIndex: 0, lowWatermark: 12, errorCode: 0 },
       { partitionIndex: 7, lowWatermark: -1, errorCode: 3 },
@@ -131,7 +131,7 @@ describe("single questions to partitions", () => {
     assert.deepEqual(topics, [{ name: "a", partitions }]);
   });
 
-  test("offset for leader epoch", () => {
+  test("OffsetForLeaderEpoch returns the partition's reply in every version", () => {
     for (const version of [2, 3, 4]) {
       const d = door();
       const client = d.connect();
@@ -156,7 +156,7 @@ describe("single questions to partitions", () => {
     }
   });
 
-  test("describe producers", () => {
+  test("DescribeProducers returns producers, or errors for unknown and invalid topics", () => {
     const d = door();
     const client = d.connect();
     client.send(producers.DescribeProducersRequest, 0, {
@@ -190,7 +190,7 @@ describe("single questions to partitions", () => {
     ]);
   });
 
-  test("describe log dirs: the volume from the broker, sizes from the partitions", () => {
+  test("DescribeLogDirs combines volume space with partition sizes", () => {
     for (let version = 1; version <= 5; version++) {
       const d = door();
       const client = d.connect();
@@ -227,7 +227,7 @@ describe("single questions to partitions", () => {
     }
   });
 
-  test("describe log dirs of everything, each with its own; one that has failed", () => {
+  test("DescribeLogDirs groups all partitions by directory and reports a failed one", () => {
     const d = door();
     const client = d.connect();
     client.send(logDirs.DescribeLogDirsRequest, 4, { topics: null });
@@ -261,10 +261,10 @@ describe("single questions to partitions", () => {
   });
 });
 
-describe("init producer id", () => {
+describe("InitProducerId", () => {
   const plain = { transactionalId: null, transactionTimeoutMs: 60_000 };
 
-  test("ids come from the controller's blocks, one question for all who wait", () => {
+  test("hands out ids from a block that concurrent requests share", () => {
     const d = door();
     const clients = [d.connect(), d.connect(), d.connect()];
     for (const client of clients) client.send(InitProducerIdRequest, 4, plain);
@@ -288,7 +288,7 @@ describe("init producer id", () => {
     assert.equal(clients[2]!.take(InitProducerIdResponse, 0).producerId, 2000);
   });
 
-  test("no block in time: ask again", () => {
+  test("returns a retriable error if no block arrives in time", () => {
     const d = door();
     const client = d.connect();
     client.send(InitProducerIdRequest, 2, plain);
@@ -296,7 +296,7 @@ describe("init producer id", () => {
     assert.equal(client.take(InitProducerIdResponse, 2).errorCode, 14);
   });
 
-  test("half an identity, an empty transactional id, and impossible timeouts", () => {
+  test("rejects a partial identity, an empty transactional id, and invalid timeouts", () => {
     const d = door();
     const client = d.connect();
     const cases = [
@@ -313,10 +313,10 @@ describe("init producer id", () => {
   });
 });
 
-describe("api versions", () => {
+describe("ApiVersions", () => {
   const software = { clientSoftwareName: "librdkafka", clientSoftwareVersion: "2.15.0" };
 
-  test("tells what is served, and produce from 0", () => {
+  test("lists the supported APIs, and advertises Produce from v0", () => {
     const d = door();
     d.change({ kind: "FeatureLevelRecord", value: { name: "metadata.version", featureLevel: 30 } });
     const client = d.connect();
@@ -343,7 +343,7 @@ describe("api versions", () => {
     }
   });
 
-  test("an unknown version is answered in version 0 with error 35 and the range, body unread", () => {
+  test("answers an unknown version with UNSUPPORTED_VERSION in v0, without reading the body", () => {
     const d = door();
     const client = d.connect();
     const frame = Uint8Array.of(0, 0, 0, 11, 0, 18, 0, 99, 0, 0, 0, 5, 0xff, 0xff, 0xff);
@@ -356,7 +356,7 @@ describe("api versions", () => {
     assert.equal(client.take(ApiVersionsResponse, 0).errorCode, 0);
   });
 
-  test("a client that names itself badly is told so", () => {
+  test("rejects an invalid client software name", () => {
     const d = door();
     const client = d.connect();
     for (const clientSoftwareName of ["", "-x", "x-", "a b", "a\n"]) {

@@ -40,7 +40,7 @@ function take(client: ReturnType<TestDoor["connect"]>, version = 9) {
 }
 
 describe("produce", () => {
-  test("each partition gets its batch as it came, and answers come in the request's shape", () => {
+  test("passes each batch to its partition unchanged, and responds in request order", () => {
     const d = door();
     const client = d.connect();
     const first = batch(100);
@@ -68,7 +68,7 @@ describe("produce", () => {
     d.assertAtRest();
   });
 
-  test("every version from 3 to 13 is served", () => {
+  test("serves every version from 3 to 13", () => {
     for (let version = 3; version <= 13; version++) {
       const d = door();
       const client = d.connect();
@@ -98,7 +98,7 @@ describe("produce", () => {
     }
   });
 
-  test("unknown names, ids and partitions fail alone", () => {
+  test("fails only the unknown topics, ids and partitions", () => {
     const d = door();
     const client = d.connect();
     client.send(
@@ -116,7 +116,7 @@ describe("produce", () => {
     assert.equal(take(client, 13).responses[0]!.partitionResponses[0]!.errorCode, 100);
   });
 
-  test("anything but exactly one batch of magic 2 is refused before a partition sees it", () => {
+  test("rejects anything but exactly one batch with magic 2 before it reaches a partition", () => {
     const d = door();
     const client = d.connect();
     const old = batch();
@@ -148,7 +148,7 @@ describe("produce", () => {
     assert.deepEqual(d.asked("produce"), []);
   });
 
-  test("zstd is for version 7 and later", () => {
+  test("allows zstd from v7", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 6, request([data("a", [0, batch(70, 4)])]));
@@ -157,14 +157,14 @@ describe("produce", () => {
     assert.equal(d.asked("produce").length, 1);
   });
 
-  test("acks other than -1, 0 and 1 are refused for each partition", () => {
+  test("rejects acks other than -1, 0 and 1 for every partition", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, request([data("a", [0, batch()], [1, batch()])], 2));
     assert.deepEqual(errorsOf(take(client)), { "a-0": 21, "a-1": 21 });
   });
 
-  test("internal topics are written by the admin client id alone", () => {
+  test("allows writes to internal topics only from the admin client id", () => {
     const d = new TestDoor({ records: topicRecords("__consumer_offsets", 1) });
     const client = d.connect();
     const body = request([data("__consumer_offsets", [0, batch()])]);
@@ -174,7 +174,7 @@ describe("produce", () => {
     assert.equal(d.asked("produce").length, 1);
   });
 
-  test("acks=0 gets no bytes; the next response is the next request's", () => {
+  test("sends no response for acks=0", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, request([data("a", [0, batch()])], 0));
@@ -187,7 +187,7 @@ describe("produce", () => {
     d.assertAtRest();
   });
 
-  test("an error under acks=0 ends the connection", () => {
+  test("closes the connection on an error with acks=0", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, request([data("a", [0, batch()])], 0));
@@ -197,7 +197,7 @@ describe("produce", () => {
     assert.match(d.refusals[0]!, /acks=0 to a-0 failed: error 10/);
   });
 
-  test("a partition that does not answer in time is error 7, one that is not there error 6", () => {
+  test("returns REQUEST_TIMED_OUT for a slow partition, and NOT_LEADER_OR_FOLLOWER for an unopened one", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, request([data("a", [0, batch()])]));
@@ -227,7 +227,7 @@ describe("produce", () => {
       transactional: true,
     });
 
-  test("batches of a transaction go with its id, and with what the version of the request means", () => {
+  test("passes the transactional id with transactional batches, adding partitions from v12", () => {
     for (const version of [11, 12]) {
       const d = door();
       const client = d.connect();
@@ -238,7 +238,7 @@ describe("produce", () => {
     }
   });
 
-  test("a thousand partitions are asked at once, and each has its own answer", () => {
+  test("sends to 1,000 partitions in parallel and returns a result for each", () => {
     const d = new TestDoor({ records: topicRecords("a", 1000) });
     const client = d.connect();
     const partitions = Array.from({ length: 1000 }, (_, index): [number, Uint8Array] => {
@@ -256,7 +256,7 @@ describe("produce", () => {
     assert.deepEqual([codes.length, codes.filter((code) => code === 51).length], [1000, 500]);
   });
 
-  test("batches of a transaction without its id, or of two producers, fail with the whole request", () => {
+  test("fails the whole request for a missing transactional id or mixed producers", () => {
     const one = ofTransaction(1);
     for (const [transactionalId, other, errorCode] of [
       [null, batch(), 53],
@@ -270,7 +270,7 @@ describe("produce", () => {
     }
   });
 
-  test("a message longer than a string may be is cut, not a reason to fail", () => {
+  test("truncates an error message that's too long for the wire", () => {
     const d = door();
     const client = d.connect();
     client.send(ProduceRequest, 9, request([data("a", [0, batch()])]));

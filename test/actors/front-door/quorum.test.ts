@@ -49,8 +49,8 @@ function topicsOf(...names: string[]) {
   return names.map((topicName) => ({ topicName, partitions: [{ partitionIndex: 0 }] }));
 }
 
-describe("the quorum, described", () => {
-  test("is told as the controller says, in every version", () => {
+describe("DescribeQuorum", () => {
+  test("returns the controller's description in every version", () => {
     for (let version = 0; version <= 2; version++) {
       const door = new TestDoor();
       const client = door.connect();
@@ -79,7 +79,7 @@ describe("the quorum, described", () => {
     }
   });
 
-  test("is told of the metadata alone: beside anything else nothing is", () => {
+  test("fails every partition if the request names another topic", () => {
     const door = new TestDoor();
     const client = door.connect();
     const topics = topicsOf("__cluster_metadata", "another");
@@ -94,7 +94,7 @@ describe("the quorum, described", () => {
     assert.notEqual(first!.errorMessage, "");
   });
 
-  test("says when nobody leads", () => {
+  test("returns NOT_LEADER_OR_FOLLOWER if there's no leader", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(describeQuorum.DescribeQuorumRequest, 2, {
@@ -107,7 +107,7 @@ describe("the quorum, described", () => {
   });
 });
 
-/** Where nobody leads, the request waits for somebody who does. */
+/** Repeats the reply until the request stops retrying. */
 function refuseUntilItIsOver(door: TestDoor, message: string, answer: unknown): void {
   while (door.asked(message).length > 0) {
     door.answer(message, answer);
@@ -115,7 +115,7 @@ function refuseUntilItIsOver(door: TestDoor, message: string, answer: unknown): 
   }
 }
 
-describe("voters, changed", () => {
+describe("AddRaftVoter and RemoveRaftVoter", () => {
   const results: readonly (readonly [VoterChangeResult, ErrorCode])[] = [
     ["done", ErrorCode.NONE],
     ["notLeading", ErrorCode.NOT_CONTROLLER],
@@ -126,7 +126,7 @@ describe("voters, changed", () => {
     ["lastVoter", ErrorCode.INVALID_REQUEST],
   ];
 
-  test("one more or one less, with every answer there is", () => {
+  test("map each controller result to an error code", () => {
     for (const [result, errorCode] of results) {
       const door = new TestDoor();
       const client = door.connect();
@@ -151,7 +151,7 @@ describe("voters, changed", () => {
     }
   });
 
-  test("not for one that cannot be a voter", () => {
+  test("reject an invalid voter", () => {
     const door = new TestDoor();
     const client = door.connect();
     const voter = { voterId: 3, voterDirectoryId: disk };
@@ -169,7 +169,7 @@ describe("voters, changed", () => {
     assert.deepEqual(door.asked("changeVoters"), []);
   });
 
-  test("not for another cluster", () => {
+  test("reject another cluster's id", () => {
     const door = new TestDoor();
     const client = door.connect();
     const voter = { voterId: 3, voterDirectoryId: disk, clusterId: "another" };

@@ -1,4 +1,4 @@
-// A front door whose clients have quotas: what is answered, and when the next request is heard.
+// Quotas at the front door: throttle times in responses, and when the next request is read.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -34,21 +34,21 @@ function doorWith(
   return new TestDoor({ records: [...topicRecords("a", 1), ...quotas], properties });
 }
 
-/** Sends a frame of that many bytes; the pause that it was answered with. Undefined: it was not heard. */
+/** Sends a frame of `frameBytes` and returns its throttle time, or undefined if it wasn't read. */
 function produce(door: TestDoor, client: TestClient, frameBytes: number, acks = 1, id = "test") {
   const send = (records: Uint8Array) => {
     const partitionData = [{ index: 0, records }];
     const topicData = [{ name: "a", partitionData }];
     client.send(ProduceRequest, 9, { transactionalId: null, acks, timeoutMs: 5, topicData }, id);
   };
-  // The length of a batch takes more bytes where it is longer.
+  // The batch's length is a varint, so its size varies.
   const lengthBytes = frameBytes < 160 ? 1 : frameBytes < 16_384 ? 2 : 3;
   send(batch(frameBytes - OTHER_BYTES - lengthBytes - (id.length - 4)));
   if (door.asked("produce").length === 0) return undefined;
   door.answer("produce", produced());
   return acks === 0 ? 0 : client.take(ProduceResponse, 9).throttleTimeMs;
 }
-/** Of such a request, beside the batch. */
+/** Size of the request without its batch. */
 const OTHER_BYTES = 33;
 
 function readAll(door: TestDoor, client: TestClient, bytes: number) {
@@ -61,10 +61,10 @@ function readAll(door: TestDoor, client: TestClient, bytes: number) {
 }
 
 describe("a client with a quota", () => {
-  test("for what it sends is answered, and heard again when that is made good", () => {
+  test("gets its produce response, and is muted until the excess is paid off", () => {
     const door = doorWith([quota(user, "producer_byte_rate", 1000)]);
     const client = door.connect();
-    assert.equal(produce(door, client, 10_000), 0, "as much as in ten seconds, at once");
+    assert.equal(produce(door, client, 10_000), 0, "a burst of ten seconds is allowed");
     assert.equal(produce(door, client, 500), 500);
     assert.equal(client.isPaused, true);
     assert.equal(produce(door, client, 250), undefined);
@@ -76,11 +76,11 @@ describe("a client with a quota", () => {
     door.answer("produce", produced());
     assert.equal(client.take(ProduceResponse, 9).throttleTimeMs, 250);
     client.close();
-    assert.equal(produce(door, door.connect(), 100), 350, "on another connection it owes the same");
+    assert.equal(produce(door, door.connect(), 100), 350, "the debt carries over to a new connection");
     door.assertAtRest();
   });
 
-  test("is not heard after a request that has no answer either", () => {
+  test("is also muted after a request without a response", () => {
     const door = doorWith([quota(user, "producer_byte_rate", 1000)]);
     const client = door.connect();
     produce(door, client, 11_000, 0);
@@ -89,20 +89,20 @@ describe("a client with a quota", () => {
     assert.equal(client.isPaused, false);
   });
 
-  test("for what it reads gets nothing while it has to wait, and then all of it", () => {
+  test("gets empty fetches while throttled, and all the data afterward", () => {
     const door = doorWith([quota({ "client-id": null }, "consumer_byte_rate", 1000)]);
     const client = door.connect();
     assert.deepEqual(readAll(door, client, 9000), [0, 9000]);
     assert.deepEqual(readAll(door, client, 3000), [2000, 0]);
     door.advance(2000);
     assert.deepEqual(readAll(door, client, 3000), [0, 3000]);
-    assert.deepEqual(readAll(door, client, 50_000), [10_000, 0], "more than it can ever save up");
+    assert.deepEqual(readAll(door, client, 50_000), [10_000, 0], "larger than a full burst");
     door.advance(10_000);
     assert.deepEqual(readAll(door, client, 50_000), [0, 50_000]);
     door.assertAtRest();
   });
 
-  test("is asked for no more than it could ever have", () => {
+  test("never has more read for it than one burst allows", () => {
     const door = doorWith([quota(user, "consumer_byte_rate", 1000)]);
     door
       .connect()
@@ -110,7 +110,7 @@ describe("a client with a quota", () => {
     assert.equal(door.asked("fetch")[0]!.args["maxBytes"], 10_000);
   });
 
-  test("is asked for whole bytes, whatever the limit and the number of workers come to", () => {
+  test("gets a fetch limit in whole bytes for fractional rates", () => {
     for (const [perSecond, bytes] of [
       [1000.05, 10_000],
       [0.001, 1],
@@ -121,7 +121,7 @@ describe("a client with a quota", () => {
     }
   });
 
-  test("shares it with whom it is shared, and loses it with the record", () => {
+  test("shares the most specific matching quota until it's removed", () => {
     const door = doorWith([
       quota(user, "producer_byte_rate", 1000),
       quota({ "client-id": "free" }, "producer_byte_rate", 1e9),
@@ -129,17 +129,17 @@ describe("a client with a quota", () => {
     ]);
     const client = door.connect();
     assert.equal(produce(door, client, 11_000, 1, "free"), 1000);
-    assert.equal(produce(door, door.connect(), 1000), 2000, "the user's goes before a client's");
+    assert.equal(produce(door, door.connect(), 1000), 2000, "a user quota overrides a client id quota");
     assert.equal(produce(door, door.connect(), 21_000, 1, "other"), 500);
     door.change(quota(user, "producer_byte_rate", null));
     door.change(quota({ "client-id": "free" }, "producer_byte_rate", null));
     assert.equal(produce(door, door.connect(), 50_000), 0);
   });
 
-  test("for the time of requests pauses for one window at most", () => {
+  test("is throttled for at most one window for request time", () => {
     const door = doorWith([quota(user, "request_percentage", 0.001)]);
     const client = door.connect();
-    // The clock of this test moves when it is told to: between the steps of a request it stands still.
+    // The test clock doesn't advance on its own, so make each reading add some time.
     const { monotonicMs } = door.harness.clock;
     let extraMs = 0;
     door.harness.clock.monotonicMs = () => monotonicMs.call(door.harness.clock) + (extraMs += 0.5);
@@ -151,7 +151,7 @@ describe("a client with a quota", () => {
 });
 
 describe("new connections", () => {
-  test("of an address that makes too many are held, and closed", () => {
+  test("are held and then closed if their address exceeds its rate", () => {
     const door = doorWith([quota({ ip: "10.0.0.1" }, "connection_creation_rate", 1)]);
     const clients = Array.from({ length: 11 }, () => door.connect());
     assert.deepEqual(
@@ -166,7 +166,7 @@ describe("new connections", () => {
     assert.equal(door.connect().isPaused, false);
   });
 
-  test("beyond max.connection.creation.rate are heard later", () => {
+  test("are delayed above max.connection.creation.rate", () => {
     const door = doorWith([], {
       "max.connection.creation.rate": "10",
       "quota.window.num": "2",
@@ -178,7 +178,7 @@ describe("new connections", () => {
     assert.ok(!clients.at(-1)!.isSilent);
   });
 
-  test("do not wait for those that have given up", () => {
+  test("don't wait for delayed connections that have closed", () => {
     const door = doorWith([], { "max.connection.creation.rate": "10", "quota.window.num": "2" });
     const connect = () => {
       const client = door.connect();
@@ -186,7 +186,7 @@ describe("new connections", () => {
       return client;
     };
     let unheard = Array.from({ length: 200 }, connect);
-    // Each waits for five seconds and tries again, as clients do: 40 a second and then fewer.
+    // Like real clients, each gives up after five seconds and reconnects: 40 per second at first.
     for (let tries = 0; tries < 5; tries++) {
       door.advance(5_000);
       unheard = unheard.filter(({ isSilent }) => isSilent);
@@ -197,7 +197,7 @@ describe("new connections", () => {
   });
 });
 
-test("answers name the client id before the user, as Kafka's do", () => {
+test("quota responses list the client id before the user, like Kafka", () => {
   const both = { user: "alice", "client-id": "billing" };
   const door = doorWith([quota(both, "producer_byte_rate", 1e9)]);
   const client = door.connect();

@@ -1,4 +1,4 @@
-// Partitions that get other replicas: as clients ask for it, and as they are told of it.
+// Starting and listing partition reassignments.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -31,8 +31,8 @@ const moving: MetadataRecord = {
   },
 };
 
-describe("partitions that get other replicas", () => {
-  test("are told of while they do, by name or all of them", () => {
+describe("reassignments", () => {
+  test("are listed while in progress, for named topics or for all", () => {
     const records = [brokerRecord(1), ...topicRecords("a", 3), ...topicRecords("b", 1), moving];
     const client = new TestDoor({ records }).connect();
     const told = (topics: { name: string; partitionIndexes: number[] }[] | null) => {
@@ -46,7 +46,7 @@ describe("partitions that get other replicas", () => {
     assert.deepEqual(told([{ name: "c", partitionIndexes: [0] }]), []);
   });
 
-  test("are asked for at the controller, and answered each", () => {
+  test("are forwarded to the controller, with a result per partition", () => {
     const door = new TestDoor();
     const client = door.connect();
     const partitions = [

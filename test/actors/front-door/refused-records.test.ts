@@ -1,5 +1,5 @@
-// Who may not write or read a topic, where an answer alone does not show it: a producer that wants none, a fetch
-// session, which has topics that its requests no longer name, and a pattern, which names none.
+// Topic authorization where the request or response doesn't name the topic: acks=0 produce
+// requests, fetch sessions, and subscription patterns.
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
@@ -15,7 +15,10 @@ import { batch, fetched, produced, TestDoor, topicId, topicRecords } from "./tes
 
 const VERSION = 12;
 
-/** A door before topics `mine` and `theirs`, where nothing is allowed on those that `refused` has. */
+/**
+ * A front door with the topics `mine` and `theirs`, which denies everything on the names in
+ * `refused`.
+ */
 function guarded(refused: Set<string>) {
   const authorizer: Authorizer = {
     allowsEverything: false,
@@ -28,8 +31,8 @@ function guarded(refused: Set<string>) {
   return { door, client: door.connect() };
 }
 
-describe("a producer that wants no response", () => {
-  test("loses its connection when a topic is refused, and the others are written", () => {
+describe("a producer with acks=0", () => {
+  test("is disconnected if a topic is denied, after the other topics are written", () => {
     const { door, client } = guarded(new Set(["theirs"]));
     const partitionData = [{ index: 0, records: batch() }];
     const topicData = ["theirs", "mine"].map((name) => ({ name, partitionData }));
@@ -40,7 +43,7 @@ describe("a producer that wants no response", () => {
     assert.match(door.refusals[0]!, /not authorized/);
   });
 
-  test("keeps it when nothing is refused", () => {
+  test("stays connected if nothing is denied", () => {
     const { door, client } = guarded(new Set());
     const topicData = [{ name: "mine", partitionData: [{ index: 0, records: batch() }] }];
     client.send(ProduceRequest, VERSION, { acks: 0, timeoutMs: 1000, topicData });
@@ -54,7 +57,7 @@ describe("a fetch session", () => {
   const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }];
   const patient = { maxWaitMs: 500, minBytes: 1, forgottenTopicsData: [] };
 
-  test("keeps a refused topic, and serves it from when it is allowed", () => {
+  test("keeps a denied topic, and serves it once it's allowed", () => {
     const refused = new Set(["theirs"]);
     const { door, client } = guarded(refused);
     const codes = () => {
@@ -65,7 +68,7 @@ describe("a fetch session", () => {
     const topics = ["mine", "theirs"].map((topic) => ({ topic, partitions }));
     client.send(FetchRequest, VERSION, { ...patient, sessionEpoch: 0, topics });
     door.answer("fetch", fetched());
-    assert.ok(client.isSilent, "a refused topic keeps nobody from waiting for the others");
+    assert.ok(client.isSilent, "a denied topic doesn't prevent waiting for the others");
     door.advance(500);
     const { sessionId, told } = codes();
     assert.deepEqual(told, { mine: 0, theirs: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
@@ -81,7 +84,7 @@ describe("a fetch session", () => {
     assert.deepEqual(codes().told, { theirs: 0 });
   });
 
-  test("tells of a topic that has been deleted as such, and not as one that is refused", () => {
+  test("reports a deleted topic as unknown instead of denied", () => {
     const { door, client } = guarded(new Set(["theirs", ""]));
     const version = 13;
     const topics = [{ topicId: topicId("mine"), partitions }];
@@ -96,7 +99,7 @@ describe("a fetch session", () => {
 });
 
 describe("a subscription by pattern", () => {
-  test("is held to what the client may see, whenever the group matches it", () => {
+  test("hides the matched topics that the client can't describe", () => {
     const { door, client } = guarded(new Set(["theirs"]));
     const value = { name: "group.version", featureLevel: 1 };
     door.change({ kind: "FeatureLevelRecord", value });

@@ -1,5 +1,5 @@
-// A front door with puppets behind it and clients before it: the test plays partitions, the controller
-// and the broker, and speaks Kafka's protocol to the door's sockets.
+// Test harness for a front door. The test speaks the Kafka protocol to its sockets, and plays the
+// partitions, coordinators, controller and broker as puppets.
 
 import { strict as assert } from "node:assert";
 import { frontDoorWith } from "../../../src/actors/front-door/front-door.ts";
@@ -20,7 +20,7 @@ import { ActorHarness } from "../../support/actor-harness.ts";
 
 export const NODE_ID = 1;
 
-/** Ids that tell tests which topic is meant: `topicId("a")`. */
+/** A recognizable topic id derived from the name. */
 export function topicId(name: string): string {
   return `${name.replaceAll(/[^a-zA-Z0-9]/g, "_")}AAAAAAAAAAAAAAAAAAAAAA`.slice(0, 21) + "A";
 }
@@ -71,7 +71,7 @@ export function topicRecords(name: string, partitions: number, leader = NODE_ID)
   ];
 }
 
-/** What a door wrote to one client, and what it did with the connection. */
+/** A fake client that records what the front door writes and does to its connection. */
 export class TestClient {
   readonly remote: { host: string; port: number };
   events!: ConnectionEvents;
@@ -91,7 +91,7 @@ export class TestClient {
   asConnection(): Connection {
     const close = (how: "end" | "destroy") => () => {
       this.ended = how;
-      // As a real socket does: the end is heard after the call that asked for it.
+      // Like a real socket, reports the close only after the call returns.
       this.door.later.push(() => this.events.closed(success(null)));
     };
     return {
@@ -118,7 +118,7 @@ export class TestClient {
     this.door.settle();
   }
 
-  /** Sends a request and answers its correlation id. */
+  /** Sends a request and returns its correlation id. */
   send<S extends Shape>(
     request: Message<S>,
     version: number,
@@ -130,13 +130,13 @@ export class TestClient {
     return correlationId;
   }
 
-  /** The client goes away. */
+  /** Disconnects from the client's side. */
   close(): void {
     this.events.closed(success(null));
     this.door.settle();
   }
 
-  /** Takes the next response; fails the test when there is none. */
+  /** Takes the next response. Fails the test if there isn't one. */
   take<S extends Shape>(response: Message<S>, version: number): InferShape<S> {
     const { body } = this.takeAny(response, version);
     return body;
@@ -182,7 +182,7 @@ export type TestDoorOptions = {
   readonly properties?: Readonly<Record<string, string>>;
   readonly records?: readonly MetadataRecord[];
   readonly seed?: number;
-  /** Else that of the properties. */
+  /** Default: the authorizer that the properties select. */
   readonly authorizer?: Authorizer;
 };
 
@@ -192,7 +192,7 @@ export class TestDoor {
   private listener: ListenerEvents | undefined;
   private lastOffset = 10;
   isListening = false;
-  /** It opened its port before it had an image. */
+  /** Whether it started listening before it had metadata. */
   readonly listenedUninformed: boolean;
 
   constructor(options: TestDoorOptions = {}) {
@@ -228,7 +228,7 @@ export class TestDoor {
             },
           };
         },
-        connect: () => assert.fail("a front door connects to nobody"),
+        connect: () => assert.fail("a front door never opens connections"),
       },
     });
     this.harness.spawn(frontDoor, "0", {
@@ -255,7 +255,7 @@ export class TestDoor {
     return client;
   }
 
-  /** Lets what sockets have to say be heard. */
+  /** Delivers pending socket events. */
   settle(): void {
     for (let next = this.later.shift(); next !== undefined; next = this.later.shift()) next();
     if (this.harness.ended !== undefined) assert.fail(this.harness.ended.detail);
@@ -266,7 +266,7 @@ export class TestDoor {
     this.harness.ask(frontDoorRef(0), "metadataChanged", { delta });
   }
 
-  /** Unanswered calls of a name, oldest first. */
+  /** Unanswered calls with this message name, oldest first. */
   asked(message: string): Heard[] {
     return this.harness.unanswered(message);
   }
@@ -281,7 +281,7 @@ export class TestDoor {
     this.settle();
   }
 
-  /** What a watched partition has to say. */
+  /** Delivers a notification from a watched partition. */
   readable(args: FrontDoorProtocol["partitionReadable"]["args"]): void {
     this.harness.tell(frontDoorRef(0), "partitionReadable", args);
     this.settle();
@@ -295,14 +295,14 @@ export class TestDoor {
     return this.harness.ask(frontDoorRef(0), "counters", {}).value;
   }
 
-  /** Lines about clients that were shown the door. */
+  /** The logged reasons for closing connections. */
   get refusals(): string[] {
     return this.harness.logged
       .filter(({ event }) => event === "closed a client connection")
       .map(({ fields }) => String(fields["reason"]));
   }
 
-  /** At rest nothing is held for anybody. */
+  /** Asserts that no request or response holds any resources. */
   assertAtRest(): void {
     const { admittedBytes, unsentBytes, requestsRunning, parkedFetches, fetchBytesGranted } =
       this.counters;
@@ -345,7 +345,7 @@ export function fetched(reply: Partial<FetchReply> = {}): FetchReply {
   };
 }
 
-/** Bytes that pass for one batch of magic 2: length and magic are right. */
+/** A fake batch in which only the length, magic and attributes are set. */
 export function batch(length = 70, attributes = 0): Uint8Array {
   const bytes = new Uint8Array(length);
   new DataView(bytes.buffer).setInt32(8, length - 12);

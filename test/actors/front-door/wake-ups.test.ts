@@ -1,6 +1,6 @@
-// Whatever comes first, a read's answer, word of more, or the client's next fetch: nobody sleeps over
-// records that are there. Partitions are a few lines here, but their watches are the real ones; words in
-// both directions are under way for as long as the schedule likes, in order.
+// A parked fetch must never miss available records, in any order of read replies, notifications and
+// new fetches. The partitions are fakes with real watches. Messages in each direction are delayed
+// at random, but stay in order.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -18,7 +18,7 @@ const VERSION = 12;
 
 type WatchArgs = Parameters<ConsumerWatches["add"]>[0];
 
-/** The worker where the partitions live. */
+/** The worker that hosts the partitions. */
 class Elsewhere {
   readonly partitions = Array.from({ length: PARTITIONS }, (_, index) => {
     const out = { tell: (_: object, __: string, args: unknown) => this.#say(args) };
@@ -41,7 +41,7 @@ class Elsewhere {
     watches.notifyAll(end, end.offset);
   }
 
-  /** Hears the next word, if there is one. */
+  /** Delivers the next message to a partition, if there is one. */
   hear(): boolean {
     this.#toHere.push(...this.#door.harness.take());
     const heard = this.#toHere.shift();
@@ -57,7 +57,7 @@ class Elsewhere {
     return true;
   }
 
-  /** Has the door hear the next word. */
+  /** Delivers the next message to the front door, if there is one. */
   tell(): boolean {
     const next = this.#toDoor.shift();
     next?.();
@@ -70,7 +70,7 @@ class Elsewhere {
   }
 }
 
-/** Follows all partitions from their ends on, with a session or without. */
+/** Tails all partitions, with or without a session. */
 class Consumer {
   readonly positions = Array.from({ length: PARTITIONS }, () => 5);
   readonly #client: TestClient;
@@ -86,7 +86,7 @@ class Consumer {
     this.#fetch();
   }
 
-  /** Takes an answer that has come, and asks for what follows. */
+  /** Takes a response if one has arrived, and sends the next fetch. */
   goOn(): boolean {
     if (this.#client.isSilent) return false;
     const { sessionId, responses } = this.#client.take(FetchResponse, VERSION);
@@ -119,7 +119,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ wait: fc.constantFrom(100, 500, 5000) }) },
 );
 
-test("nobody sleeps over records that are there", () => {
+test("a parked fetch never misses available records", () => {
   const runs = fc.property(
     fc.array(step, { minLength: 40, maxLength: 150, size: "max" }),
     (steps) => {
@@ -133,7 +133,8 @@ test("nobody sleeps over records that are there", () => {
         else if ("goOn" in each) consumers[each.goOn]!.goOn();
         else d.advance(each.wait);
       }
-      // Everything said is heard, and no time passes any more: who waits now waits for something new.
+      // Deliver all messages without advancing time. Any fetch that's still parked must be caught
+      // up.
       const goesOn = (): boolean => consumers.some((each) => each.goOn());
       while (goesOn() || elsewhere.hear() || elsewhere.tell());
       const ends = elsewhere.partitions.map(({ end }) => end.offset);

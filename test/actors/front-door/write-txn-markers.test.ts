@@ -6,7 +6,7 @@ import {
 } from "../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
 import { TestDoor, topicRecords } from "./test-door.ts";
 
-test("markers go to the partitions that are here, and each hears what became of its own", () => {
+test("WriteTxnMarkers writes to local partitions and returns a result for each", () => {
   const d = new TestDoor({ records: [...topicRecords("a", 2), ...topicRecords("b", 1)] });
   const client = d.connect();
   const topics = [

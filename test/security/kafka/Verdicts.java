@@ -1,4 +1,5 @@
-// Kafka's own authorizer, asked line by line (cases.ts has the form): each question comes back with its answer.
+// Runs Kafka's authorizer on lines in the format of cases.ts, and appends the verdict to each
+// query.
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,6 +1,7 @@
-// Records what Kafka's own StandardAuthorizer answers to random questions: node test/security/kafka/record.ts
-// [SCENARIOS [SEED]]. Needs Java and Kafka's jars (bench/peer); writes verdicts.tsv, or where only a check is
-// wanted (`--check`) tells how many answers differ.
+// Records the verdicts of Kafka's StandardAuthorizer for random queries in verdicts.tsv. With
+// `--check`, only reports how many differ from ours. Needs Java and Kafka's jars (bench/peer).
+//
+//   node test/security/kafka/record.ts [SCENARIOS [SEED]] [--check]
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -18,7 +19,7 @@ const java = spawnSync("java", [quiet, "-cp", classPath(), program], {
   stdio: ["pipe", "pipe", "inherit"],
   maxBuffer: 2 ** 30,
 });
-if (java.status !== 0) throw new Error("Kafka's authorizer could not be asked");
+if (java.status !== 0) throw new Error("running Kafka's authorizer failed");
 if (process.argv.includes("--check")) {
   const all = [...verdicts(java.stdout.trimEnd().split("\n"))];
   const different = all.filter(({ ours, kafkas }) => ours !== kafkas);

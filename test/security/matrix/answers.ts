@@ -1,4 +1,4 @@
-// The recorded answers of Kafka: for each kind of request and ACLs, what came of it in which versions.
+// Kafka's recorded verdicts for each request and set of ACLs, by version range.
 //
 //   Heartbeat {}  all but READ GROUP  0-4 errorCode=30
 

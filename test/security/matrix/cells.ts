@@ -1,10 +1,10 @@
-// The permission matrix: for every API, version and kind of request, ACLs from which Kafka and Gofka have to come to the
-// same refusals. What a request needs is what its handler declares; ACLs are made of that:
+// Generates the permission matrix: for every API, version and kind of request, sets of ACLs under
+// which Kafka and Gofka must agree. The ACLs are derived from the needs that each handler declares:
 //
-//   none            no ACL
-//   all             all that is needed
-//   all but         one need is missing, and everything else on its resource is allowed
-//   DENY            one need is denied beside all that is allowed
+//   none      no ACLs
+//   all       every needed permission
+//   all but   one permission is missing, and everything else on its resource is allowed
+//   DENY      every needed permission, plus a DENY for one of them
 
 import { handlers } from "../../../src/actors/front-door/handlers/index.ts";
 import type { Handler } from "../../../src/actors/front-door/handlers/handler.ts";
@@ -18,26 +18,26 @@ import { collectNeeds } from "../../../tools/access-table.ts";
 import type { Values } from "../../support/sample-requests.ts";
 import { SampleRequests } from "../../support/sample-requests.ts";
 
-/** There is a topic, a group and a transactional id of that name. */
+/** Name of the test's topic, group and transactional id. */
 export const NAME = "orders";
-/** What requests name that would end what is there. */
+/** Destructive requests use this name, so they don't delete the fixtures. */
 const GONE = "gone";
 
 export type Cell = {
   readonly handler: Handler;
   readonly version: number;
   readonly values: Values;
-  /** For people, and the key in the file of answers. */
+  /** `request` and `given` are readable labels, and together the key in kafka.tsv. */
   readonly request: string;
   readonly given: string;
   readonly acls: readonly Acl[];
 };
 
-/** What makes a difference to what is needed. */
+/** Request values that change which permissions are needed. */
 const variations: readonly Values[] = [
   {},
   { transactionalId: NAME },
-  // Batches of a transaction, and nobody says of which.
+  // Transactional batches without a transactional id.
   { transactionalId: null },
   { v3AndBelowTransactionalId: NAME },
   { keyType: 1 },
@@ -50,7 +50,7 @@ const variations: readonly Values[] = [
   { topics: [] },
 ];
 
-/** Where a request without topics, or without a list of them, means all. */
+/** APIs for which an empty or null topic list means all topics. */
 const ofAllTopics: readonly string[] = [
   "Metadata",
   "OffsetFetch",
@@ -59,7 +59,7 @@ const ofAllTopics: readonly string[] = [
   "DescribeTopicPartitions",
 ];
 
-/** So that a request that is allowed does what it is for, and yet leaves everything as it was. */
+/** Values that make an authorized request succeed without changing anything. */
 const usual: Readonly<Record<string, Values>> = {
   SyncGroup: { protocolName: "range" },
   ListGroups: { statesFilter: [], typesFilter: [] },
@@ -115,7 +115,7 @@ export class Matrix {
     }
   }
 
-  /** Undefined: there is no such request. */
+  /** Returns undefined if the values aren't valid for this version. */
   #textOf({ apiKey }: Handler, version: number, values: Values): string | undefined {
     try {
       return JSON.stringify(
@@ -130,7 +130,7 @@ export class Matrix {
   #needsOf(handler: Handler, apiVersion: number, values: Values): readonly OneNeed[] {
     const found = new Map<string, OneNeed>();
     const note = (need: Need): void => {
-      // There is no ACL about nothing.
+      // An ACL can't have an empty resource name.
       for (const each of parts(need)) if (each.name !== "") found.set(JSON.stringify(each), each);
     };
     const asked = { apiVersion, values, names: this.sample, topic: NAME, autoCreateTopics: false };
@@ -175,13 +175,13 @@ const aclOf = ({ operation, type, name }: OneNeed, permissionType = ALLOW): Acl 
   permissionType,
 });
 
-/** Operations that allow others, too. */
+/** For each operation, the other operations that imply it. */
 const implying: Partial<Record<Operation, readonly Operation[]>> = {
   DESCRIBE: ["READ", "WRITE", "DELETE", "ALTER"],
   DESCRIBE_CONFIGS: ["ALTER_CONFIGS"],
 };
 
-/** All that may be allowed on the resource without meeting the need. */
+/** All other operations on the resource that don't satisfy the need. */
 const besides = (need: OneNeed): readonly OneNeed[] =>
   operationsOn[need.type]
     .filter((operation) => operation !== need.operation)
@@ -213,7 +213,7 @@ const isMet = (need: OneNeed, by: OneNeed): boolean =>
   need.name === by.name &&
   implying[need.operation]?.includes(by.operation) === true;
 
-// ------------------------------------------------------------------ answers
+// ------------------------------------------------------------------ verdicts
 
 const refusals = new Set([29, 30, 31, 53, 65]);
 
@@ -232,7 +232,7 @@ const isOfAll = ({ handler, values }: Cell): boolean =>
   ["ListGroups", "ListTransactions"].includes(handler.name) ||
   ("topics" in values && handler.name !== "ListPartitionReassignments");
 
-/** What a response refuses, and of a list of all there is whether it has the name. */
+/** Summarizes a response: its authorization errors, or whether a listing includes `NAME`. */
 export function verdictOf(cell: Cell, response: unknown): string {
   const refused = [...new Set(refusalsIn(response))].toSorted().join(" ");
   if (refused !== "" || !isOfAll(cell)) return refused || "served";

@@ -1,7 +1,8 @@
-// Asks real Kafka every cell of the permission matrix and writes its answers to kafka.tsv. Needs Java and Kafka's jars
-// (bench/peer). Each set of ACLs has a user of its own, so that all ACLs are there before the first question.
+// Runs every cell of the permission matrix against real Kafka and writes the verdicts to kafka.tsv.
+// Needs Java and Kafka's jars (bench/peer). Each set of ACLs gets its own user, so all ACLs can be
+// created before the first request.
 //
-//   node test/security/matrix/record.ts [--api NAME,...]     the answers of other APIs stay
+//   node test/security/matrix/record.ts [--api NAME,...]     keeps the verdicts of other APIs
 
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -65,7 +66,7 @@ const broker = await startKafka({
 
 const acls = { request: CreateAclsRequest, response: CreateAclsResponse };
 
-/** A topic, a group and a transactional id, all of one name; the id of the topic. */
+/** Creates a topic, a group and a transactional id named `NAME`. Returns the topic id. */
 async function setUp(client: TestClient): Promise<string> {
   await client.createTopic(NAME);
   const connection = await RawConnection.open(broker.bootstrap);
@@ -78,13 +79,13 @@ async function setUp(client: TestClient): Promise<string> {
   for (const keyType of [0, 1]) {
     await connection.ask(coordinator, 4, { keyType, coordinatorKeys: [NAME] });
   }
-  // One that has a member, which reads the topic.
+  // The group needs a member that subscribes to the topic.
   const member = { groupId: NAME, memberId: "member", memberEpoch: 0, rebalanceTimeoutMs: 300_000 };
-  await until("there is a group", async () => {
+  await until("the group exists", async () => {
     const body = { ...member, subscribedTopicNames: [NAME], topicPartitions: [] };
     return (await connection.ask(groups, 1, body)).errorCode === 0;
   });
-  await until("there is a transactional id", async () => {
+  await until("the transactional id exists", async () => {
     const body = { transactionalId: NAME, transactionTimeoutMs: 60_000 };
     return (await connection.ask(producer, 4, body)).errorCode === 0;
   });
@@ -141,7 +142,7 @@ try {
     const refused = results.find(({ errorCode }) => errorCode !== 0);
     if (refused !== undefined) throw new Error(`${text}: ${refused.errorMessage}`);
   }
-  if (userByAcls.size > USERS) throw new Error(`there are ${userByAcls.size} sets of ACLs`);
+  if (userByAcls.size > USERS) throw new Error(`too few users for ${userByAcls.size} sets of ACLs`);
   const answers = given.api === undefined ? new Answers() : Answers.recorded();
   for (const cell of cells) {
     answers.add(cell, await ask(matrix, cell, userByAcls.get(JSON.stringify(cell.acls))!));

@@ -1,4 +1,4 @@
-// PLAIN, with the answers of Kafka's `PlainSaslServer`.
+// PLAIN, with the error messages of Kafka's `PlainSaslServer`.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,7 +12,7 @@ const passwords = new Map([
 const take = (text: string) => new PlainExchange(passwords, new Uint8Array(32)).take(bytesOf(text));
 
 describe("PLAIN", () => {
-  it("lets in who has the password", () => {
+  it("accepts the correct password", () => {
     for (const text of ["\0alice\0hers", "alice\0alice\0hers"]) {
       const step = take(text);
       assert.equal(step.is === "accepted" && step.user, "alice");
@@ -31,7 +31,7 @@ describe("PLAIN", () => {
     ["", /expected 3 tokens, got 1$/],
   ];
   for (const [text, tells] of refused) {
-    it(`refuses ${JSON.stringify(text)}`, () => {
+    it(`rejects ${JSON.stringify(text)}`, () => {
       const step = take(text);
       assert.ok(step.is === "refused");
       assert.match(step.tells, tells);

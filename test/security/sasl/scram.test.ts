@@ -1,4 +1,4 @@
-// SCRAM: the examples of its standards, both of our sides together, and each rule that a client may break.
+// SCRAM: the RFC's example, our client against our server, and invalid client messages.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -27,7 +27,7 @@ function serverOf(hash: ScramHash, password = "pencil"): ScramExchange {
   return new ScramExchange(hash, users, fresh);
 }
 
-/** Both sides to the end; `change` may falsify what the client sends last. */
+/** Runs a whole exchange. `change` can tamper with the client's final message. */
 function login(
   { user = "a,b=c", password = "pencil", hash = "sha256" as ScramHash, server = serverOf(hash) },
   change: (final: string) => string = (final) => final,
@@ -43,7 +43,7 @@ function login(
 }
 
 describe("SCRAM", () => {
-  it("computes what RFC 7677 has as its example", () => {
+  it("matches the example in RFC 7677", () => {
     const stored = bytesFromBase64("W22ZaJ0SNY7soEsUEjb6gQ==");
     const credential = credentialOf(
       "sha256",
@@ -65,7 +65,7 @@ describe("SCRAM", () => {
   });
 
   for (const hash of ["sha256", "sha512"] as const) {
-    it(`lets in who has the password, and proves itself: ${hash}`, () => {
+    it(`accepts the correct password and proves the server's identity with ${hash}`, () => {
       const { end, client } = login({ hash });
       assert.ok(end.is === "accepted", JSON.stringify(end));
       assert.equal(end.user, "a,b=c");
@@ -74,7 +74,7 @@ describe("SCRAM", () => {
     });
   }
 
-  it("lets in librdkafka before 2.6.1, which repeats its half of the nonce", () => {
+  it("accepts librdkafka before 2.6.1, which repeats its half of the nonce", () => {
     const server = serverOf("sha256");
     const client = new ScramClient("sha256", "a,b=c", fresh(18));
     const challenge = server.take(client.first());
@@ -89,7 +89,7 @@ describe("SCRAM", () => {
     assert.equal(server.take(bytesOf(`${bare},p=${base64Of(proof)}`)).is, "accepted");
   });
 
-  it("answers an unknown user as a wrong password, each time with the same salt", () => {
+  it("treats an unknown user like a wrong password, with a stable salt", () => {
     const wrong = login({ password: "pen" });
     const unknown = login({ user: "nobody" });
     assert.ok(wrong.end.is === "refused" && unknown.end.is === "refused");
@@ -98,17 +98,17 @@ describe("SCRAM", () => {
     const client = new ScramClient("sha256", "a,b=c", fresh(18), true);
     const server = serverOf("sha256");
     assert.equal(server.tokenIn(client.first()), "a,b=c");
-    assert.equal(server.take(client.first()).is, "challenge", "a user's name is no token's id");
+    assert.equal(server.take(client.first()).is, "challenge", "a user name isn't a token id");
     const again = login({ user: "nobody", password: "else" });
     assert.deepEqual(again.rounds, unknown.rounds);
     assert.notDeepEqual(login({ user: "another" }).rounds, unknown.rounds);
-    assert.match(textOf(unknown.rounds.salt)!, /^[0-9a-z]{20,26}$/, "as Kafka's tools make them");
+    assert.match(textOf(unknown.rounds.salt)!, /^[0-9a-z]{20,26}$/, "same format as Kafka's tools");
   });
 
   const changes: readonly [string, (final: string) => string][] = [
     ["another nonce", (final) => final.replace(/r=./, "r=x")],
-    ["a nonce that only ends as the right one", (final) => final.replace("r=", "r=x")],
-    ["its own half three times", (final) => final.replace(/r=(.{24})/, "r=$1$1$1")],
+    ["a prefix added to the nonce", (final) => final.replace("r=", "r=x")],
+    ["the client's half of the nonce three times", (final) => final.replace(/r=(.{24})/, "r=$1$1$1")],
     ["the server's half of the nonce alone", (final) => final.replace(/r=.{24}/, "r=")],
     ["another channel binding", (final) => final.replace("c=biws", "c=eSws")],
     ["no proof", (final) => final.replace(/,p=.*/, "")],
@@ -118,7 +118,7 @@ describe("SCRAM", () => {
     ["nothing", () => ""],
   ];
   for (const [what, change] of changes) {
-    it(`refuses a last message with ${what}`, () => {
+    it(`rejects a final message with ${what}`, () => {
       const { end } = login({}, change);
       assert.equal(end.is, "refused");
     });
@@ -134,14 +134,14 @@ describe("SCRAM", () => {
     "n,,m=x,n=a,r=abc",
     "n,a=somebody,n=a,r=abc",
   ]) {
-    it(`refuses to begin with ${JSON.stringify(first)}`, () => {
+    it(`rejects the first message ${JSON.stringify(first)}`, () => {
       const server = serverOf("sha256");
       assert.equal(server.take(bytesOf(first)).is, "refused");
-      assert.equal(server.take(bytesOf("n,,n=a,r=abc")).is, "refused", "it is over");
+      assert.equal(server.take(bytesOf("n,,n=a,r=abc")).is, "refused", "the exchange has ended");
     });
   }
 
-  it("takes a first message once, and nothing after the end", () => {
+  it("rejects a repeated first message, and any message after the exchange", () => {
     const server = serverOf("sha256");
     server.take(bytesOf("n,,n=a,r=abc"));
     assert.equal(server.take(bytesOf("n,,n=a,r=abc")).is, "refused");
@@ -150,7 +150,7 @@ describe("SCRAM", () => {
     assert.equal(done.take(bytesOf("n,,n=a,r=abc")).is, "refused");
   });
 
-  it("is not begun by a client whose server asks for few rounds, or for many", () => {
+  it("rejects a server's challenge with an extreme iteration count or the wrong nonce", () => {
     const client = new ScramClient("sha256", "a", fresh(18));
     const nonce = base64Of(fresh(18));
     for (const answer of [

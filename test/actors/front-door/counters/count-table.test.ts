@@ -1,4 +1,4 @@
-// Rows by names that clients bring along: as many as there is room for, and one for the rest.
+// Count tables have a limited number of named rows, plus an overflow row.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -20,15 +20,15 @@ function counted({ names, cells }: TableReading): Record<string, number> {
   return Object.fromEntries(rows.filter(([, count]) => count > 0));
 }
 
-describe("a table of counts", () => {
-  it("keeps a row for each name, also while it grows", () => {
+describe("count table", () => {
+  it("keeps each name's counts as it grows", () => {
     const table = new CountTable(3, 100);
     const names = Array.from({ length: 100 }, (_, n) => `name ${n}`);
     for (const name of [...names, ...names]) count(table, name);
     assert.deepEqual(counted(table.read()), Object.fromEntries(names.map((name) => [name, 2])));
   });
 
-  it("sums up those of 100,000 names in an hour for which there is no row", () => {
+  it("counts names beyond the limit in the overflow row", () => {
     const table = new CountTable(2, 1000);
     for (let n = 0; n < 100_000; n++) count(table, `client ${n}`, (n * HOUR_MS) / 100_000);
     const rows = counted(table.read());
@@ -37,7 +37,7 @@ describe("a table of counts", () => {
     assert.ok(table.cells.length <= 2 * 1001);
   });
 
-  it("gives rows that nobody has used for an hour to others", () => {
+  it("reuses rows that have been idle for an hour", () => {
     const table = new CountTable(2, 2);
     count(table, "stays");
     count(table, "leaves");
@@ -46,10 +46,10 @@ describe("a table of counts", () => {
     count(table, "stays", HOUR_MS);
     count(table, "late", HOUR_MS + 1);
     assert.deepEqual(counted(table.read()), { [OTHERS]: 1, stays: 2, late: 1 });
-    assert.notEqual(table.generation, generation, "remembered rows are asked for again");
+    assert.notEqual(table.generation, generation, "cached positions are invalidated");
   });
 
-  it("forgets nobody while there is room", () => {
+  it("evicts nothing while there's room", () => {
     const table = new CountTable(2, 3);
     count(table, "first");
     count(table, "second", 10 * HOUR_MS);

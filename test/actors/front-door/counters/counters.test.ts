@@ -1,4 +1,4 @@
-// What is counted of requests, and what the workers' counts add up to.
+// Request counters, and their totals across workers.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -34,7 +34,7 @@ function clientsOf(counters: Counters) {
 }
 
 describe("counters", () => {
-  it("of several workers add up by name", () => {
+  it("add up by name across workers", () => {
     const workers = [new Counters(), new Counters(), new Counters()];
     for (const [n, worker] of workers.entries()) {
       worker.produced("all", 2, 200, ErrorCode.NONE);
@@ -59,7 +59,7 @@ describe("counters", () => {
     );
   });
 
-  it("keep time in a queue and time of waiting for others apart", () => {
+  it("separate queue time, local time and remote time", () => {
     const counters = new Counters();
     serve(counters, { arrivedMs: 0, queueMs: 1, remoteMs: 4 });
     serve(counters, { arrivedMs: 6 });
@@ -77,7 +77,7 @@ describe("counters", () => {
     assert.equal(users.get("User:ANONYMOUS")!.requestUs, 5000);
   });
 
-  it("take any client id, none at all, and one that is too long to be kept", () => {
+  it("accept unusual, null and oversized client ids", () => {
     const counters = new Counters();
     const odd = ["", null, '"\\\n', "User:ANONYMOUS", OTHERS];
     for (const clientId of odd) serve(counters, { clientId });
@@ -88,7 +88,7 @@ describe("counters", () => {
     );
   });
 
-  it("follow a connection whose client calls itself otherwise", () => {
+  it("follow a connection that changes its client id", () => {
     const counters = new Counters();
     const connection = counters.ofConnection("PLAINTEXT");
     const frame = { frameBytes: 1, slot: { bytes: 0 }, arrivedMs: 0 };
@@ -110,7 +110,7 @@ describe("counters", () => {
     ]);
   });
 
-  it("have a place for every version that is served", () => {
+  it("have a cell for every supported version", () => {
     const latest = Math.max(...handlers.map(({ versions }) => versions[1]));
     const counters = new Counters();
     serve(counters, { apiVersion: latest });
@@ -118,7 +118,7 @@ describe("counters", () => {
     assert.deepEqual([api!.requests(latest), api!.errors(-1)], [1, 0]);
   });
 
-  it("count as failed what a client cannot mend", () => {
+  it("treat only unexpected errors as failed requests", () => {
     const counters = new Counters();
     for (const code of Object.values(ErrorCode)) {
       counters.produced("orders", 1, 10, code);
