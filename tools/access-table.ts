@@ -60,7 +60,8 @@ function recordingRules(note: Note, request: Fields, response: Fields, context: 
       return passThrough;
     },
     shown: ({ in: list, needs, refused }) => {
-      const how = refused === undefined ? "it's omitted from the response" : "an error replaces that result";
+      const how =
+        refused === undefined ? "it's omitted from the response" : "an error replaces that result";
       for (const element of listIn(response, list)) note(needs(element as never, context), how);
       return passThrough;
     },
@@ -71,7 +72,8 @@ function recordingRules(note: Note, request: Fields, response: Fields, context: 
       return passThrough;
     },
     sessionTopics: ({ needs, isShown }) => {
-      const how = isShown === true ? "it's omitted from the response" : "that resource gets an error";
+      const how =
+        isShown === true ? "it's omitted from the response" : "that resource gets an error";
       note(needs(context.image.topicById("")!.name, request), how);
       return passThrough;
     },

@@ -44,7 +44,7 @@ function needsTable(): string {
   const rows = handlers.flatMap((handler) =>
     [...needsOf(handler)].map(([need, refused]) => [handler.name, need, refused]),
   );
-  return table(["API", "operation and resource", "what is refused without"], rows);
+  return table(["API", "required permission", "if denied"], rows);
 }
 
 function declaredOnly(): string {

@@ -6,9 +6,9 @@
 import type { AuthorizerSettings } from "../config/authorizer-config.ts";
 import type { Acl } from "./acl.ts";
 import { PatternType, Permission, ResourceTypeCode, sentenceOf } from "./acl.ts";
+import { bitOf, Grants, PatternMap } from "./acl-index.ts";
 import type { Requester, Authorizer, Operation, Resource, ResourceType } from "./authorizer.ts";
 import { BoundedMemo } from "./bounded-memo.ts";
-import { bitOf, Grants, PatternMap } from "./acl-index.ts";
 import { bitsOfAddress } from "./host-bits.ts";
 import { textOf } from "./principal.ts";
 

@@ -92,7 +92,7 @@ function aclOf([
   };
 }
 
-export function askerOf(name: string, clientAddress: string): Requester {
+export function requesterOf(name: string, clientAddress: string): Requester {
   return { principal: { type: "User", name }, clientAddress };
 }
 
@@ -114,7 +114,7 @@ export function* verdicts(lines: Iterable<string>): Generator<{
     } else if (kind === "acl") authorizer.add(aclOf(fields));
     else {
       const [user, address, operation, type, ...rest] = fields;
-      const requester = askerOf(user!, address!);
+      const requester = requesterOf(user!, address!);
       const asked = [requester, operation as Operation] as const;
       const resourceType = type as ResourceType;
       const isAllowed =

@@ -14,10 +14,10 @@ import {
 } from "../../protocol/src/kafka/messages/36-sasl-authenticate.ts";
 import type { MetadataRecord } from "../../protocol/src/kafka/records/metadata-record.ts";
 import { StandardAuthorizer } from "../../src/security/standard-authorizer.ts";
-import { oblige } from "../actors/front-door/obliging-node.ts";
+import { replyToAll } from "../actors/front-door/successful-replies.ts";
 import type { TestClient } from "../actors/front-door/test-door.ts";
 import { TestDoor, topicId, topicRecords } from "../actors/front-door/test-door.ts";
-import { Answers } from "./matrix/answers.ts";
+import { RecordedVerdicts } from "./matrix/verdicts.ts";
 import type { Cell } from "./matrix/cells.ts";
 import { Matrix, NAME, verdictOf, WHO } from "./matrix/cells.ts";
 
@@ -54,12 +54,12 @@ function ours(cell: Cell): string {
   const client = door.connect();
   logIn(client);
   client.send(request, version, matrix.sample.draft(request, version, values) as never);
-  oblige(door, [NAME, NAME]);
+  replyToAll(door, [NAME, NAME]);
   return client.ended === undefined ? verdictOf(cell, client.take(response, version)) : "closed";
 }
 
 test("denies the same requests as Kafka", () => {
-  const answers = Answers.recorded();
+  const answers = RecordedVerdicts.recorded();
   const different: string[] = [];
   for (const cell of matrix.cells()) {
     const kafka = answers.of(cell);

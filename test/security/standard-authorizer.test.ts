@@ -11,7 +11,7 @@ import { covers, ResourceTypeCode } from "../../src/security/acl.ts";
 import type { Operation, ResourceType } from "../../src/security/authorizer.ts";
 import { Operation as codeOf } from "../../src/security/authorizer.ts";
 import { StandardAuthorizer } from "../../src/security/standard-authorizer.ts";
-import { askerOf, Cases, verdicts } from "./cases.ts";
+import { requesterOf, Cases, verdicts } from "./cases.ts";
 
 const strict = { superUsers: [], allowEveryoneIfNoAclFound: false };
 
@@ -32,7 +32,7 @@ function authorizerWith(...acls: readonly Partial<Acl>[]): StandardAuthorizer {
 }
 
 const mayRead = (authorizer: StandardAuthorizer, address: string, name = "orders"): boolean =>
-  authorizer.allows(askerOf("alice", address), "READ", { type: "TOPIC", name });
+  authorizer.allows(requesterOf("alice", address), "READ", { type: "TOPIC", name });
 
 test("matches every recorded verdict of Kafka's authorizer", () => {
   const lines = readFileSync(join(import.meta.dirname, "kafka/verdicts.tsv"), "utf8").trimEnd();
@@ -88,7 +88,7 @@ test("matches a linear scan while ACLs are added and removed", () => {
       } else authorizer.remove(acls.splice(random.below(acls.length), 1)[0]!);
       const asked = cases.question();
       const [, user, address, operation, type, name] = asked;
-      const isAllowed = authorizer.allows(askerOf(user!, address!), operation as Operation, {
+      const isAllowed = authorizer.allows(requesterOf(user!, address!), operation as Operation, {
         type: type as ResourceType,
         name: name!,
       });
@@ -152,7 +152,7 @@ test("a duplicated ACL applies until both copies are removed", () => {
 
 test("cached results are discarded when ACLs change", () => {
   const authorizer = new StandardAuthorizer(strict);
-  const alice = askerOf("alice", "10.0.0.1");
+  const alice = requesterOf("alice", "10.0.0.1");
   assert.equal(authorizer.allowsOnAny(alice, "WRITE", "TOPIC"), false);
   const writing = { ...reading, operation: 4 };
   authorizer.add(writing);

@@ -1,14 +1,14 @@
 // Routes group requests to the coordinator of the group's `__consumer_offsets` partition.
 
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
-import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { OFFSETS_TOPIC } from "../../metadata/topic-names.ts";
 import type { ActorRef } from "../../runtime/actor.ts";
 import type { Effect, Routine } from "../../runtime/routine.ts";
 import { ask, askAll, askEffect } from "../../runtime/routine.ts";
 import { partitionOfId } from "../coordinator/partition-of-id.ts";
-import type { GroupRequests, Refused } from "../group/messages.ts";
 import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
+import type { GroupRequests, Refused } from "../group/messages.ts";
 import type { RequestContext } from "./request-context.ts";
 
 /** The part of a request context that's needed to find a coordinator. */

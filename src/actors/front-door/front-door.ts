@@ -18,7 +18,8 @@ import type { SocketAddress } from "../../runtime/ports.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import type { Authorizer } from "../../security/authorizer.ts";
 import { brokerRef } from "../broker/messages.ts";
-import type { ResponseMemory } from "./connection/memory.ts";
+import { AdmissionPools } from "./connection/admission.ts";
+import type { Frame, FrameProblem } from "./connection/frame-splitter.ts";
 import type {
   ConnectionFacts,
   ConnectionOwner,
@@ -27,19 +28,18 @@ import type {
 import { KafkaChannel } from "./connection/kafka-channel.ts";
 import type { Limit } from "./connection/limits.ts";
 import { ConnectionLimits, IdleRules, reasonOf } from "./connection/limits.ts";
-import { AdmissionPools } from "./connection/admission.ts";
-import type { Frame, FrameProblem } from "./connection/frame-splitter.ts";
 import { Listeners } from "./connection/listeners.ts";
+import type { ResponseMemory } from "./connection/memory.ts";
 import { clientSoftwareOf } from "./counters/reading.ts";
-import { Authenticator } from "./login/authenticator.ts";
-import type { FrontDoorOutbox } from "./services.ts";
-import { FrontDoorServices } from "./services.ts";
 import { listedGroups, reportGroup } from "./group-report.ts";
 import { supportedApis } from "./handlers/index.ts";
 import { LogLimiter } from "./log-limiter.ts";
+import { Authenticator } from "./login/authenticator.ts";
 import type { FrontDoorCounters, FrontDoorProtocol, FrontDoorSettings } from "./messages.ts";
 import { frontDoorKind } from "./messages.ts";
 import { Router } from "./router.ts";
+import type { FrontDoorOutbox } from "./services.ts";
+import { FrontDoorServices } from "./services.ts";
 
 type Args<K extends keyof FrontDoorProtocol> = FrontDoorProtocol[K]["args"];
 type Reply<K extends keyof FrontDoorProtocol> = ReplyTo<FrontDoorProtocol[K]["reply"]>;

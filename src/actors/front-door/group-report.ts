@@ -9,13 +9,13 @@ import type { MetadataImage } from "../../metadata/image.ts";
 import type { ReplyOf } from "../../runtime/actor.ts";
 import type { Effect, Routine } from "../../runtime/routine.ts";
 import { askAll, askEffect, sleep } from "../../runtime/routine.ts";
+import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
 import type { FetchOffsetsReply, GroupRequests, GroupSummary, Refused } from "../group/messages.ts";
 import { isRefused } from "../group/messages.ts";
-import type { GroupCoordinatorProtocol } from "../group-coordinator/messages.ts";
 import type { PartitionProtocol } from "../partition/messages.ts";
-import type { FrontDoorServices } from "./services.ts";
-import type { GroupMember, GroupPartition, GroupReport } from "./messages.ts";
 import { askGroup, coordinatorsOf } from "./ask-group.ts";
+import type { GroupMember, GroupPartition, GroupReport } from "./messages.ts";
+import type { FrontDoorServices } from "./services.ts";
 
 const TIMEOUT_MS = 10_000;
 /** Retry interval while a coordinator is loading. */

@@ -8,9 +8,9 @@
 // takes too long. Partitions with a single replica are always served, because
 // NOT_LEADER_OR_FOLLOWER makes clients resend a batch after later ones.
 
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import { GOFKA_VERSION, levelOf } from "../../metadata/features.ts";
 import type { PartitionRegistration } from "../../metadata/image.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { ask, SharedSignal, sleep } from "../../runtime/routine.ts";
 import { controllerRef } from "../controller/messages.ts";

@@ -1,13 +1,13 @@
 // Messages that the front door accepts. There's one front door per worker, keyed by the worker's
 // index.
 
-import type { ActorRef, Call, Cast, SocketCasts } from "../../runtime/actor.ts";
-import { refTo } from "../../runtime/actor.ts";
 import type { TlsSettings } from "../../../protocol/src/base/tls-settings.ts";
-import type { SocketAddress } from "../../runtime/ports.ts";
+import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { BrokerSettings } from "../../config/broker-config.ts";
 import type { MetadataDelta, MetadataSnapshot } from "../../metadata/image.ts";
-import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import type { ActorRef, Call, Cast, SocketCasts } from "../../runtime/actor.ts";
+import { refTo } from "../../runtime/actor.ts";
+import type { SocketAddress } from "../../runtime/ports.ts";
 import type { GroupSummary, Rebalance } from "../group/messages.ts";
 import type { ClientSoftware, CountersReading } from "./counters/reading.ts";
 

@@ -1,9 +1,9 @@
 // Hands out producer ids from blocks that the controller allocates to this worker (KIP-730). The
 // next block is requested when the current one runs out, and concurrent callers share that request.
 
+import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { Routine } from "../../runtime/routine.ts";
 import { SharedSignal } from "../../runtime/routine.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
 import type { ControllerCaller } from "./ask-controller.ts";
 import { askController } from "./ask-controller.ts";
 

@@ -10,12 +10,11 @@ import type { Routine } from "../../runtime/routine.ts";
 import type { Need, ResourceType } from "../../security/authorizer.ts";
 import { refusedType } from "../../security/authorizer.ts";
 import type { Fields } from "./access.ts";
-import { closeConnection, isUnanswered, withCommonFields } from "./responses.ts";
-
-import type { FrontDoorServices } from "./services.ts";
-import type { Handler } from "./handlers/handler.ts";
 import type { EncodedResponse, KafkaChannel, PendingRequest } from "./connection/kafka-channel.ts";
+import type { Handler } from "./handlers/handler.ts";
 import type { RequestContext } from "./request-context.ts";
+import { closeConnection, isUnanswered, withCommonFields } from "./responses.ts";
+import type { FrontDoorServices } from "./services.ts";
 import { noteError } from "./tracing.ts";
 
 /** Called when a request or its response closes the connection. */
@@ -140,8 +139,8 @@ function* serveAllowed(
   const response = yield* handler.handle(context, ruled.request);
   if (!isUnanswered(response)) return ruled.complete?.(response as Fields) ?? response;
   // If the client expects no response, closing the connection is the only way to report a denial.
-  const isCut = ruled.request !== request;
-  return response.unanswered === "nothing" && isCut
+  const isFiltered = ruled.request !== request;
+  return response.unanswered === "nothing" && isFiltered
     ? closeConnection(
         `${handler.name} without a response failed: the client is not authorized for all topics`,
       )

@@ -7,9 +7,8 @@
 import { readRequestHeader } from "../../../protocol/src/kafka/frame.ts";
 import { Reader, WireError } from "../../../protocol/src/kafka/wire.ts";
 import { nothingNeeded, ruleOf } from "./access.ts";
-import type { KafkaChannel, PendingRequest } from "./connection/kafka-channel.ts";
 import type { Frame } from "./connection/frame-splitter.ts";
-import type { FrontDoorServices } from "./services.ts";
+import type { KafkaChannel, PendingRequest } from "./connection/kafka-channel.ts";
 import type { Handler } from "./handlers/handler.ts";
 import { handlerByKey } from "./handlers/index.ts";
 import type { Login } from "./login/login.ts";
@@ -17,6 +16,7 @@ import { serveBareToken } from "./login/login.ts";
 import { RequestContext } from "./request-context.ts";
 import type { Refuse, ParsedRequest } from "./request-pipeline.ts";
 import { RequestPipeline } from "./request-pipeline.ts";
+import type { FrontDoorServices } from "./services.ts";
 
 export class Router {
   readonly #services: FrontDoorServices;

@@ -11,18 +11,18 @@ import { groupCoordinatorRef } from "../group-coordinator/messages.ts";
 import { partitionRef } from "../partition/messages.ts";
 import { transactionCoordinatorRef } from "../transaction/messages.ts";
 import { ActiveAcls } from "./active-acls.ts";
-import type { MemoryBounds } from "./connection/memory.ts";
-import { ResponseMemory, memoryBounds } from "./connection/memory.ts";
 import { AuditLog } from "./audit/audit-log.ts";
 import { AutoCreation } from "./auto-creation.ts";
+import type { MemoryBounds } from "./connection/memory.ts";
+import { ResponseMemory, memoryBounds } from "./connection/memory.ts";
 import { Counters } from "./counters/counters.ts";
 import { FetchManager } from "./fetch/manager.ts";
+import { LeadershipCheck } from "./leadership-check.ts";
 import { DelegationTokenCache } from "./login/token-cache.ts";
 import { TokenKeys } from "./login/token-keys.ts";
 import type { FrontDoorProtocol, FrontDoorSettings } from "./messages.ts";
 import { ProducerIds } from "./producer-ids.ts";
 import { Quotas } from "./quotas/quotas.ts";
-import { LeadershipCheck } from "./leadership-check.ts";
 import { Tracer } from "./tracing.ts";
 
 /** One entry of the ApiVersions response. */

@@ -9,8 +9,8 @@ import type { TracingSettings } from "../../config/monitoring-config.ts";
 import type { Environment, Outbox, Protocol } from "../../runtime/actor.ts";
 import type { SpanPlace } from "../../runtime/spans.ts";
 import type { ProduceReply, ProduceTimes } from "../partition/messages.ts";
-import type { Handler } from "./handlers/handler.ts";
 import type { PendingRequest } from "./connection/kafka-channel.ts";
+import type { Handler } from "./handlers/handler.ts";
 import type { RequestContext } from "./request-context.ts";
 
 /**

@@ -1,7 +1,7 @@
 // SCRAM password salting. It takes milliseconds, so it runs on a job thread.
 
-import { textOf } from "../../../protocol/src/sasl/exchange.ts";
 import { bytesFromBase64 } from "../../../protocol/src/base/base64.ts";
+import { textOf } from "../../../protocol/src/sasl/exchange.ts";
 import { saltedPassword } from "../../../protocol/src/sasl/scram-keys.ts";
 
 type JobOptions = Readonly<Record<string, number | string | boolean>>;

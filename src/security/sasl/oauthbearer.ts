@@ -1,10 +1,10 @@
 // Server side of OAUTHBEARER (RFC 7628). An invalid token gets an error challenge, and the login
 // only fails after the client acknowledges it.
 
-import type { TokenKey, TokenRules } from "../jwt.ts";
-import { lacksKey, readToken } from "../jwt.ts";
 import type { SaslExchange, SaslStep } from "../../../protocol/src/sasl/exchange.ts";
 import { bytesOf, textOf } from "../../../protocol/src/sasl/exchange.ts";
+import type { TokenKey, TokenRules } from "../jwt.ts";
+import { lacksKey, readToken } from "../jwt.ts";
 
 const HEADER = /^n,(?:a=([^,]*))?,$/;
 const BEARER = /^auth=Bearer +([\w.~+/=-]+)$/i;

@@ -61,16 +61,16 @@ describe("allowances", () => {
       let bytes = 0;
       for (let client = 0; client < 12; client++) {
         const allowances = workers.doors[client % 4]!;
-        const goOn = (): void => {
+        const sendNext = (): void => {
           const size = prng.between(1_000, 1_000_000);
           const allowance = allowances.of("everybody", limit);
           let waitMs = 0;
           if (kind === "produce") waitMs = allowances.use(allowance, size, workers.nowMs);
           else waitMs = allowances.tryUse(allowance, size, workers.nowMs);
           if (kind === "produce" || waitMs === 0) bytes += size;
-          workers.later(Math.ceil(waitMs) + 1, goOn);
+          workers.later(Math.ceil(waitMs) + 1, sendNext);
         };
-        goOn();
+        sendNext();
       }
       const beginMs = workers.nowMs + 15_000;
       workers.advanceTo(beginMs);

@@ -29,7 +29,7 @@ const asked = {
   timeoutMs: 5_000,
 };
 
-function told(errorCode: ErrorCode) {
+function replyWith(errorCode: ErrorCode) {
   const topic = { name: "n", topicId: topicId("n"), partitionCount: 1, replicationFactor: 1 };
   return { results: [{ ...topic, errorCode, errorMessage: null }] };
 }
@@ -40,12 +40,12 @@ describe("without a controller", () => {
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
     for (let refusals = 0; refusals < 20; refusals++) {
-      door.answer("createTopics", told(ErrorCode.NOT_CONTROLLER));
+      door.answer("createTopics", replyWith(ErrorCode.NOT_CONTROLLER));
       assert.deepEqual(door.asked("createTopics"), [], "it pauses before retrying");
       door.advance(100);
       assert.equal(door.asked("createTopics").length, 1);
     }
-    door.answer("createTopics", told(ErrorCode.NONE));
+    door.answer("createTopics", replyWith(ErrorCode.NONE));
     assert.equal(client.take(CreateTopicsResponse, version).topics[0]!.errorCode, ErrorCode.NONE);
   });
 
@@ -55,7 +55,7 @@ describe("without a controller", () => {
     client.send(CreateTopicsRequest, version, asked);
     let waitedMs = 0;
     for (; door.asked("createTopics").length > 0; waitedMs += 100) {
-      door.answer("createTopics", told(ErrorCode.NOT_CONTROLLER));
+      door.answer("createTopics", replyWith(ErrorCode.NOT_CONTROLLER));
       door.advance(100);
     }
     assert.ok(waitedMs > asked.timeoutMs - 500 && waitedMs <= asked.timeoutMs, `${waitedMs}`);
@@ -85,7 +85,7 @@ describe("without a controller", () => {
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
     door.drain(10_000);
-    door.answer("createTopics", told(ErrorCode.NOT_CONTROLLER));
+    door.answer("createTopics", replyWith(ErrorCode.NOT_CONTROLLER));
     const [topic] = client.take(CreateTopicsResponse, version).topics;
     assert.equal(topic!.errorCode, ErrorCode.NOT_CONTROLLER);
   });
@@ -122,7 +122,7 @@ describe("when the controller fails during a request", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
-    const [refused] = told(ErrorCode.NOT_CONTROLLER).results;
+    const [refused] = replyWith(ErrorCode.NOT_CONTROLLER).results;
     door.answer("createTopics", { results: [{ ...refused, errorMessage }] });
     const [topic] = client.take(CreateTopicsResponse, version).topics;
     assert.deepEqual([topic!.errorCode, topic!.errorMessage], [41, errorMessage]);
@@ -158,7 +158,7 @@ describe("when the controller fails during a request", () => {
     const door = new TestDoor();
     const client = door.connect();
     client.send(CreateTopicsRequest, version, asked);
-    const [refused] = told(ErrorCode.NOT_CONTROLLER).results;
+    const [refused] = replyWith(ErrorCode.NOT_CONTROLLER).results;
     door.answer("createTopics", { results: [{ ...refused, errorMessage: outcomeUnknown }] });
     door.advance(10);
     assert.equal(typeof door.asked("createTopics")[0]!.args["unlessChangedSince"], "number");

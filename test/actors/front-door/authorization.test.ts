@@ -9,7 +9,7 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from "../../../src/metadata/topic-n
 import type { Authorizer, Operation, ResourceType } from "../../../src/security/authorizer.ts";
 import type { Values } from "../../support/sample-requests.ts";
 import { SampleRequests } from "../../support/sample-requests.ts";
-import { oblige } from "./obliging-node.ts";
+import { replyToAll } from "./successful-replies.ts";
 import { apiMessages, batch, TestDoor, topicId, topicRecords } from "./test-door.ts";
 
 /**
@@ -199,9 +199,9 @@ function answerOf(
   const { request, response } = apiMessages(apiKey);
   const client = door.connect();
   client.send(request, version, sample.draft(request, version, values) as never);
-  const heard = oblige(door, [ALLOWED, REFUSED]);
+  const calls = replyToAll(door, [ALLOWED, REFUSED]);
   assert.deepEqual(door.refusals, []);
-  return { response: client.take(response, version) as Values, heard };
+  return { response: client.take(response, version) as Values, calls };
 }
 
 /** Lists the path and code of each authorization error in a response. */
@@ -247,10 +247,10 @@ function check(row: Row, apiKey: number, version: number): void {
   const one = answerOf(apiKey, version, values, new Refusing(needs));
   const places = [...new Set(refusalsIn(one.response))];
   assert.deepEqual(places, at === "" ? [] : at.split(", ").map((place) => `${place}=${code}`));
-  if (kind === "whole") return assert.deepEqual(one.heard, []);
+  if (kind === "whole") return assert.deepEqual(one.calls, []);
 
   if (at === "") assert.ok(!mentionsRefused(one.response), textOf(one.response));
-  if (kind === "each") assert.ok(!mentionsRefused(one.heard), textOf(one.heard));
+  if (kind === "each") assert.ok(!mentionsRefused(one.calls), textOf(one.calls));
   const left = untouched(one.response);
   for (const element of untouched(all.response)) assert.ok(left.includes(element), element);
 }

@@ -42,11 +42,11 @@ describe("pipelined requests", () => {
     assert.ok(client.isSilent, "the first is not answered yet");
     first!.answered = true;
     d.harness.act((out) => out.reply(first!.replyTo!, produced()));
-    const told = [
+    const received = [
       ...[0, 1, 2].map(() => client.takeAny(ProduceResponse, 9).correlationId),
       client.takeAny(ApiVersionsResponse, 0).correlationId,
     ];
-    assert.deepEqual(told, ids);
+    assert.deepEqual(received, ids);
     d.assertAtRest();
   });
 
@@ -302,13 +302,13 @@ describe("connections", () => {
 
   test("are closed for unread responses when memory is full, but not for pending ones", () => {
     const d = door();
-    const [patient, deaf] = [d.connect(), d.connect()];
+    const [patient, unreading] = [d.connect(), d.connect()];
     patient.send(ProduceRequest, 9, { ...produce(0), timeoutMs: 300_000 });
     patient.send(ApiVersionsRequest, 0, {});
-    deaf.bufferedBytes = 100_000_000;
-    deaf.send(ApiVersionsRequest, 0, {});
+    unreading.bufferedBytes = 100_000_000;
+    unreading.send(ApiVersionsRequest, 0, {});
     d.advance(32_000);
-    assert.equal(deaf.ended, "destroy");
+    assert.equal(unreading.ended, "destroy");
     assert.equal(patient.ended, undefined);
     d.answer("produce", produced());
     patient.take(ProduceResponse, 9);
@@ -326,7 +326,7 @@ describe("connections", () => {
 describe("a starting front door", () => {
   test("doesn't listen until it has metadata", () => {
     const door = new TestDoor();
-    assert.equal(door.listenedUninformed, false);
+    assert.equal(door.listenedBeforeImage, false);
     assert.equal(door.isListening, true);
   });
 });

@@ -16,7 +16,7 @@ import {
 import * as describing from "../../../protocol/src/kafka/messages/48-describe-client-quotas.ts";
 import * as altering from "../../../protocol/src/kafka/messages/49-alter-client-quotas.ts";
 import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { fetchRequest } from "./fetch-steps.ts";
+import { fetchRequest } from "./fetch/helpers.ts";
 import type { TestClient, TestDoorOptions } from "./test-door.ts";
 import { batch, fetched, produced, TestDoor, topicRecords } from "./test-door.ts";
 
@@ -76,7 +76,11 @@ describe("a client with a quota", () => {
     door.answer("produce", produced());
     assert.equal(client.take(ProduceResponse, 9).throttleTimeMs, 250);
     client.close();
-    assert.equal(produce(door, door.connect(), 100), 350, "the debt carries over to a new connection");
+    assert.equal(
+      produce(door, door.connect(), 100),
+      350,
+      "the debt carries over to a new connection",
+    );
     door.assertAtRest();
   });
 
@@ -129,7 +133,11 @@ describe("a client with a quota", () => {
     ]);
     const client = door.connect();
     assert.equal(produce(door, client, 11_000, 1, "free"), 1000);
-    assert.equal(produce(door, door.connect(), 1000), 2000, "a user quota overrides a client id quota");
+    assert.equal(
+      produce(door, door.connect(), 1000),
+      2000,
+      "a user quota overrides a client id quota",
+    );
     assert.equal(produce(door, door.connect(), 21_000, 1, "other"), 500);
     door.change(quota(user, "producer_byte_rate", null));
     door.change(quota({ "client-id": "free" }, "producer_byte_rate", null));
@@ -185,15 +193,15 @@ describe("new connections", () => {
       client.send(MetadataRequest, 12, { topics: null });
       return client;
     };
-    let unheard = Array.from({ length: 200 }, connect);
+    let waiting = Array.from({ length: 200 }, connect);
     // Like real clients, each gives up after five seconds and reconnects: 40 per second at first.
     for (let tries = 0; tries < 5; tries++) {
       door.advance(5_000);
-      unheard = unheard.filter(({ isSilent }) => isSilent);
-      for (const client of unheard) client.close();
-      unheard = unheard.map(connect);
+      waiting = waiting.filter(({ isSilent }) => isSilent);
+      for (const client of waiting) client.close();
+      waiting = waiting.map(connect);
     }
-    assert.equal(unheard.length, 0);
+    assert.equal(waiting.length, 0);
   });
 });
 

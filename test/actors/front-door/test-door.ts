@@ -193,7 +193,7 @@ export class TestDoor {
   private lastOffset = 10;
   isListening = false;
   /** Whether it started listening before it had metadata. */
-  readonly listenedUninformed: boolean;
+  readonly listenedBeforeImage: boolean;
 
   constructor(options: TestDoorOptions = {}) {
     const { properties = {}, records = [], seed = 1, authorizer } = options;
@@ -242,7 +242,7 @@ export class TestDoor {
       listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],
       shared: false,
     });
-    this.listenedUninformed = this.isListening;
+    this.listenedBeforeImage = this.isListening;
     this.harness.ask(frontDoorRef(0), "metadataReplaced", { image });
     this.listener!.listening({ host: "127.0.0.1", port: 9092 });
     assert.deepEqual(opened.value, { failed: null });

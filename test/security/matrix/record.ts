@@ -35,7 +35,7 @@ import {
 } from "../../../protocol/src/kafka/messages/30-create-acls.ts";
 import { RawConnection } from "../../foreign/raw-connection.ts";
 import { TestClient, until } from "../../support/kafka-client.ts";
-import { Answers, answersFile } from "./answers.ts";
+import { RecordedVerdicts, verdictsFile } from "./verdicts.ts";
 import type { Cell } from "./cells.ts";
 import { Matrix, NAME, verdictOf } from "./cells.ts";
 
@@ -143,11 +143,11 @@ try {
     if (refused !== undefined) throw new Error(`${text}: ${refused.errorMessage}`);
   }
   if (userByAcls.size > USERS) throw new Error(`too few users for ${userByAcls.size} sets of ACLs`);
-  const answers = given.api === undefined ? new Answers() : Answers.recorded();
+  const answers = given.api === undefined ? new RecordedVerdicts() : RecordedVerdicts.recorded();
   for (const cell of cells) {
     answers.add(cell, await ask(matrix, cell, userByAcls.get(JSON.stringify(cell.acls))!));
   }
-  writeFileSync(answersFile, answers.toString());
+  writeFileSync(verdictsFile, answers.toString());
   console.log(`${cells.length} cells, ${userByAcls.size} sets of ACLs`);
 } finally {
   await broker.stop();

@@ -108,7 +108,10 @@ describe("SCRAM", () => {
   const changes: readonly [string, (final: string) => string][] = [
     ["another nonce", (final) => final.replace(/r=./, "r=x")],
     ["a prefix added to the nonce", (final) => final.replace("r=", "r=x")],
-    ["the client's half of the nonce three times", (final) => final.replace(/r=(.{24})/, "r=$1$1$1")],
+    [
+      "the client's half of the nonce three times",
+      (final) => final.replace(/r=(.{24})/, "r=$1$1$1"),
+    ],
     ["the server's half of the nonce alone", (final) => final.replace(/r=.{24}/, "r=")],
     ["another channel binding", (final) => final.replace("c=biws", "c=eSws")],
     ["no proof", (final) => final.replace(/,p=.*/, "")],

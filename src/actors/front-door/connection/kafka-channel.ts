@@ -24,13 +24,13 @@ import type { SocketCommand } from "../../../runtime/actor.ts";
 import type { SocketAddress } from "../../../runtime/ports.ts";
 import type { Principal } from "../../../security/principal.ts";
 import { ANONYMOUS } from "../../../security/principal.ts";
-import type { ResponseMemory } from "./memory.ts";
 import type { ConnectionCounters, Counters } from "../counters/counters.ts";
 import type { Login } from "../login/login.ts";
 import { Account } from "../quotas/quotas.ts";
 import type { Admission } from "./admission.ts";
 import type { Frame, FrameProblem } from "./frame-splitter.ts";
 import { FrameSplitter } from "./frame-splitter.ts";
+import type { ResponseMemory } from "./memory.ts";
 
 export type ConnectionBounds = {
   readonly frameBytesMax: number;

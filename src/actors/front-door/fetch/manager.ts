@@ -2,8 +2,8 @@
 
 import type { Environment } from "../../../runtime/actor.ts";
 import type { ResponseMemory } from "../connection/memory.ts";
-import type { FrontDoorOutbox } from "../services.ts";
 import type { FrontDoorSettings } from "../messages.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 import { FetchBudget } from "./reader.ts";
 import { FetchSessionCache, FetchSessions } from "./sessions.ts";
 import { FetchWatches, Purgatory } from "./watches.ts";

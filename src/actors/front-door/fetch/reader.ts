@@ -12,8 +12,8 @@ import type { FetchReply } from "../../partition/messages.ts";
 import { findPartition, READ_COMMITTED, topicOf } from "../ask-partition.ts";
 import type { ResponseMemory } from "../connection/memory.ts";
 import type { RequestContext } from "../request-context.ts";
-import type { FetchPartition, FetchSet, ParkedFetch } from "./watches.ts";
 import type { FetchResult } from "./sessions.ts";
+import type { FetchPartition, FetchSet, ParkedFetch } from "./watches.ts";
 
 const READ_TIMEOUT_MS = 30_000;
 

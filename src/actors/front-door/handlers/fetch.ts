@@ -22,16 +22,15 @@ import type { Routine } from "../../../runtime/routine.ts";
 import { waitFor } from "../../../runtime/routine.ts";
 import { onCluster, onTopic } from "../../../security/authorizer.ts";
 import type { FetchReply } from "../../partition/messages.ts";
-import type { ResponseOf, Unanswered } from "../responses.ts";
-import { nothing } from "../responses.ts";
+import { isIsolationLevel, topicOf } from "../ask-partition.ts";
 import { LeaderHints } from "../endpoints.ts";
-import type { FetchPartition } from "../fetch/watches.ts";
 import { failedRead, FetchReader, isFromReplica } from "../fetch/reader.ts";
 import type { FetchConclusion } from "../fetch/sessions.ts";
-
-import { isIsolationLevel, topicOf } from "../ask-partition.ts";
+import type { FetchPartition } from "../fetch/watches.ts";
 import type { RequestContext } from "../request-context.ts";
 import { waitingForOthers } from "../request-context.ts";
+import type { ResponseOf, Unanswered } from "../responses.ts";
+import { nothing } from "../responses.ts";
 import { handler } from "./handler.ts";
 
 type Response = ResponseOf<typeof FetchResponse>;

@@ -6,18 +6,18 @@
 // - v4: multiple keys, each with its own error (KIP-699)
 // - v6: share groups (KIP-932)
 
-import type { TopicState } from "../../../metadata/image.ts";
 import { describeError, ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   FindCoordinatorRequest,
   FindCoordinatorResponse,
 } from "../../../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import type { TopicState } from "../../../metadata/image.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { Need } from "../../../security/authorizer.ts";
 import { noNeed, onGroup, onTransactionalId } from "../../../security/authorizer.ts";
 import { partitionOfId } from "../../coordinator/partition-of-id.ts";
-import { endpointOf } from "../endpoints.ts";
 import { offsetsTopic, transactionsTopic } from "../auto-creation.ts";
+import { endpointOf } from "../endpoints.ts";
 import type { RequestContext } from "../request-context.ts";
 import { askAnotherNode } from "../responses.ts";
 import { handler } from "./handler.ts";

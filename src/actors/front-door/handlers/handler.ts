@@ -8,9 +8,9 @@ import type { Reader, Writer } from "../../../../protocol/src/kafka/wire.ts";
 import type { Routine } from "../../../runtime/routine.ts";
 import type { Access, AnyAccess, AnyRule } from "../access.ts";
 import { ruleOf } from "../access.ts";
+import type { RequestContext } from "../request-context.ts";
 import type { ResponseShape, Unanswered } from "../responses.ts";
 import { withOptionalFields } from "../responses.ts";
-import type { RequestContext } from "../request-context.ts";
 
 type Versions = readonly [min: number, max: number];
 

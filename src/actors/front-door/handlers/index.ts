@@ -1,21 +1,47 @@
 // Every API that a node serves, in API key order. ApiVersions advertises exactly this list.
 
 import type { SupportedApi } from "../services.ts";
-import { produce } from "./produce.ts";
+import { createAcls, deleteAcls, describeAcls } from "./acls.ts";
+import { heartbeat, joinGroup, leaveGroup, syncGroup } from "./classic-groups.ts";
+import { alterClientQuotas, describeClientQuotas } from "./client-quotas.ts";
+import { describeCluster, unregisterBroker, updateFeatures } from "./cluster.ts";
+import {
+  alterConfigs,
+  describeConfigs,
+  incrementalAlterConfigs,
+  listConfigResources,
+} from "./configs.ts";
+import { consumerGroupDescribe, consumerGroupHeartbeat } from "./consumer-groups.ts";
+import {
+  createDelegationToken,
+  describeDelegationToken,
+  expireDelegationToken,
+  renewDelegationToken,
+} from "./delegation-tokens.ts";
 import { fetch } from "./fetch.ts";
+import { findCoordinator } from "./find-coordinator.ts";
+import { deleteGroups, describeGroups, listGroups } from "./group-admin.ts";
+import type { Handler } from "./handler.ts";
+import { apiVersions, saslAuthenticate, saslHandshake } from "./handshake.ts";
+import { describeLogDirs } from "./log-dirs.ts";
+import { describeTopicPartitions, metadata } from "./metadata.ts";
+import { offsetCommit, offsetDelete, offsetFetch, txnOffsetCommit } from "./offsets.ts";
 import {
   deleteRecords,
   describeProducers,
   listOffsets,
   offsetForLeaderEpoch,
 } from "./partitions.ts";
-import { describeTopicPartitions, metadata } from "./metadata.ts";
-import { offsetCommit, offsetDelete, offsetFetch, txnOffsetCommit } from "./offsets.ts";
-import { findCoordinator } from "./find-coordinator.ts";
-import { heartbeat, joinGroup, leaveGroup, syncGroup } from "./classic-groups.ts";
-import { deleteGroups, describeGroups, listGroups } from "./group-admin.ts";
-import { apiVersions, saslAuthenticate, saslHandshake } from "./handshake.ts";
+import { produce } from "./produce.ts";
+import { addRaftVoter, describeQuorum, removeRaftVoter } from "./quorum.ts";
+import {
+  alterPartitionReassignments,
+  electLeaders,
+  listPartitionReassignments,
+} from "./reassignments.ts";
+import { alterUserScramCredentials, describeUserScramCredentials } from "./scram-credentials.ts";
 import { createPartitions, createTopics, deleteTopics } from "./topics.ts";
+import { describeTransactions, listTransactions } from "./transaction-admin.ts";
 import {
   addOffsetsToTxn,
   addPartitionsToTxn,
@@ -23,32 +49,6 @@ import {
   initProducerId,
   writeTxnMarkers,
 } from "./transactions.ts";
-import { createAcls, deleteAcls, describeAcls } from "./acls.ts";
-import {
-  alterConfigs,
-  describeConfigs,
-  incrementalAlterConfigs,
-  listConfigResources,
-} from "./configs.ts";
-import { describeLogDirs } from "./log-dirs.ts";
-import {
-  createDelegationToken,
-  describeDelegationToken,
-  expireDelegationToken,
-  renewDelegationToken,
-} from "./delegation-tokens.ts";
-import {
-  alterPartitionReassignments,
-  electLeaders,
-  listPartitionReassignments,
-} from "./reassignments.ts";
-import { alterClientQuotas, describeClientQuotas } from "./client-quotas.ts";
-import { alterUserScramCredentials, describeUserScramCredentials } from "./scram-credentials.ts";
-import { addRaftVoter, describeQuorum, removeRaftVoter } from "./quorum.ts";
-import { describeCluster, unregisterBroker, updateFeatures } from "./cluster.ts";
-import { describeTransactions, listTransactions } from "./transaction-admin.ts";
-import { consumerGroupDescribe, consumerGroupHeartbeat } from "./consumer-groups.ts";
-import type { Handler } from "./handler.ts";
 
 export const handlers: readonly Handler[] = [
   produce,

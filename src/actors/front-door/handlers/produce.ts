@@ -41,13 +41,13 @@ import type {
   ProduceReply,
   TransactionOfBatch,
 } from "../../partition/messages.ts";
+import { errorOfFault, findPartition, needOfTopic, topicOf } from "../ask-partition.ts";
+import { withoutStaleRefusals } from "../ask-transaction.ts";
+import { LeaderHints } from "../endpoints.ts";
+import type { RequestContext } from "../request-context.ts";
 import type { ResponseOf } from "../responses.ts";
 import { closeConnection, errorText, nothing } from "../responses.ts";
-import { LeaderHints } from "../endpoints.ts";
-import { errorOfFault, findPartition, needOfTopic, topicOf } from "../ask-partition.ts";
-import type { RequestContext } from "../request-context.ts";
 import { factsOf } from "../tracing.ts";
-import { withoutStaleRefusals } from "../ask-transaction.ts";
 import { handler } from "./handler.ts";
 
 type Response = ResponseOf<typeof ProduceResponse>;

@@ -16,9 +16,9 @@ import { askAll, askEffect } from "../../../runtime/routine.ts";
 import { onTopic, onTransactionalId } from "../../../security/authorizer.ts";
 import type { TransactionCoordinatorProtocol } from "../../transaction/messages.ts";
 import { statuses } from "../../transaction/messages.ts";
+import { errorOfCoordinator } from "../ask-group.ts";
 import { askCoordinator, coordinatorsHere } from "../ask-transaction.ts";
 import type { RequestContext } from "../request-context.ts";
-import { errorOfCoordinator } from "../ask-group.ts";
 import { handler } from "./handler.ts";
 
 // ------------------------------------------------------------ ListTransactions

@@ -2,14 +2,6 @@
 // thousands of hash iterations, so it runs on a job thread, once per token and mechanism.
 
 import { base64Of } from "../../../../protocol/src/base/base64.ts";
-import type { ScramMechanism } from "../../../config/login-config.ts";
-import type { MetadataImage } from "../../../metadata/image.ts";
-import type { Token } from "../../../metadata/security-images.ts";
-import { endOf } from "../../../metadata/security-images.ts";
-import type { Routine } from "../../../runtime/routine.ts";
-import { runJob } from "../../../runtime/routine.ts";
-import { tokenCodeOf } from "../../../security/delegation-token.ts";
-import { principalIn } from "../../../security/principal.ts";
 import { bytesOf } from "../../../../protocol/src/sasl/exchange.ts";
 import type { ScramCredential } from "../../../../protocol/src/sasl/scram-keys.ts";
 import {
@@ -18,6 +10,14 @@ import {
   hmac,
   ITERATIONS_MIN,
 } from "../../../../protocol/src/sasl/scram-keys.ts";
+import type { ScramMechanism } from "../../../config/login-config.ts";
+import type { MetadataImage } from "../../../metadata/image.ts";
+import type { Token } from "../../../metadata/security-images.ts";
+import { endOf } from "../../../metadata/security-images.ts";
+import type { Routine } from "../../../runtime/routine.ts";
+import { runJob } from "../../../runtime/routine.ts";
+import { tokenCodeOf } from "../../../security/delegation-token.ts";
+import { principalIn } from "../../../security/principal.ts";
 import type { TokenLogin } from "../../../security/sasl/scram-server.ts";
 
 /** Maximum entries per cache. A full cache is cleared. */

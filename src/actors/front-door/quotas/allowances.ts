@@ -9,9 +9,9 @@
 
 import type { Routine } from "../../../runtime/routine.ts";
 import { sleep } from "../../../runtime/routine.ts";
-import type { FrontDoorOutbox } from "../services.ts";
-import { frontDoorRef } from "../messages.ts";
 import { Allowance } from "../../../security/allowance.ts";
+import { frontDoorRef } from "../messages.ts";
+import type { FrontDoorOutbox } from "../services.ts";
 
 export const ALLOWANCES_MAX = 50_000;
 const FIRST_PRUNE_SIZE = 1_000;

@@ -6,17 +6,17 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Cell } from "./cells.ts";
 
-export const answersFile = join(import.meta.dirname, "kafka.tsv");
+export const verdictsFile = join(import.meta.dirname, "kafka.tsv");
 
 const keyOf = ({ request, given }: Cell): string => `${request}\t${given}`;
 
-export class Answers {
+export class RecordedVerdicts {
   /** By request and ACLs, then by version. */
   readonly #verdicts = new Map<string, Map<number, string>>();
 
-  static recorded(): Answers {
-    const answers = new Answers();
-    for (const line of readFileSync(answersFile, "utf8").trimEnd().split("\n")) {
+  static recorded(): RecordedVerdicts {
+    const answers = new RecordedVerdicts();
+    for (const line of readFileSync(verdictsFile, "utf8").trimEnd().split("\n")) {
       const [request, given, ...ranges] = line.split("\t");
       const ofVersions = new Map<number, string>();
       for (const range of ranges) {

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import { stampBaseOffset } from "../../../protocol/src/kafka/record-batch.ts";
-import { asked, door, fetchRequest, readable, told, watches } from "./fetch-steps.ts";
-import { batch, fetched, topicId } from "./test-door.ts";
+import { FetchRequest } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import { stampBaseOffset } from "../../../../protocol/src/kafka/record-batch.ts";
+import { asked, door, fetchRequest, readable, takePartitions, watches } from "./helpers.ts";
+import { batch, fetched, topicId } from "../test-door.ts";
 
 function batchAt(baseOffset: number, length?: number): Uint8Array {
   const bytes = batch(length);
@@ -40,7 +40,7 @@ describe("parked fetches", () => {
     readable(d, 1, 4, 70);
     assert.deepEqual(asked(d), ["1@3 1000 whole"], "only what has changed is read again");
     d.answer("fetch", fetched({ highWatermark: 4, records: batch() }));
-    assert.deepEqual(told(client), ["0: 0 5 0", "1: 0 4 70"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 0", "1: 0 4 70"]);
     assert.deepEqual(watches(d), [], "the watches remain for the next fetch");
     d.assertAtRest();
   });
@@ -54,7 +54,7 @@ describe("parked fetches", () => {
     assert.ok(client.isSilent);
     d.advance(1);
     assert.deepEqual(asked(d), []);
-    assert.deepEqual(told(client), ["0: 0 5 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 0"]);
     d.assertAtRest();
   });
 
@@ -63,11 +63,11 @@ describe("parked fetches", () => {
     const client = d.connect();
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { maxWaitMs: 0 }));
     d.answer("fetch", fetched({ highWatermark: 5 }));
-    assert.deepEqual(told(client), ["0: 0 5 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 0"]);
     client.send(FetchRequest, 12, fetchRequest("a", []));
-    assert.deepEqual(told(client), []);
+    assert.deepEqual(takePartitions(client), []);
     client.send(FetchRequest, 12, fetchRequest("nobody", [[0, 0]]));
-    assert.deepEqual(told(client), ["0: 3 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 3 -1 0"]);
   });
 
   test("counts min_bytes across partitions, each up to its own limit", () => {
@@ -95,7 +95,7 @@ describe("parked fetches", () => {
     assert.deepEqual(asked(d), ["0@5 1000 whole", "1@3 100"]);
     d.answer("fetch", fetched({ highWatermark: 7, records: batch(150) }));
     d.answer("fetch", fetched({ highWatermark: 9, records: batch(90) }));
-    assert.deepEqual(told(client), ["0: 0 7 150", "1: 0 9 90"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 7 150", "1: 0 9 90"]);
   });
 
   test("respects min_bytes even if max_bytes exceeds the memory budget", () => {
@@ -116,12 +116,12 @@ describe("parked fetches", () => {
     assert.equal(d.counters.parkedFetches, 1);
     d.advance(500);
     d.answer("fetch", fetched({ highWatermark: 6, records: batchAt(5, 900) }));
-    assert.deepEqual(told(client), ["0: 0 6 900"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 6 900"]);
 
     // The next batch doesn't fit in the response, so there's nothing to wait for.
     client.send(FetchRequest, 12, fetch);
     d.answer("fetch", fetched({ highWatermark: 7, records: batchAt(5, 900) }));
-    assert.deepEqual(told(client), ["0: 0 7 900"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 7 900"]);
   });
 
   test("returns less than min_bytes when max_wait expires", () => {
@@ -131,7 +131,7 @@ describe("parked fetches", () => {
     d.answer("fetch", fetched({ highWatermark: 6, records: batchAt(5) }));
     d.advance(500);
     d.answer("fetch", fetched({ highWatermark: 6, records: batch() }));
-    assert.deepEqual(told(client), ["0: 0 6 70"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 6 70"]);
   });
 
   test("wakes when a partition reports an error", () => {
@@ -149,7 +149,7 @@ describe("parked fetches", () => {
     d.answer("fetch", fetched({ highWatermark: 5 }));
     d.change({ kind: "RemoveTopicRecord", value: { topicId: topicId("a") } });
     readable(d, 0, -1, 0, 3);
-    assert.deepEqual(told(client), ["0: 3 -1 0", "1: 3 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 3 -1 0", "1: 3 -1 0"]);
     readable(d, 1, -1, 0, 3);
     assert.equal(d.counters.fetchWatches, 0);
   });
@@ -189,7 +189,7 @@ describe("parked fetches", () => {
     client.send(FetchRequest, 12, fetchRequest("a", [[0, 5]], { maxWaitMs: 60_000 }));
     d.answer("fetch", fetched({ highWatermark: 5 }));
     const drained = d.drain(1000);
-    assert.deepEqual(told(client), ["0: 0 5 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 0"]);
     assert.equal(client.ended, "end");
     d.settle();
     assert.ok(drained.answered);

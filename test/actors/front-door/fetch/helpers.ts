@@ -1,12 +1,12 @@
 // Helpers for fetch tests: build requests, and summarize what puppets and clients received.
 
-import { FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import type { FetchRequest } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import type { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import type { Draft } from "../../../protocol/src/kafka/schema.ts";
-import { partitionRef } from "../../../src/actors/partition/messages.ts";
-import type { TestClient } from "./test-door.ts";
-import { TestDoor, topicId, topicRecords } from "./test-door.ts";
+import { FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { FetchRequest } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
+import { partitionRef } from "../../../../src/actors/partition/messages.ts";
+import type { TestClient } from "../test-door.ts";
+import { TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 export type Wanted = [index: number, fetchOffset: number, partitionMaxBytes?: number];
 export type Options = Partial<Omit<Draft<typeof FetchRequest>, "topics">>;
@@ -47,7 +47,7 @@ export function asked(d: TestDoor): string[] {
 }
 
 /** Takes the next response and summarizes each partition as `index: error highWatermark bytes`. */
-export function told(client: TestClient, version = 12): string[] {
+export function takePartitions(client: TestClient, version = 12): string[] {
   const { responses } = client.take(FetchResponse, version);
   return responses.flatMap(({ partitions }) =>
     partitions.map(

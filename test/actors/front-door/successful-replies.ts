@@ -133,7 +133,7 @@ function transactionRepliesOf(names: readonly string[]) {
 }
 
 /** Answers the front door's calls until there are none left, and returns them in order. */
-export function oblige(door: TestDoor, names: readonly string[]): readonly unknown[] {
+export function replyToAll(door: TestDoor, names: readonly string[]): readonly unknown[] {
   const replies = repliesOf(names);
   const asked: unknown[] = [];
   for (;;) {

@@ -5,15 +5,15 @@ import {
   FetchSet,
   FetchWatches,
   ParkedFetch,
-} from "../../../src/actors/front-door/fetch/watches.ts";
-import { frontDoorRef } from "../../../src/actors/front-door/messages.ts";
-import { partitionRef, placePartition } from "../../../src/actors/partition/messages.ts";
-import { fetched, batch, topicId } from "./test-door.ts";
+} from "../../../../src/actors/front-door/fetch/watches.ts";
+import { frontDoorRef } from "../../../../src/actors/front-door/messages.ts";
+import { partitionRef, placePartition } from "../../../../src/actors/partition/messages.ts";
+import { fetched, batch, topicId } from "../test-door.ts";
 
 const ID = topicId("a");
 
 class Stage {
-  readonly told: string[] = [];
+  readonly sent: string[] = [];
   readonly watches: FetchWatches;
   readonly sets = new Map<FetchPartition, FetchSet>();
 
@@ -24,7 +24,7 @@ class Stage {
       self: frontDoorRef(0),
       tell: (to: { key: string }, kind: string, args: object) => {
         const after = "afterOffset" in args ? ` after ${String(args.afterOffset)}` : "";
-        this.told.push(`${kind} ${to.key.slice(-1)}${after}`);
+        this.sent.push(`${kind} ${to.key.slice(-1)}${after}`);
       },
     });
   }
@@ -66,9 +66,9 @@ function reader(fetchableEnd: number, index = 0, readCommitted = false): FetchPa
 describe("fetch watches", () => {
   test("shares one watch between fetches, and removes it if it fires with none parked", () => {
     const it = new Stage();
-    const { watches, told } = it;
+    const { watches, sent } = it;
     const waiting = [it.park(5), it.park(5), it.park(5)];
-    assert.deepEqual(told, ["watch 0 after 5"]);
+    assert.deepEqual(sent, ["watch 0 after 5"]);
     it.readable(6);
     assert.deepEqual(
       waiting.map((each) => it.isAwake(each)),
@@ -80,17 +80,21 @@ describe("fetch watches", () => {
     }
     assert.equal(watches.size, 1);
     it.readable(7);
-    assert.deepEqual(told.slice(1), ["unwatch 0"]);
+    assert.deepEqual(sent.slice(1), ["unwatch 0"]);
     assert.equal(watches.size, 0);
   });
 
   test("wakes exactly the fetches that haven't read the new data", () => {
     const it = new Stage();
-    const { told } = it;
+    const { sent } = it;
     const behind = it.park(5);
     // This fetch has already read the data that the partition is about to report.
     const ahead = it.park(6);
-    assert.deepEqual(told, ["watch 0 after 5"], "the watch stays at 5 because a fetch still waits for 6");
+    assert.deepEqual(
+      sent,
+      ["watch 0 after 5"],
+      "the watch stays at 5 because a fetch still waits for 6",
+    );
     it.readable(6);
     assert.deepEqual(
       [behind, ahead].map((each) => it.isAwake(each)),
@@ -99,7 +103,7 @@ describe("fetch watches", () => {
     // This fetch read before the notification, but only parks now.
     const late = it.park(5);
     assert.deepEqual(
-      told.slice(1),
+      sent.slice(1),
       ["watch 0 after 5"],
       "the watch moves back, so the partition fires it immediately",
     );
@@ -131,10 +135,10 @@ describe("fetch watches", () => {
     const set = it.sets.get(partition)!;
     set.unpark(set.parked!);
     it.readable(6);
-    assert.deepEqual(it.told, ["watch 0 after 5", "unwatch 0"]);
+    assert.deepEqual(it.sent, ["watch 0 after 5", "unwatch 0"]);
     set.park(new ParkedFetch(1, 1));
     it.watches.join(partition, set, 0);
-    assert.deepEqual(it.told.slice(2), ["watch 0 after 5"]);
+    assert.deepEqual(it.sent.slice(2), ["watch 0 after 5"]);
   });
 
   test("doesn't let a stale notification hide data from other fetches", () => {
@@ -143,7 +147,7 @@ describe("fetch watches", () => {
     // Sent before the partition received the watch for offsets after 7.
     it.readable(5);
     it.park(6);
-    assert.deepEqual(it.told, ["watch 0 after 7", "watch 0 after 6"]);
+    assert.deepEqual(it.sent, ["watch 0 after 7", "watch 0 after 6"]);
   });
 
   test("reuses the last reply for caught-up fetches until there's new data", () => {
@@ -169,7 +173,7 @@ describe("fetch watches", () => {
 
   test("keeps a local watch indefinitely, but expires one on another worker", () => {
     const it = new Stage(2);
-    const { watches, told } = it;
+    const { watches, sent } = it;
     const [own, remote] = [0, 1].map((worker) =>
       [0, 1].find((index) => placePartition(`${ID}-${index}`, 2) === worker),
     );
@@ -179,9 +183,9 @@ describe("fetch watches", () => {
     assert.ok(watches.answerAtEnd(reader(5, remote), 4999) !== undefined);
     assert.ok(watches.answerAtEnd(reader(5, remote), 5000) === undefined);
     assert.ok(watches.answerAtEnd(reader(5, own), 1e9) !== undefined);
-    told.length = 0;
+    sent.length = 0;
     for (const index of [own, remote]) it.park(5, { index, nowMs: 5000 });
-    assert.deepEqual(told, [`watch ${remote} after 5`]);
+    assert.deepEqual(sent, [`watch ${remote} after 5`]);
   });
 
   test("renews a skipped partition's watch on another worker every few seconds", () => {
@@ -192,24 +196,24 @@ describe("fetch watches", () => {
     set.due.delete(partition);
     it.watches.renew(set, 0);
     it.watches.renew(set, 4999);
-    assert.equal(it.told.length, 1);
+    assert.equal(it.sent.length, 1);
     it.watches.renew(set, 5000);
-    assert.deepEqual(it.told.slice(1), [`watch ${remote} after 5`]);
+    assert.deepEqual(it.sent.slice(1), [`watch ${remote} after 5`]);
     assert.equal(set.due.size, 0, "the partition isn't read");
   });
 
   test("keeps one watch per isolation level", () => {
     const it = new Stage();
-    const { watches, told } = it;
+    const { watches, sent } = it;
     it.park(5);
     it.park(5, { readCommitted: true });
-    assert.equal(told.length, 2);
+    assert.equal(sent.length, 2);
     assert.equal(watches.size, 2);
   });
 
   test("wakes all fetches and drops the watch when a partition reports an error", () => {
     const it = new Stage();
-    const { watches, told } = it;
+    const { watches, sent } = it;
     const waiting = [it.park(5), it.park(5)];
     it.readable(-1, 0, 6);
     assert.deepEqual(
@@ -218,6 +222,6 @@ describe("fetch watches", () => {
     );
     assert.equal(watches.size, 0);
     it.readable(7);
-    assert.deepEqual(told, ["watch 0 after 5"]);
+    assert.deepEqual(sent, ["watch 0 after 5"]);
   });
 });

@@ -3,8 +3,8 @@ import { test } from "node:test";
 import {
   WriteTxnMarkersRequest,
   WriteTxnMarkersResponse,
-} from "../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
-import { TestDoor, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/27-write-txn-markers.ts";
+import { TestDoor, topicRecords } from "../test-door.ts";
 
 test("WriteTxnMarkers writes to local partitions and returns a result for each", () => {
   const d = new TestDoor({ records: [...topicRecords("a", 2), ...topicRecords("b", 1)] });

@@ -2,17 +2,17 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
 import {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
-} from "../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
+} from "../../../../protocol/src/kafka/messages/45-alter-partition-reassignments.ts";
 import {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,
-} from "../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
-import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { brokerRecord, TestDoor, topicId, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
+import { brokerRecord, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 const moving: MetadataRecord = {
   kind: "PartitionChangeRecord",
@@ -35,15 +35,15 @@ describe("reassignments", () => {
   test("are listed while in progress, for named topics or for all", () => {
     const records = [brokerRecord(1), ...topicRecords("a", 3), ...topicRecords("b", 1), moving];
     const client = new TestDoor({ records }).connect();
-    const told = (topics: { name: string; partitionIndexes: number[] }[] | null) => {
+    const list = (topics: { name: string; partitionIndexes: number[] }[] | null) => {
       client.send(ListPartitionReassignmentsRequest, 0, { topics });
       return client.take(ListPartitionReassignmentsResponse, 0).topics;
     };
     const one = { partitionIndex: 1, replicas: [2, 1], addingReplicas: [2], removingReplicas: [] };
-    assert.deepEqual(told(null), [{ name: "a", partitions: [one] }]);
-    assert.deepEqual(told([{ name: "a", partitionIndexes: [1, 2, 9] }]), told(null));
-    assert.deepEqual(told([{ name: "a", partitionIndexes: [0] }]), []);
-    assert.deepEqual(told([{ name: "c", partitionIndexes: [0] }]), []);
+    assert.deepEqual(list(null), [{ name: "a", partitions: [one] }]);
+    assert.deepEqual(list([{ name: "a", partitionIndexes: [1, 2, 9] }]), list(null));
+    assert.deepEqual(list([{ name: "a", partitionIndexes: [0] }]), []);
+    assert.deepEqual(list([{ name: "c", partitionIndexes: [0] }]), []);
   });
 
   test("are forwarded to the controller, with a result per partition", () => {
@@ -55,11 +55,11 @@ describe("reassignments", () => {
     ];
     client.send(AlterPartitionReassignmentsRequest, 1, { topics: [{ name: "a", partitions }] });
     const { NONE, NO_REASSIGNMENT_IN_PROGRESS } = ErrorCode;
-    const told = [
+    const results = [
       { index: 0, errorCode: NONE, errorMessage: null },
       { index: 1, errorCode: NO_REASSIGNMENT_IN_PROGRESS, errorMessage: "None." },
     ];
-    door.answer("reassignPartitions", { results: [{ name: "a", partitions: told }] });
+    door.answer("reassignPartitions", { results: [{ name: "a", partitions: results }] });
     const { errorCode, responses } = client.take(AlterPartitionReassignmentsResponse, 1);
     assert.equal(errorCode, NONE);
     assert.deepEqual(

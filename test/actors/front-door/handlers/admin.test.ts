@@ -1,14 +1,14 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
-import * as createTopics from "../../../protocol/src/kafka/messages/19-create-topics.ts";
-import * as deleteTopics from "../../../protocol/src/kafka/messages/20-delete-topics.ts";
-import * as createPartitions from "../../../protocol/src/kafka/messages/37-create-partitions.ts";
-import * as describeConfigs from "../../../protocol/src/kafka/messages/32-describe-configs.ts";
-import * as alterConfigs from "../../../protocol/src/kafka/messages/33-alter-configs.ts";
-import * as incremental from "../../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
-import * as listResources from "../../../protocol/src/kafka/messages/74-list-config-resources.ts";
-import { TestDoor, topicId, topicRecords } from "./test-door.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import * as createTopics from "../../../../protocol/src/kafka/messages/19-create-topics.ts";
+import * as deleteTopics from "../../../../protocol/src/kafka/messages/20-delete-topics.ts";
+import * as createPartitions from "../../../../protocol/src/kafka/messages/37-create-partitions.ts";
+import * as describeConfigs from "../../../../protocol/src/kafka/messages/32-describe-configs.ts";
+import * as alterConfigs from "../../../../protocol/src/kafka/messages/33-alter-configs.ts";
+import * as incremental from "../../../../protocol/src/kafka/messages/44-incremental-alter-configs.ts";
+import * as listResources from "../../../../protocol/src/kafka/messages/74-list-config-resources.ts";
+import { TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 const TOPIC = 2;
 const BROKER = 4;

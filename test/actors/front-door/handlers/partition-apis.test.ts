@@ -3,17 +3,17 @@ import { describe, test } from "node:test";
 import {
   ApiVersionsRequest,
   ApiVersionsResponse,
-} from "../../../protocol/src/kafka/messages/18-api-versions.ts";
+} from "../../../../protocol/src/kafka/messages/18-api-versions.ts";
 import {
   InitProducerIdRequest,
   InitProducerIdResponse,
-} from "../../../protocol/src/kafka/messages/22-init-producer-id.ts";
-import * as listOffsets from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
-import * as deleteRecords from "../../../protocol/src/kafka/messages/21-delete-records.ts";
-import * as epochs from "../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
-import * as logDirs from "../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
-import * as producers from "../../../protocol/src/kafka/messages/61-describe-producers.ts";
-import { TestDoor, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/22-init-producer-id.ts";
+import * as listOffsets from "../../../../protocol/src/kafka/messages/02-list-offsets.ts";
+import * as deleteRecords from "../../../../protocol/src/kafka/messages/21-delete-records.ts";
+import * as epochs from "../../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
+import * as logDirs from "../../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
+import * as producers from "../../../../protocol/src/kafka/messages/61-describe-producers.ts";
+import { TestDoor, topicRecords } from "../test-door.ts";
 
 function door(): TestDoor {
   return new TestDoor({ records: [...topicRecords("a", 2), ...topicRecords("b", 1)] });
@@ -270,9 +270,9 @@ describe("InitProducerId", () => {
     for (const client of clients) client.send(InitProducerIdRequest, 4, plain);
     assert.equal(d.asked("allocateProducerIds").length, 1);
     d.answer("allocateProducerIds", { errorCode: 0, firstProducerId: 1000, count: 2 });
-    const told = clients.map((client) => client.take(InitProducerIdResponse, 4));
+    const responses = clients.map((client) => client.take(InitProducerIdResponse, 4));
     assert.deepEqual(
-      told.map(({ errorCode, producerId, producerEpoch }) => [
+      responses.map(({ errorCode, producerId, producerEpoch }) => [
         errorCode,
         producerId,
         producerEpoch,

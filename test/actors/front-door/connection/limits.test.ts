@@ -1,7 +1,10 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ConnectionLimits, IdleRules } from "../../../src/actors/front-door/connection/limits.ts";
-import { LogLimiter } from "../../../src/actors/front-door/log-limiter.ts";
+import {
+  ConnectionLimits,
+  IdleRules,
+} from "../../../../src/actors/front-door/connection/limits.ts";
+import { LogLimiter } from "../../../../src/actors/front-door/log-limiter.ts";
 
 describe("connection limits", () => {
   const settings = {
@@ -65,20 +68,20 @@ describe("idle rules", () => {
   } as const;
 
   test("closes a client that doesn't read responses only when response memory is full", () => {
-    const deaf = { ...facts, untakenBytes: 1 };
-    const crowd = { ...calm, answersPileUp: true };
-    assert.equal(rules.judge(deaf, 31_000, calm), undefined);
-    assert.equal(rules.judge(deaf, 29_000, crowd), undefined);
-    assert.equal(rules.judge(deaf, 31_000, crowd), "takesNothing");
-    assert.equal(rules.judge(facts, 31_000, crowd), undefined);
+    const unreading = { ...facts, untakenBytes: 1 };
+    const pressure = { ...calm, answersPileUp: true };
+    assert.equal(rules.judge(unreading, 31_000, calm), undefined);
+    assert.equal(rules.judge(unreading, 29_000, pressure), undefined);
+    assert.equal(rules.judge(unreading, 31_000, pressure), "takesNothing");
+    assert.equal(rules.judge(facts, 31_000, pressure), undefined);
   });
 
   test("times out a partial frame sooner when others are waiting for memory", () => {
     const half = { ...facts, awaitsRestOfFrame: true };
     assert.equal(rules.judge(half, 3_000, calm), undefined);
-    const crowd = { ...calm, framesWait: true };
-    assert.equal(rules.judge(half, 9_000, crowd), undefined, "a lost packet may take seconds");
-    assert.equal(rules.judge(half, 11_000, crowd), "halfFrame");
+    const pressure = { ...calm, framesWait: true };
+    assert.equal(rules.judge(half, 9_000, pressure), undefined, "a lost packet may take seconds");
+    assert.equal(rules.judge(half, 11_000, pressure), "halfFrame");
     assert.equal(rules.judge(half, 31_000, calm), "halfFrame");
   });
 

@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { FetchPartition, FetchSet } from "../../../src/actors/front-door/fetch/watches.ts";
-import type { FetchSessionCacheOptions } from "../../../src/actors/front-door/fetch/sessions.ts";
+import { FetchPartition, FetchSet } from "../../../../src/actors/front-door/fetch/watches.ts";
+import type { FetchSessionCacheOptions } from "../../../../src/actors/front-door/fetch/sessions.ts";
 import {
   EVICTION_AFTER_MS,
   FetchSessionCache,
-} from "../../../src/actors/front-door/fetch/sessions.ts";
-import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+} from "../../../../src/actors/front-door/fetch/sessions.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 
 function cacheOf(options: Partial<FetchSessionCacheOptions> = {}) {
   let drawn = 1000;

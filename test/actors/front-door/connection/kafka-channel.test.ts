@@ -1,15 +1,15 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
-import { AdmissionPool } from "../../../src/actors/front-door/connection/admission.ts";
-import { ResponseMemory } from "../../../src/actors/front-door/connection/memory.ts";
+import { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
+import { AdmissionPool } from "../../../../src/actors/front-door/connection/admission.ts";
+import { ResponseMemory } from "../../../../src/actors/front-door/connection/memory.ts";
 import type {
   ConnectionBounds,
   ConnectionOwner,
   PendingRequest,
-} from "../../../src/actors/front-door/connection/kafka-channel.ts";
-import { KafkaChannel } from "../../../src/actors/front-door/connection/kafka-channel.ts";
-import type { FrameProblem } from "../../../src/actors/front-door/connection/frame-splitter.ts";
+} from "../../../../src/actors/front-door/connection/kafka-channel.ts";
+import { KafkaChannel } from "../../../../src/actors/front-door/connection/kafka-channel.ts";
+import type { FrameProblem } from "../../../../src/actors/front-door/connection/frame-splitter.ts";
 
 const BULKY = 9;
 

@@ -1,14 +1,14 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import * as produce from "../../../protocol/src/kafka/messages/00-produce.ts";
-import * as offsetCommit from "../../../protocol/src/kafka/messages/08-offset-commit.ts";
-import * as offsetFetch from "../../../protocol/src/kafka/messages/09-offset-fetch.ts";
-import * as findCoordinator from "../../../protocol/src/kafka/messages/10-find-coordinator.ts";
-import * as joinGroup from "../../../protocol/src/kafka/messages/11-join-group.ts";
-import * as syncGroup from "../../../protocol/src/kafka/messages/14-sync-group.ts";
-import * as describeGroups from "../../../protocol/src/kafka/messages/15-describe-groups.ts";
-import * as deleteGroups from "../../../protocol/src/kafka/messages/42-delete-groups.ts";
-import { batch, TestDoor, topicId, topicRecords } from "./test-door.ts";
+import * as produce from "../../../../protocol/src/kafka/messages/00-produce.ts";
+import * as offsetCommit from "../../../../protocol/src/kafka/messages/08-offset-commit.ts";
+import * as offsetFetch from "../../../../protocol/src/kafka/messages/09-offset-fetch.ts";
+import * as findCoordinator from "../../../../protocol/src/kafka/messages/10-find-coordinator.ts";
+import * as joinGroup from "../../../../protocol/src/kafka/messages/11-join-group.ts";
+import * as syncGroup from "../../../../protocol/src/kafka/messages/14-sync-group.ts";
+import * as describeGroups from "../../../../protocol/src/kafka/messages/15-describe-groups.ts";
+import * as deleteGroups from "../../../../protocol/src/kafka/messages/42-delete-groups.ts";
+import { batch, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 function door(): TestDoor {
   return new TestDoor({
@@ -20,7 +20,7 @@ describe("group requests", () => {
   test("FindCoordinator returns Kafka's success message for each version", () => {
     const d = door();
     const client = d.connect();
-    for (const [version, words] of [
+    for (const [version, message] of [
       [1, "NONE"],
       [3, "NONE"],
       [4, ""],
@@ -29,8 +29,8 @@ describe("group requests", () => {
       const body = { key, keyType: 0, coordinatorKeys };
       client.send(findCoordinator.FindCoordinatorRequest, version, body);
       const found = client.take(findCoordinator.FindCoordinatorResponse, version);
-      const told = version < 4 ? found : found.coordinators[0]!;
-      assert.deepEqual([told.errorCode, told.nodeId, told.errorMessage], [0, 1, words]);
+      const result = version < 4 ? found : found.coordinators[0]!;
+      assert.deepEqual([result.errorCode, result.nodeId, result.errorMessage], [0, 1, message]);
     }
   });
 
@@ -94,10 +94,10 @@ describe("group requests", () => {
     const committed = { partitionIndex: 0, offset: 7n, leaderEpoch: 0, metadata: "", errorCode: 0 };
     d.answer("fetchOffsets", { topics: [{ name: "a", partitions: [committed] }] });
     const { groups } = client.take(offsetFetch.OffsetFetchResponse, 10);
-    const told = groups[0]!.topics.flatMap(({ partitions }) =>
+    const result = groups[0]!.topics.flatMap(({ partitions }) =>
       partitions.map(({ errorCode, committedOffset }) => [errorCode, committedOffset]),
     );
-    assert.deepEqual(told, [
+    assert.deepEqual(result, [
       [100, -1n],
       [0, 7n],
     ]);

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import {
   AdmissionPool,
   AdmissionPools,
-} from "../../../src/actors/front-door/connection/admission.ts";
+} from "../../../../src/actors/front-door/connection/admission.ts";
 
 describe("admission pools", () => {
   const KIB = 1024;

@@ -3,14 +3,14 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { supportedApis } from "../../../src/actors/front-door/handlers/index.ts";
-import * as acls from "../../../protocol/src/kafka/messages/29-describe-acls.ts";
-import * as newAcls from "../../../protocol/src/kafka/messages/30-create-acls.ts";
-import * as reassignments from "../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
-import * as quotas from "../../../protocol/src/kafka/messages/48-describe-client-quotas.ts";
-import * as users from "../../../protocol/src/kafka/messages/50-describe-user-scram-credentials.ts";
-import * as transactions from "../../../protocol/src/kafka/messages/66-list-transactions.ts";
-import { TestDoor } from "./test-door.ts";
+import { supportedApis } from "../../../../src/actors/front-door/handlers/index.ts";
+import * as acls from "../../../../protocol/src/kafka/messages/29-describe-acls.ts";
+import * as newAcls from "../../../../protocol/src/kafka/messages/30-create-acls.ts";
+import * as reassignments from "../../../../protocol/src/kafka/messages/46-list-partition-reassignments.ts";
+import * as quotas from "../../../../protocol/src/kafka/messages/48-describe-client-quotas.ts";
+import * as users from "../../../../protocol/src/kafka/messages/50-describe-user-scram-credentials.ts";
+import * as transactions from "../../../../protocol/src/kafka/messages/66-list-transactions.ts";
+import { TestDoor } from "../test-door.ts";
 
 const SECURITY_DISABLED = 54;
 const anyAcl = {

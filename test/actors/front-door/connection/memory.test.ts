@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { memoryBounds } from "../../../src/actors/front-door/connection/memory.ts";
+import { memoryBounds } from "../../../../src/actors/front-door/connection/memory.ts";
 
 const mebibyte = 2 ** 20;
 const settings = { queuedMaxRequestBytes: 128 * mebibyte, staticProperties: {} };

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
-import type { Frame } from "../../../src/actors/front-door/connection/frame-splitter.ts";
-import { FrameSplitter } from "../../../src/actors/front-door/connection/frame-splitter.ts";
+import { BufferPool } from "../../../../protocol/src/base/buffer-pool.ts";
+import type { Frame } from "../../../../src/actors/front-door/connection/frame-splitter.ts";
+import { FrameSplitter } from "../../../../src/actors/front-door/connection/frame-splitter.ts";
 
 function framed(bodies: readonly Uint8Array[]): Uint8Array {
   const total = bodies.reduce((sum, body) => sum + 4 + body.length, 0);

@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import type { VoterChangeResult } from "../../../src/actors/raft-node/messages.ts";
-import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import * as describeQuorum from "../../../protocol/src/kafka/messages/55-describe-quorum.ts";
-import * as addVoter from "../../../protocol/src/kafka/messages/80-add-raft-voter.ts";
-import * as removeVoter from "../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
-import { TestDoor } from "./test-door.ts";
+import type { VoterChangeResult } from "../../../../src/actors/raft-node/messages.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import * as describeQuorum from "../../../../protocol/src/kafka/messages/55-describe-quorum.ts";
+import * as addVoter from "../../../../protocol/src/kafka/messages/80-add-raft-voter.ts";
+import * as removeVoter from "../../../../protocol/src/kafka/messages/81-remove-raft-voter.ts";
+import { TestDoor } from "../test-door.ts";
 
 const disk = "diskdiskdiskdiskdiskdA";
 const endpoints = [{ name: "CONTROLLER", host: "one", port: 9093 }];
@@ -57,8 +57,8 @@ describe("DescribeQuorum", () => {
       const topics = topicsOf("__cluster_metadata");
       client.send(describeQuorum.DescribeQuorumRequest, version, { topics });
       door.answer("describeQuorum", quorum);
-      const told = client.take(describeQuorum.DescribeQuorumResponse, version);
-      const [metadata] = told.topics.map(({ partitions }) => partitions[0]!);
+      const response = client.take(describeQuorum.DescribeQuorumResponse, version);
+      const [metadata] = response.topics.map(({ partitions }) => partitions[0]!);
       assert.deepEqual(
         [metadata!.leaderId, metadata!.leaderEpoch, metadata!.highWatermark],
         [1, 4, 17],
@@ -75,7 +75,7 @@ describe("DescribeQuorum", () => {
       if (version < 2) continue;
       const disks = metadata!.currentVoters.map(({ replicaDirectoryId }) => replicaDirectoryId);
       assert.deepEqual(disks, [disk, ZERO_UUID]);
-      assert.deepEqual(told.nodes[0], { nodeId: 1, listeners: endpoints });
+      assert.deepEqual(response.nodes[0], { nodeId: 1, listeners: endpoints });
     }
   });
 
@@ -85,11 +85,11 @@ describe("DescribeQuorum", () => {
     const topics = topicsOf("__cluster_metadata", "another");
     client.send(describeQuorum.DescribeQuorumRequest, 2, { topics });
     door.answer("describeQuorum", quorum);
-    const told = client.take(describeQuorum.DescribeQuorumResponse, 2);
-    const errors = told.topics.map(({ partitions }) => partitions[0]!.errorCode);
+    const response = client.take(describeQuorum.DescribeQuorumResponse, 2);
+    const errors = response.topics.map(({ partitions }) => partitions[0]!.errorCode);
     const unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-    assert.deepEqual([errors, told.nodes], [[unknown, unknown], []]);
-    const [first] = told.topics[0]!.partitions;
+    assert.deepEqual([errors, response.nodes], [[unknown, unknown], []]);
+    const [first] = response.topics[0]!.partitions;
     assert.deepEqual([first!.leaderId, first!.leaderEpoch, first!.highWatermark], [0, 0, 0]);
     assert.notEqual(first!.errorMessage, "");
   });
@@ -100,15 +100,15 @@ describe("DescribeQuorum", () => {
     client.send(describeQuorum.DescribeQuorumRequest, 2, {
       topics: topicsOf("__cluster_metadata"),
     });
-    const nobody = { leaderId: -1, term: -1, highWatermark: -1, voters: [], observers: [] };
-    door.answer("describeQuorum", nobody);
+    const leaderless = { leaderId: -1, term: -1, highWatermark: -1, voters: [], observers: [] };
+    door.answer("describeQuorum", leaderless);
     const [topic] = client.take(describeQuorum.DescribeQuorumResponse, 2).topics;
     assert.equal(topic!.partitions[0]!.errorCode, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   });
 });
 
 /** Repeats the reply until the request stops retrying. */
-function refuseUntilItIsOver(door: TestDoor, message: string, answer: unknown): void {
+function replyUntilTimeout(door: TestDoor, message: string, answer: unknown): void {
   while (door.asked(message).length > 0) {
     door.answer(message, answer);
     door.advance(100);
@@ -138,7 +138,7 @@ describe("AddRaftVoter and RemoveRaftVoter", () => {
         kind: "add",
         voter: { ...asked, endpoints },
       });
-      refuseUntilItIsOver(door, "changeVoters", { result });
+      replyUntilTimeout(door, "changeVoters", { result });
       assert.equal(client.take(addVoter.AddRaftVoterResponse, 1).errorCode, errorCode);
 
       client.send(removeVoter.RemoveRaftVoterRequest, 0, { ...voter, clusterId: null });
@@ -146,7 +146,7 @@ describe("AddRaftVoter and RemoveRaftVoter", () => {
         kind: "remove",
         voter: { ...asked, endpoints: [] },
       });
-      refuseUntilItIsOver(door, "changeVoters", { result });
+      replyUntilTimeout(door, "changeVoters", { result });
       assert.equal(client.take(removeVoter.RemoveRaftVoterResponse, 0).errorCode, errorCode);
     }
   });

@@ -2,26 +2,26 @@
 
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
+import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
+import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
 import {
   ListOffsetsRequest,
   ListOffsetsResponse,
-} from "../../../protocol/src/kafka/messages/02-list-offsets.ts";
+} from "../../../../protocol/src/kafka/messages/02-list-offsets.ts";
 import {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResponse,
-} from "../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
+} from "../../../../protocol/src/kafka/messages/23-offset-for-leader-epoch.ts";
 import {
   DescribeLogDirsRequest,
   DescribeLogDirsResponse,
-} from "../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
+} from "../../../../protocol/src/kafka/messages/35-describe-log-dirs.ts";
 import {
   DescribeProducersRequest,
   DescribeProducersResponse,
-} from "../../../protocol/src/kafka/messages/61-describe-producers.ts";
-import type { MetadataRecord } from "../../../protocol/src/kafka/records/metadata-record.ts";
-import { NODE_ID, TestDoor, topicId, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/61-describe-producers.ts";
+import type { MetadataRecord } from "../../../../protocol/src/kafka/records/metadata-record.ts";
+import { NODE_ID, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 const OTHER = 2;
 const EPOCH = 5;
@@ -97,9 +97,9 @@ describe("a partition that another node leads", () => {
     const asked = ["followed", "foreign"].map((name) => ({ name, partitionIndexes: [0] }));
     client.send(DescribeProducersRequest, 0, { topics: asked });
     d.answer("describeProducers", { errorCode: 0, producers: [] });
-    const told = client.take(DescribeProducersResponse, 0).topics;
+    const described = client.take(DescribeProducersResponse, 0).topics;
     assert.deepEqual(
-      told.map(({ partitions }) => partitions[0]!.errorCode),
+      described.map(({ partitions }) => partitions[0]!.errorCode),
       [ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER],
     );
   });

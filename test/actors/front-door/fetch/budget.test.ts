@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { FETCH_BUDGET_LEAST, FetchBudget } from "../../../src/actors/front-door/fetch/reader.ts";
-import type { Signal } from "../../../src/runtime/routine.ts";
+import { FETCH_BUDGET_LEAST, FetchBudget } from "../../../../src/actors/front-door/fetch/reader.ts";
+import type { Signal } from "../../../../src/runtime/routine.ts";
 
 const MIB = 1024 * 1024;
 
 /** A fetch that has requested its budget, and is either waiting or has been granted bytes. */
-class Taking {
+class PendingGrant {
   readonly #routine: ReturnType<FetchBudget["take"]>;
   signal: Signal | undefined;
   waitMs = 0;
@@ -14,10 +14,10 @@ class Taking {
 
   constructor(budget: FetchBudget, wanted: number) {
     this.#routine = budget.take(wanted);
-    this.goOn(undefined);
+    this.resume(undefined);
   }
 
-  goOn(outcome: unknown): this {
+  resume(outcome: unknown): this {
     const step = this.#routine.next(outcome);
     if (step.done === true) this.bytes = step.value;
     else if (step.value.effect === "signal") {
@@ -40,37 +40,37 @@ function stage(unsentBytes = 0) {
 describe("fetch budget", () => {
   test("grants half of the free memory, up to the requested amount", () => {
     const { budget } = stage();
-    assert.equal(new Taking(budget, 50 * MIB).bytes, 16 * MIB);
-    assert.equal(new Taking(budget, 3 * MIB).bytes, 3 * MIB);
-    assert.equal(new Taking(budget, 50 * MIB).bytes, 6.5 * MIB);
+    assert.equal(new PendingGrant(budget, 50 * MIB).bytes, 16 * MIB);
+    assert.equal(new PendingGrant(budget, 3 * MIB).bytes, 3 * MIB);
+    assert.equal(new PendingGrant(budget, 50 * MIB).bytes, 6.5 * MIB);
     assert.equal(budget.granted, 25.5 * MIB);
   });
 
   test("queues fetches that would get little until running reads finish", () => {
     const { budget } = stage();
-    for (let i = 0; i < 7; i++) assert.ok(new Taking(budget, 6 * MIB).bytes >= MIB);
-    const [first, second] = [new Taking(budget, 6 * MIB), new Taking(budget, 6 * MIB)];
+    for (let i = 0; i < 7; i++) assert.ok(new PendingGrant(budget, 6 * MIB).bytes >= MIB);
+    const [first, second] = [new PendingGrant(budget, 6 * MIB), new PendingGrant(budget, 6 * MIB)];
     assert.deepEqual([first.bytes, second.bytes], [-1, -1]);
     budget.giveBack(6 * MIB);
     assert.deepEqual([first.isCalled, second.isCalled], [true, false]);
-    assert.ok(first.goOn({ ok: true, value: true }).bytes >= MIB);
+    assert.ok(first.resume({ ok: true, value: true }).bytes >= MIB);
     assert.ok(second.isCalled, "there was enough for both");
-    assert.ok(second.goOn({ ok: true, value: true }).bytes >= MIB);
+    assert.ok(second.resume({ ok: true, value: true }).bytes >= MIB);
   });
 
   test("doesn't wait for slow clients, and waits only briefly for a slow disk", () => {
     const { memory, budget } = stage(32 * MIB);
-    const only = new Taking(budget, 6 * MIB);
+    const only = new PendingGrant(budget, 6 * MIB);
     assert.equal(only.bytes, FETCH_BUDGET_LEAST);
-    const next = new Taking(budget, 6 * MIB);
+    const next = new PendingGrant(budget, 6 * MIB);
     assert.equal(next.bytes, -1);
     assert.ok(next.waitMs <= 10, "a stalled disk must not block other fetches");
     // The wait times out.
-    assert.equal(next.goOn({ ok: true, value: false }).bytes, FETCH_BUDGET_LEAST);
-    const last = new Taking(budget, 6 * MIB);
+    assert.equal(next.resume({ ok: true, value: false }).bytes, FETCH_BUDGET_LEAST);
+    const last = new PendingGrant(budget, 6 * MIB);
     for (const { bytes } of [only, next]) budget.giveBack(bytes);
     assert.ok(last.isCalled, "no reads are left to wait for");
     memory.unsentBytes = 0;
-    assert.equal(last.goOn({ ok: true, value: true }).bytes, 6 * MIB);
+    assert.equal(last.resume({ ok: true, value: true }).bytes, 6 * MIB);
   });
 });

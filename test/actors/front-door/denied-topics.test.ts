@@ -62,26 +62,26 @@ describe("a fetch session", () => {
     const { door, client } = guarded(refused);
     const codes = () => {
       const { responses, sessionId } = client.take(FetchResponse, VERSION);
-      const told = responses.map((each) => [each.topic, each.partitions[0]!.errorCode]);
-      return { sessionId, told: Object.fromEntries(told) as Record<string, number> };
+      const byTopic = responses.map((each) => [each.topic, each.partitions[0]!.errorCode]);
+      return { sessionId, byTopic: Object.fromEntries(byTopic) as Record<string, number> };
     };
     const topics = ["mine", "theirs"].map((topic) => ({ topic, partitions }));
     client.send(FetchRequest, VERSION, { ...patient, sessionEpoch: 0, topics });
     door.answer("fetch", fetched());
     assert.ok(client.isSilent, "a denied topic doesn't prevent waiting for the others");
     door.advance(500);
-    const { sessionId, told } = codes();
-    assert.deepEqual(told, { mine: 0, theirs: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
+    const { sessionId, byTopic } = codes();
+    assert.deepEqual(byTopic, { mine: 0, theirs: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
 
     const next = { ...patient, maxWaitMs: 0, sessionId, topics: [] };
     client.send(FetchRequest, VERSION, { ...next, sessionEpoch: 1 });
     while (door.asked("fetch").length > 0) door.answer("fetch", fetched());
-    assert.deepEqual(codes().told, { theirs: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
+    assert.deepEqual(codes().byTopic, { theirs: ErrorCode.TOPIC_AUTHORIZATION_FAILED });
 
     refused.clear();
     client.send(FetchRequest, VERSION, { ...next, sessionEpoch: 2 });
     while (door.asked("fetch").length > 0) door.answer("fetch", fetched({ records: batch() }));
-    assert.deepEqual(codes().told, { theirs: 0 });
+    assert.deepEqual(codes().byTopic, { theirs: 0 });
   });
 
   test("reports a deleted topic as unknown instead of denied", () => {

@@ -5,13 +5,13 @@
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
 import * as fc from "fast-check";
-import { HighWatermark } from "../../../src/actors/partition/replica.ts";
-import { ConsumerWatches } from "../../../src/actors/partition/watches.ts";
-import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import type { Heard } from "../../support/actor-harness.ts";
-import { door, fetchRequest } from "./fetch-steps.ts";
-import type { TestClient, TestDoor } from "./test-door.ts";
-import { batch, fetched, topicId } from "./test-door.ts";
+import { HighWatermark } from "../../../../src/actors/partition/replica.ts";
+import { ConsumerWatches } from "../../../../src/actors/partition/watches.ts";
+import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { Heard } from "../../../support/actor-harness.ts";
+import { door, fetchRequest } from "./helpers.ts";
+import type { TestClient, TestDoor } from "../test-door.ts";
+import { batch, fetched, topicId } from "../test-door.ts";
 
 const PARTITIONS = 3;
 const VERSION = 12;
@@ -19,7 +19,7 @@ const VERSION = 12;
 type WatchArgs = Parameters<ConsumerWatches["add"]>[0];
 
 /** The worker that hosts the partitions. */
-class Elsewhere {
+class RemoteWorker {
   readonly partitions = Array.from({ length: PARTITIONS }, (_, index) => {
     const out = { tell: (_: object, __: string, args: unknown) => this.#say(args) };
     return {
@@ -42,7 +42,7 @@ class Elsewhere {
   }
 
   /** Delivers the next message to a partition, if there is one. */
-  hear(): boolean {
+  deliverToPartition(): boolean {
     this.#toHere.push(...this.#door.harness.take());
     const heard = this.#toHere.shift();
     if (heard === undefined) return false;
@@ -58,7 +58,7 @@ class Elsewhere {
   }
 
   /** Delivers the next message to the front door, if there is one. */
-  tell(): boolean {
+  deliverToDoor(): boolean {
     const next = this.#toDoor.shift();
     next?.();
     this.#door.settle();
@@ -87,14 +87,14 @@ class Consumer {
   }
 
   /** Takes a response if one has arrived, and sends the next fetch. */
-  goOn(): boolean {
+  poll(): boolean {
     if (this.#client.isSilent) return false;
     const { sessionId, responses } = this.#client.take(FetchResponse, VERSION);
-    const told = responses.flatMap(({ partitions }) => partitions);
-    for (const { partitionIndex, highWatermark, records } of told) {
+    const returned = responses.flatMap(({ partitions }) => partitions);
+    for (const { partitionIndex, highWatermark, records } of returned) {
       if (records !== null && records.length > 0) this.positions[partitionIndex] = highWatermark;
     }
-    this.#moved = told.map(({ partitionIndex }) => partitionIndex);
+    this.#moved = returned.map(({ partitionIndex }) => partitionIndex);
     if (this.#hasSession) this.#epoch += 1;
     else this.#moved = this.positions.keys().toArray();
     this.#sessionId = sessionId;
@@ -113,9 +113,9 @@ class Consumer {
 
 const step = fc.oneof(
   { weight: 2, arbitrary: fc.record({ produce: fc.nat(PARTITIONS - 1) }) },
-  { weight: 4, arbitrary: fc.constant("hear" as const) },
-  { weight: 4, arbitrary: fc.constant("tell" as const) },
-  { weight: 3, arbitrary: fc.record({ goOn: fc.nat(2) }) },
+  { weight: 4, arbitrary: fc.constant("toPartition" as const) },
+  { weight: 4, arbitrary: fc.constant("toDoor" as const) },
+  { weight: 3, arbitrary: fc.record({ poll: fc.nat(2) }) },
   { weight: 1, arbitrary: fc.record({ wait: fc.constantFrom(100, 500, 5000) }) },
 );
 
@@ -124,20 +124,20 @@ test("a parked fetch never misses available records", () => {
     fc.array(step, { minLength: 40, maxLength: 150, size: "max" }),
     (steps) => {
       const d = door(PARTITIONS);
-      const elsewhere = new Elsewhere(d);
+      const remote = new RemoteWorker(d);
       const consumers = [true, true, false].map((hasSession) => new Consumer(d, hasSession));
       for (const each of steps) {
-        if (each === "hear") elsewhere.hear();
-        else if (each === "tell") elsewhere.tell();
-        else if ("produce" in each) elsewhere.produce(each.produce);
-        else if ("goOn" in each) consumers[each.goOn]!.goOn();
+        if (each === "toPartition") remote.deliverToPartition();
+        else if (each === "toDoor") remote.deliverToDoor();
+        else if ("produce" in each) remote.produce(each.produce);
+        else if ("poll" in each) consumers[each.poll]!.poll();
         else d.advance(each.wait);
       }
       // Deliver all messages without advancing time. Any fetch that's still parked must be caught
       // up.
-      const goesOn = (): boolean => consumers.some((each) => each.goOn());
-      while (goesOn() || elsewhere.hear() || elsewhere.tell());
-      const ends = elsewhere.partitions.map(({ end }) => end.offset);
+      const pollAll = (): boolean => consumers.some((each) => each.poll());
+      while (pollAll() || remote.deliverToPartition() || remote.deliverToDoor());
+      const ends = remote.partitions.map(({ end }) => end.offset);
       for (const { positions } of consumers) assert.deepEqual(positions, ends);
     },
   );

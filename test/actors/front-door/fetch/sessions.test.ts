@@ -1,11 +1,11 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { EVICTION_AFTER_MS } from "../../../src/actors/front-door/fetch/sessions.ts";
-import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import type { Wanted } from "./fetch-steps.ts";
-import { asked, door, fetchRequest, readable, told, watches } from "./fetch-steps.ts";
-import type { TestClient } from "./test-door.ts";
-import { batch, fetched, TestDoor, topicId, topicRecords } from "./test-door.ts";
+import { EVICTION_AFTER_MS } from "../../../../src/actors/front-door/fetch/sessions.ts";
+import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import type { Wanted } from "./helpers.ts";
+import { asked, door, fetchRequest, readable, takePartitions, watches } from "./helpers.ts";
+import type { TestClient } from "../test-door.ts";
+import { batch, fetched, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 const VERSION = 12;
 
@@ -75,18 +75,18 @@ describe("fetch sessions", () => {
     send(client, [id, 1], [[1, 6]]);
     assert.deepEqual(asked(d), ["1@6 1000 whole"], "the others are watched");
     d.answer("fetch", fetched({ highWatermark: 8, records: batch() }));
-    assert.deepEqual(told(client), ["1: 0 8 70"]);
+    assert.deepEqual(takePartitions(client), ["1: 0 8 70"]);
 
     // A new high watermark or log start offset is also a change.
     send(client, [id, 2], [[1, 9]]);
     d.answer("fetch", fetched({ highWatermark: 9, logStartOffset: 0 }));
     d.advance(500);
-    assert.deepEqual(told(client), ["1: 0 9 0"]);
+    assert.deepEqual(takePartitions(client), ["1: 0 9 0"]);
     readable(d, 1, 9, 0);
     send(client, [id, 3], []);
     d.answer("fetch", fetched({ highWatermark: 9, logStartOffset: 4 }));
     d.advance(500);
-    assert.deepEqual(told(client), ["1: 0 9 0"]);
+    assert.deepEqual(takePartitions(client), ["1: 0 9 0"]);
   });
 
   test("a caught-up client causes no reads or watch messages", () => {
@@ -97,7 +97,7 @@ describe("fetch sessions", () => {
       send(client, [id, epoch], []);
       assert.ok(client.isSilent, "it waits on the session's partitions");
       d.advance(500);
-      assert.deepEqual(told(client), []);
+      assert.deepEqual(takePartitions(client), []);
     }
     assert.deepEqual(d.harness.take(), []);
   });
@@ -115,7 +115,7 @@ describe("fetch sessions", () => {
       readable(d, 0, offset + 1, 70);
       assert.deepEqual(asked(d), [`0@${offset} 1000 whole`]);
       d.answer("fetch", fetched({ highWatermark: offset + 1, records: batch() }));
-      assert.deepEqual(told(client), [`0: 0 ${offset + 1} 70`]);
+      assert.deepEqual(takePartitions(client), [`0: 0 ${offset + 1} 70`]);
     }
     assert.equal(watches(d).length, 1, "one watch has served them all");
   });
@@ -156,7 +156,7 @@ describe("fetch sessions", () => {
     assert.equal(client.take(FetchResponse, 13).errorCode, 106);
     send(client, [id, 1], []);
     d.advance(500);
-    assert.deepEqual(told(client), [], "the session is unaffected");
+    assert.deepEqual(takePartitions(client), [], "the session is unaffected");
   });
 
   test("epoch 0 replaces the session, and -1 closes it", () => {
@@ -172,7 +172,7 @@ describe("fetch sessions", () => {
     assert.equal(d.counters.fetchWatches, 0, "the first session's watch is removed");
 
     send(client, [second, -1], []);
-    assert.deepEqual(told(client), []);
+    assert.deepEqual(takePartitions(client), []);
     assert.equal(d.counters.fetchSessions, 0);
   });
 
@@ -189,7 +189,7 @@ describe("fetch sessions", () => {
       ["unwatch 0"],
     );
     d.advance(500);
-    assert.deepEqual(told(client), []);
+    assert.deepEqual(takePartitions(client), []);
     send(client, [id, 2], [], [1]);
     assert.equal(client.take(FetchResponse, VERSION).sessionId, 0);
     assert.equal(d.counters.fetchSessions, 0);
@@ -201,10 +201,14 @@ describe("fetch sessions", () => {
     const id = openSession(d, client, [0]);
     send(client, [id, 1], [[0, 99]]);
     d.answer("fetch", fetched({ errorCode: 1, highWatermark: -1, logStartOffset: -1 }));
-    assert.deepEqual(told(client), ["0: 1 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 1 -1 0"]);
     send(client, [id, 2], [[0, 5]]);
     d.advance(500);
-    assert.deepEqual(told(client), ["0: 0 5 0"], "sent although it's the same as before the error");
+    assert.deepEqual(
+      takePartitions(client),
+      ["0: 0 5 0"],
+      "sent although it's the same as before the error",
+    );
   });
 
   test("a partition that returned data moves behind the others", () => {
@@ -216,7 +220,7 @@ describe("fetch sessions", () => {
     d.answer("fetch", fetched({ highWatermark: 5, records: batch() }));
     d.answer("fetch", fetched({ highWatermark: 5 }));
     d.answer("fetch", fetched({ highWatermark: 5 }));
-    assert.deepEqual(told(client), ["0: 0 5 70"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 70"]);
     send(client, [id, 2], [[0, 4]]);
     assert.deepEqual(asked(d), ["1@4 1000 whole", "2@4 1000", "0@4 1000"]);
   });
@@ -251,7 +255,7 @@ describe("fetch sessions", () => {
     const { sessionId, responses } = client.take(FetchResponse, VERSION);
     assert.equal(responses[0]!.partitions[0]!.errorCode, 3);
     send(client, [sessionId, 1], []);
-    assert.deepEqual(told(client), ["7: 3 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["7: 3 -1 0"]);
   });
 
   test("a fetch reads only the partitions that changed", () => {
@@ -262,7 +266,7 @@ describe("fetch sessions", () => {
     send(client, [id, 1], []);
     assert.deepEqual(asked(d), ["2@5 1000 whole"]);
     d.answer("fetch", fetched({ highWatermark: 6, records: batch() }));
-    assert.deepEqual(told(client), ["2: 0 6 70"]);
+    assert.deepEqual(takePartitions(client), ["2: 0 6 70"]);
   });
 
   test("concurrent use of a session fails the older fetch", () => {
@@ -273,7 +277,7 @@ describe("fetch sessions", () => {
     send(other, [id, 2], []);
     d.advance(500);
     assert.deepEqual(refusal(one), { errorCode: 71, sessionId: id });
-    assert.deepEqual(told(other), []);
+    assert.deepEqual(takePartitions(other), []);
   });
 
   test("an evicted session still answers its parked fetch", () => {
@@ -289,7 +293,7 @@ describe("fetch sessions", () => {
     assert.equal(d.counters.fetchSessionEvictions, 1);
     readable(d, 0, 6, 70);
     d.answer("fetch", fetched({ highWatermark: 6, records: batch() }));
-    assert.deepEqual(told(client), ["0: 0 6 70"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 6 70"]);
     readable(d, 0, 7, 70);
     assert.equal(d.counters.fetchWatches, 1, "the evicted session's watch is removed");
   });

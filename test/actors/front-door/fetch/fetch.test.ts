@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ProduceRequest } from "../../../protocol/src/kafka/messages/00-produce.ts";
-import { FetchRequest, FetchResponse } from "../../../protocol/src/kafka/messages/01-fetch.ts";
-import { asked, door, fetchRequest, told } from "./fetch-steps.ts";
-import { batch, fetched, TestDoor, topicId, topicRecords } from "./test-door.ts";
+import { ProduceRequest } from "../../../../protocol/src/kafka/messages/00-produce.ts";
+import { FetchRequest, FetchResponse } from "../../../../protocol/src/kafka/messages/01-fetch.ts";
+import { asked, door, fetchRequest, takePartitions } from "./helpers.ts";
+import { batch, fetched, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 describe("fetch", () => {
   test("returns the records unchanged in every version", () => {
@@ -41,7 +41,7 @@ describe("fetch", () => {
     d.answer("fetch", fetched({ highWatermark: 5, records: second }));
     assert.ok(client.chunks.includes(first));
     assert.ok(client.chunks.includes(second));
-    assert.deepEqual(told(client), ["0: 0 5 5000", "1: 0 5 6000"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 5 5000", "1: 0 5 6000"]);
   });
 
   test("passes on the isolation level and epochs, and returns aborted transactions", () => {
@@ -82,7 +82,7 @@ describe("fetch", () => {
     );
     d.answer("fetch", fetched({ errorCode: 1, highWatermark: -1, logStartOffset: -1 }));
     d.answer("fetch", fetched({ highWatermark: 0 }));
-    assert.deepEqual(told(client), ["0: 1 -1 0", "1: 0 0 0", "9: 3 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 1 -1 0", "1: 0 0 0", "9: 3 -1 0"]);
   });
 
   test("returns a diverging epoch immediately", () => {
@@ -99,7 +99,7 @@ describe("fetch", () => {
     const client = d.connect();
     client.send(FetchRequest, 5, fetchRequest("a", [[0, 5]]));
     d.answer("fetch", fetched({ errorCode: 56, highWatermark: -1 }));
-    assert.deepEqual(told(client, 5), ["0: 6 -1 0"]);
+    assert.deepEqual(takePartitions(client, 5), ["0: 6 -1 0"]);
   });
 
   test("returns NOT_LEADER_OR_FOLLOWER for an unopened partition, with a leader hint from v16", () => {
@@ -122,7 +122,7 @@ describe("fetch", () => {
     const d = door();
     const client = d.connect();
     client.send(FetchRequest, 12, { ...fetchRequest("a", [[0, 0]]), replicaId: 2 });
-    assert.deepEqual(told(client), ["0: 6 -1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 6 -1 0"]);
     const body = fetchRequest("a", [[0, 0]]);
     const topics = [{ ...body.topics[0]!, topicId: topicId("a") }];
     client.send(FetchRequest, 16, { ...body, topics, replicaState: { replicaId: 2 } });
@@ -156,7 +156,7 @@ describe("fetch limits", () => {
     d.answer("fetch", fetched({ highWatermark: 1, records: batch(1000) }));
     assert.deepEqual(asked(d), ["3@0 600"]);
     d.answer("fetch", fetched({ highWatermark: 1 }));
-    assert.deepEqual(told(client), ["0: 0 1 900", "1: 0 0 0", "2: 0 1 1000", "3: 0 1 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 1 900", "1: 0 0 0", "2: 0 1 1000", "3: 0 1 0"]);
   });
 
   test("returns the first available batch whole, even above the limits", () => {
@@ -183,7 +183,7 @@ describe("fetch limits", () => {
     assert.deepEqual(asked(d), ["1@0 1000 whole"]);
     d.answer("fetch", fetched({ highWatermark: 5, records: batch(3500) }));
     // The third partition stayed within its own limit, but the response has no room left.
-    assert.deepEqual(told(client), ["0: 0 0 0", "1: 0 5 3500", "2: 0 5 0"]);
+    assert.deepEqual(takePartitions(client), ["0: 0 0 0", "1: 0 5 3500", "2: 0 5 0"]);
   });
 
   test("caps the request's limit at fetch.max.bytes", () => {

@@ -1,13 +1,13 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import {
   ProduceRequest,
   ProduceResponse,
-} from "../../../protocol/src/kafka/messages/00-produce.ts";
-import { buildBatch } from "../../../protocol/src/kafka/record-batch.ts";
-import type { Draft } from "../../../protocol/src/kafka/schema.ts";
-import { batch, produced, TestDoor, topicId, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/00-produce.ts";
+import { buildBatch } from "../../../../protocol/src/kafka/record-batch.ts";
+import type { Draft } from "../../../../protocol/src/kafka/schema.ts";
+import { batch, produced, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 type TopicData = Draft<typeof ProduceRequest>["topicData"][number];
 
@@ -49,12 +49,12 @@ describe("produce", () => {
       9,
       request([data("b", [0, first]), data("a", [1, batch()], [0, batch()])]),
     );
-    const heard = d.asked("produce");
+    const calls = d.asked("produce");
     assert.deepEqual(
-      heard.map(({ who }) => who),
+      calls.map(({ who }) => who),
       [`partition ${topicId("b")}-0`, `partition ${topicId("a")}-1`, `partition ${topicId("a")}-0`],
     );
-    assert.deepEqual(heard[0]!.args, { batch: first, acks: -1, produceVersion: 9 });
+    assert.deepEqual(calls[0]!.args, { batch: first, acks: -1, produceVersion: 9 });
     assert.ok(client.isSilent);
 
     d.answer("produce", produced({ baseOffset: 7, logAppendTimeMs: 5, logStartOffset: 3 }));
@@ -88,11 +88,11 @@ describe("produce", () => {
       const [first] = take(client, version).responses;
       const partition = first!.partitionResponses[0]!;
       assert.equal(partition.errorCode, 87, `v${version}`);
-      const told = version >= 8;
-      assert.equal(partition.errorMessage, told ? "one bad record" : null);
+      const hasRecordErrors = version >= 8;
+      assert.equal(partition.errorMessage, hasRecordErrors ? "one bad record" : null);
       assert.deepEqual(
         partition.recordErrors,
-        told ? [{ batchIndex: 2, batchIndexErrorMessage: "no key" }] : [],
+        hasRecordErrors ? [{ batchIndex: 2, batchIndexErrorMessage: "no key" }] : [],
       );
       if (version >= 13) assert.equal(first!.topicId, topicId("a"));
     }

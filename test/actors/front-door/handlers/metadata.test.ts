@@ -1,19 +1,19 @@
 import { strict as assert } from "node:assert";
 import { describe, test } from "node:test";
-import { ZERO_UUID } from "../../../protocol/src/base/uuid.ts";
+import { ZERO_UUID } from "../../../../protocol/src/base/uuid.ts";
 import {
   MetadataRequest,
   MetadataResponse,
-} from "../../../protocol/src/kafka/messages/03-metadata.ts";
+} from "../../../../protocol/src/kafka/messages/03-metadata.ts";
 import {
   DescribeClusterRequest,
   DescribeClusterResponse,
-} from "../../../protocol/src/kafka/messages/60-describe-cluster.ts";
+} from "../../../../protocol/src/kafka/messages/60-describe-cluster.ts";
 import {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-} from "../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
-import { brokerRecord, TestDoor, topicId, topicRecords } from "./test-door.ts";
+} from "../../../../protocol/src/kafka/messages/75-describe-topic-partitions.ts";
+import { brokerRecord, TestDoor, topicId, topicRecords } from "../test-door.ts";
 
 function door(properties: Record<string, string> = {}): TestDoor {
   const records = [...topicRecords("a", 2), ...topicRecords("b", 1)];
@@ -124,9 +124,9 @@ describe("Metadata", () => {
     const errorMessage = "Topic 'a.b' collides with existing topic: a_b";
     const failed = { name: "a.b", topicId: ZERO_UUID, partitionCount: -1, replicationFactor: -1 };
     d.answer("createTopics", { results: [{ ...failed, errorCode: 17, errorMessage }] });
-    const told = d.harness.logged.at(-1)!;
-    assert.equal(told.level, "warn");
-    assert.deepEqual(told.fields, { name: "a.b", reason: errorMessage });
+    const logLine = d.harness.logged.at(-1)!;
+    assert.equal(logLine.level, "warn");
+    assert.deepEqual(logLine.fields, { name: "a.b", reason: errorMessage });
   });
 
   test("doesn't auto-create if the request forbids it or the topic is internal", () => {
@@ -240,13 +240,13 @@ describe("DescribeCluster", () => {
 describe("DescribeTopicPartitions", () => {
   function pages(d: TestDoor, names: string[], responsePartitionLimit: number): string[][] {
     const client = d.connect();
-    const told: string[][] = [];
+    const result: string[][] = [];
     let cursor: { topicName: string; partitionIndex: number } | null = null;
     do {
       const topics = names.map((name) => ({ name }));
       client.send(DescribeTopicPartitionsRequest, 0, { topics, responsePartitionLimit, cursor });
       const response = client.take(DescribeTopicPartitionsResponse, 0);
-      told.push(
+      result.push(
         response.topics.flatMap(({ name, errorCode, partitions }) =>
           errorCode === 0
             ? partitions.map(({ partitionIndex }) => `${name}-${partitionIndex}`)
@@ -255,7 +255,7 @@ describe("DescribeTopicPartitions", () => {
       );
       cursor = response.nextCursor;
     } while (cursor !== null);
-    return told;
+    return result;
   }
 
   test("continues each page at the cursor, across topics", () => {
