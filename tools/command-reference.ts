@@ -1,4 +1,4 @@
-// The generated parts of docs/COMMAND-LINE.md: every command with what it takes and gives, as it declares it.
+// Generates the reference parts of docs/COMMAND-LINE.md from the commands' declarations.
 
 import type { Load } from "../src/cli/nouns.ts";
 import { nouns, singles } from "../src/cli/nouns.ts";
@@ -13,16 +13,16 @@ import {
 import type { Fields, OptionSpec, Verb } from "../src/cli/frame/verb.ts";
 import { fieldOf } from "../src/cli/frame/verb.ts";
 
-/** A pipe would end a cell, and an asterisk may begin something. */
+/** Escapes the characters that would end a table cell or start emphasis in Markdown. */
 const cell = (text: string): string => text.replaceAll("|", "\\|").replaceAll("*", "\\*");
 
 function optionLines(options: Readonly<Record<string, OptionSpec>>): string {
   const rows = Object.entries(options).map(([name, { description, value, among, isMany }]) => {
     const typed = value === undefined ? name : `${name} ${value}`;
-    const only = among === undefined ? "" : `: ${among.join(", ")}`;
-    return `| \`${typed.replaceAll("|", "\\|")}\` | ${cell(description + only)}${isMany === true ? "; many times" : ""} |`;
+    const only = among === undefined ? "" : `; one of: ${among.join(", ")}`;
+    return `| \`${typed.replaceAll("|", "\\|")}\` | ${cell(description + only)}${isMany === true ? " (repeatable)" : ""} |`;
   });
-  return rows.length === 0 ? "" : `\n| option | |\n| --- | --- |\n${rows.join("\n")}\n`;
+  return rows.length === 0 ? "" : `\n| option | description |\n| --- | --- |\n${rows.join("\n")}\n`;
 }
 
 function fieldsText(fields: Fields): string {
@@ -34,10 +34,10 @@ function fieldsText(fields: Fields): string {
   return texts.join(" · ");
 }
 
-function asksText(confirms: true | string): string {
+function confirmationText(confirms: true | string): string {
   return confirms === true
-    ? " Asks first, or needs `--yes`."
-    : ` With \`${confirms}\` it asks first, or needs \`--yes\`.`;
+    ? " Asks for confirmation unless you pass `--yes`."
+    : ` With \`${confirms}\`, asks for confirmation unless you pass \`--yes\`.`;
 }
 
 function commandText(called: string, command: Verb): string {
@@ -54,8 +54,8 @@ function commandText(called: string, command: Verb): string {
   const output =
     gives === undefined
       ? ""
-      : `\nGives ${isOne === true ? "one" : "a list"} of ${fieldsText(gives)}.\n`;
-  const asks = confirms === undefined ? "" : asksText(confirms);
+      : `\nOutput fields (${isOne === true ? "one object" : "a list"}): ${fieldsText(gives)}.\n`;
+  const asks = confirms === undefined ? "" : confirmationText(confirms);
   const lines = examples.map((each) => `gofka ${each}\n`).join("");
   return [
     `#### \`${`${called} ${takes}`.trim()}\`\n`,
@@ -80,7 +80,7 @@ async function allCommands(): Promise<string> {
     );
     for (const [verb, load] of Object.entries(verbs)) await add(`gofka ${noun} ${verb}`, load);
   }
-  parts.push("### Commands of one word\n");
+  parts.push("### Other commands\n");
   for (const [name, { load }] of Object.entries(singles)) await add(`gofka ${name}`, load);
   return parts.join("\n").trimEnd();
 }
@@ -94,16 +94,16 @@ function commonOptions(): string {
   const rows = Object.entries(options).map(([name, spec]) => {
     const { description, among } = spec;
     const variable = variables[name];
-    const only = among === undefined ? "" : `: ${among.join(", ")}`;
+    const only = among === undefined ? "" : `; one of: ${among.join(", ")}`;
     const typed = optionText(name, spec);
     return `| \`${typed}\` | ${variable === undefined ? "" : `\`${variable}\``} | ${cell(description + only)} |`;
   });
-  return `| option | variable | |\n| --- | --- | --- |\n${rows.join("\n")}`;
+  return `| option | variable | description |\n| --- | --- | --- |\n${rows.join("\n")}`;
 }
 
 function exitCodeTable(): string {
   const rows = exitCodes.map(([code, description]) => `| ${code} | ${description} |`);
-  return `| code | |\n| --- | --- |\n${rows.join("\n")}`;
+  return `| code | meaning |\n| --- | --- |\n${rows.join("\n")}`;
 }
 
 const commands = await allCommands();

@@ -38,29 +38,29 @@ export type Arguments =
 
 export const usage = `Usage: gofka start [server.properties] [options]
 
-Starts one node and serves Kafka clients until it is told to stop (Ctrl-C or SIGTERM).
+Start a node and serve Kafka clients until Ctrl-C or SIGTERM.
 
-  --port N          listen on this port; 0 takes a free one       (default 9092)
-  --data-dir DIR    keep the data here                            (default ./gofka-data)
-  --workers N       worker threads; 0 runs all on the main one    (default: cores - 1, at least 1)
-                    --hosts is its older name
-  --set KEY=VALUE   any setting of server.properties; may be given many times;
-                    --override is the same, as Kafka calls it
-  --log-level LEVEL  trace, debug, info, warn, error, fatal, silent  (default info)
-  --env-settings    also take settings from the environment, as images of Kafka do:
-                    KAFKA_NUM_PARTITIONS=5 is num.partitions=5
-  --check           start nothing: show the settings and where each comes from, where the node
-                    would listen and keep its data, and what is wrong; --check=all: defaults too
-  --until-stdin-closes   end also when stdin does, as it does when the parent process ends
-  -h, --help        this page
-  --version         the version
+Options:
+  --port N              port to listen on; 0 picks a free port (default 9092)
+  --data-dir DIR        data directory (default ./gofka-data)
+  --workers N           number of worker threads; 0 runs everything on the main thread
+                        (default: cores - 1, at least 1; alias: --hosts)
+  --set KEY=VALUE       set a server.properties setting (repeatable; alias: --override)
+  --log-level LEVEL     trace, debug, info, warn, error, fatal or silent (default info)
+  --env-settings        also read settings from the environment, like Kafka's Docker images:
+                        KAFKA_NUM_PARTITIONS=5 sets num.partitions=5
+  --check               validate the configuration without starting, and show each setting
+                        with its source; --check=all includes defaults
+  --until-stdin-closes  stop when stdin closes, for example when the parent process exits
+  -h, --help            show this help
+  --version             show the version
 
-A later value replaces an earlier one: the file comes first, then the environment, then the options
-in their order.
+Options override the environment, which overrides the file. Later options override earlier ones.
 
-gofka secure makes certificates, a user and settings: gofka secure --help
-gofka cluster runs several nodes on this machine: gofka cluster --help
-gofka wire turns bytes of Kafka's protocol into JSON and back: gofka wire --help
+See also:
+  gofka secure --help   create certificates, an admin user and secure settings
+  gofka cluster --help  run several nodes on this machine
+  gofka wire --help     convert Kafka protocol messages to and from JSON
 `;
 
 export function parseArguments(words: readonly string[]): Arguments {
@@ -70,10 +70,10 @@ export function parseArguments(words: readonly string[]): Arguments {
   if (command === undefined || command === "help") return { command: "help" };
   if (command === "version" || command === "-v") return { command: "version" };
   if (command === "start") return parseStart(rest);
-  const known = "the commands are gofka start, gofka secure, gofka cluster and gofka wire";
+  const known = "run 'gofka --help' for a list of commands";
   const isForStart = command.startsWith("-") || command.endsWith(".properties");
   const hint = isForStart ? `did you mean gofka start ${command}?` : known;
-  return invalid(`there is no command "${command}"; ${hint}`);
+  return invalid(`unknown command "${command}"; ${hint}`);
 }
 
 export const startOptions: OptionKinds = {
@@ -116,13 +116,13 @@ function parseStart(words: readonly string[]): Arguments {
 function withWord(start: StartArguments, { name, value }: ReadWord): StartArguments | string {
   if (name === null) {
     if (start.propertiesFile !== null)
-      return `gofka start takes one settings file, and "${value}" is a second one`;
+      return `unexpected argument "${value}"; gofka start accepts only one settings file`;
     return value === ""
-      ? "the path of the settings file is empty: give one, or leave it out"
+      ? "the settings file path must not be empty"
       : { ...start, propertiesFile: value };
   }
   if (name === "--check") {
-    if (value !== null && value !== "all") return `--check takes no value, or =all, not "${value}"`;
+    if (value !== null && value !== "all") return `--check accepts only =all, got "${value}"`;
     return { ...start, check: value === null ? "set" : "all" };
   }
   if (name === "--env-settings") return { ...start, readsEnvironment: true };
@@ -146,7 +146,7 @@ function withValue(start: StartArguments, name: string, value: string): StartArg
     }
     case "--data-dir":
       return value === ""
-        ? "--data-dir needs the path of a directory"
+        ? "--data-dir must not be empty"
         : { ...start, dataDirectory: value };
     default: {
       const setting = parsePair("--set", value);

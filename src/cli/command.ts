@@ -116,7 +116,7 @@ async function quorumOf(node: RunningNode, { nodeId, quorum }: BrokerSettings): 
 function reportError(lines: readonly string[]): number {
   for (const line of lines.slice(0, LINES_MAX)) process.stderr.write(`gofka: ${line}\n`);
   if (lines.length > LINES_MAX) {
-    process.stderr.write(`gofka: and ${lines.length - LINES_MAX} more problems of this kind\n`);
+    process.stderr.write(`gofka: and ${lines.length - LINES_MAX} more errors\n`);
   }
   return 1;
 }
@@ -129,7 +129,7 @@ function hint(address: string, directory: string): string {
   const gofka = import.meta.url.endsWith(".ts") ? "npm run -s gofka --" : "npx gofka";
   const at = address === DEFAULT_SERVER ? "" : ` -b ${address}`;
   return `
-  Data is kept in ${directory}. Stop with Ctrl-C. In another shell, for example:
+  Data directory: ${directory}. Press Ctrl-C to stop. Try this in another shell:
 
     echo hello | ${gofka} produce greetings${at}
     ${gofka} consume greetings${at}

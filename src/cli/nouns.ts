@@ -19,7 +19,7 @@ export type Noun = {
 
 export const nouns: Readonly<Record<string, Noun>> = {
   topics: {
-    description: "topics, their partitions and settings",
+    description: "manage topics",
     verbs: {
       list: () => import("./verbs/topics/list.ts"),
       describe: () => import("./verbs/topics/describe.ts"),
@@ -34,7 +34,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   groups: {
-    description: "groups of consumers: how far they are, and why they stand still",
+    description: "inspect and manage consumer groups",
     verbs: {
       list: () => import("./verbs/groups/list.ts"),
       describe: () => import("./verbs/groups/describe.ts"),
@@ -45,7 +45,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   streams: {
-    description: "applications of streams: how far they are, and how they begin anew",
+    description: "inspect and reset streams applications",
     verbs: {
       list: () => import("./verbs/streams/list.ts"),
       describe: () => import("./verbs/streams/describe.ts"),
@@ -53,7 +53,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   cluster: {
-    description: "the cluster as a whole, or one of several nodes on this machine",
+    description: "manage a cluster, or run one on this machine",
     verbs: {
       info: () => import("./verbs/cluster/info.ts"),
       health: () => import("./verbs/cluster/health.ts"),
@@ -73,7 +73,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   partitions: {
-    description: "who leads them, and where their replicas are",
+    description: "manage partition leaders and replicas",
     verbs: {
       leaders: () => import("./verbs/partitions/leaders.ts"),
       elect: () => import("./verbs/partitions/elect.ts"),
@@ -82,7 +82,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   transactions: {
-    description: "transactions, and those that hang",
+    description: "inspect transactions and abort hanging ones",
     verbs: {
       list: () => import("./verbs/transactions/list.ts"),
       describe: () => import("./verbs/transactions/describe.ts"),
@@ -91,7 +91,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   acls: {
-    description: "who may do what",
+    description: "manage access control lists",
     verbs: {
       list: () => import("./verbs/acls/list.ts"),
       create: () => import("./verbs/acls/create.ts"),
@@ -99,7 +99,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   users: {
-    description: "who can log in by SCRAM",
+    description: "manage SCRAM users",
     verbs: {
       list: () => import("./verbs/users/list.ts"),
       set: () => import("./verbs/users/set.ts"),
@@ -107,14 +107,14 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   quotas: {
-    description: "how much somebody may send, fetch or ask",
+    description: "manage client quotas",
     verbs: {
       list: () => import("./verbs/quotas/list.ts"),
       set: () => import("./verbs/quotas/set.ts"),
     },
   },
   bench: {
-    description: "how fast a cluster is, in the words of Kafka's own tools",
+    description: "measure throughput and latency",
     verbs: {
       produce: () => import("./verbs/bench/produce.ts"),
       consume: () => import("./verbs/bench/consume.ts"),
@@ -122,7 +122,7 @@ export const nouns: Readonly<Record<string, Noun>> = {
     },
   },
   dump: {
-    description: "what is in the files of a data directory",
+    description: "inspect the files in a data directory",
     verbs: {
       batches: () => import("./verbs/dump/batches.ts"),
       records: () => import("./verbs/dump/records.ts"),
@@ -142,31 +142,31 @@ export function withVerbJoined(words: readonly string[]): readonly string[] {
 export const singles: Readonly<
   Record<string, { readonly description: string; readonly load: Load }>
 > = {
-  consume: { description: "shows the records of topics", load: () => import("./verbs/consume.ts") },
-  dev: { description: "starts a node for a developer's day", load: () => import("./verbs/dev.ts") },
+  consume: { description: "read records from topics", load: () => import("./verbs/consume.ts") },
+  dev: { description: "start a local node for development", load: () => import("./verbs/dev.ts") },
   doctor: {
-    description: "finds out why clients cannot reach a cluster, and which line to change",
+    description: "diagnose why clients can't connect to a cluster",
     load: () => import("./verbs/doctor.ts"),
   },
   history: {
-    description: "tells what changed in a cluster, when and why",
+    description: "show what changed in a cluster, when and why",
     load: () => import("./verbs/history.ts"),
   },
-  produce: { description: "writes records to a topic", load: () => import("./verbs/produce.ts") },
+  produce: { description: "write records to a topic", load: () => import("./verbs/produce.ts") },
   "log-dirs": {
-    description: "what lies in the directories of brokers, and how much room is left",
+    description: "show disk usage of the brokers' data directories",
     load: () => import("./verbs/log-dirs.ts"),
   },
   completion: {
-    description: "lets a shell complete what is typed behind gofka",
+    description: "print a shell completion script",
     load: () => import("./verbs/completion.ts"),
   },
 };
 
 /** Commands that src/main.ts dispatches directly. Each has its own parser and help page. */
 export const others: Readonly<Record<string, string>> = {
-  start: "starts one node and serves clients until it is told to stop",
-  secure: "makes certificates, a user and settings",
-  compat: "answers as Kafka's own tools do, for scripts that have their flags",
-  wire: "turns bytes of Kafka's protocol into JSON and back",
+  start: "start a node",
+  secure: "create certificates, an admin user and secure settings",
+  compat: "run drop-in replacements for Kafka's tools",
+  wire: "convert Kafka protocol messages to and from JSON",
 };

@@ -39,7 +39,7 @@ export function readWords(
     const raw = equals < 0 ? null : word.slice(equals + 1);
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
     if (kind === undefined) return unknownOption(name, Object.keys(kinds), help);
-    if (kind === "flag" && raw !== null) return `${name} takes no value`;
+    if (kind === "flag" && raw !== null) return `${name} doesn't take a value`;
     if (kind !== "value" || raw !== null) {
       read.push({ name, value: raw });
       continue;
@@ -47,7 +47,7 @@ export function readWords(
     const next = words[++at];
     // The value is missing. Don't consume the next option in its place.
     if (next === undefined || Object.hasOwn(kinds, nameOf(next.split("=", 1)[0] ?? "", kinds))) {
-      return `${name} needs a value`;
+      return `${name} requires a value`;
     }
     read.push({ name, value: next });
   }
@@ -61,7 +61,7 @@ function nameOf(typed: string, kinds: OptionKinds): string {
 
 function unknownOption(name: string, known: readonly string[], help: string): string {
   const nearest = nearestName(name, known);
-  return `there is no option ${name}; ${nearest === undefined ? `see ${help}` : `did you mean ${nearest}?`}`;
+  return `unknown option ${name}; ${nearest === undefined ? `see ${help}` : `did you mean ${nearest}?`}`;
 }
 
 export const logLevels = ["trace", "debug", "info", "warn", "error", "fatal", "silent"] as const;

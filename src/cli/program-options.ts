@@ -11,7 +11,7 @@ import { logLevels, PORT_MAX, WORKERS_MAX } from "./options.ts";
 type Rule = (value: unknown) => string | undefined;
 
 function wholeNumber(min: number, max: number): Rule {
-  const wanted = `must be a whole number from ${min} to ${max}`;
+  const wanted = `must be an integer from ${min} to ${max}`;
   return (value) =>
     typeof value === "number" && Number.isInteger(value) && value >= min && value <= max
       ? undefined
@@ -25,11 +25,11 @@ const common: Readonly<Record<string, Rule>> = {
   dataDir: (value) =>
     typeof value === "string" && value !== ""
       ? undefined
-      : "must be the path of a directory; leave it out for data that ends with the program",
+      : "must be a directory path (omit it for temporary data)",
   config: (value) =>
     typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Map)
       ? undefined
-      : "must be an object of settings by their names in server.properties",
+      : "must be an object of server.properties settings",
 };
 
 const functions: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
@@ -52,7 +52,7 @@ const functions: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
 /** Throws a `StartRefused` that names the option. */
 export function checkOptions(called: "Gofka.start" | "Gofka.startCluster", options: unknown): void {
   if (typeof options !== "object" || options === null) {
-    throw refusal(`${called} takes an object of options, not ${shown(options)}`);
+    throw refusal(`${called} expects an options object, got ${shown(options)}`);
   }
   const rules = functions[called] ?? {};
   for (const [name, value] of Object.entries(options)) {
@@ -60,7 +60,7 @@ export function checkOptions(called: "Gofka.start" | "Gofka.startCluster", optio
     const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
     if (rule === undefined) throw refusal(`${called} has no option ${name}${hint(called, name)}`);
     const wanted = rule(value);
-    if (wanted !== undefined) throw refusal(`${name} ${wanted}, not ${shown(value)}`);
+    if (wanted !== undefined) throw refusal(`${name} ${wanted}, got ${shown(value)}`);
     const slip = name === "dataDir" ? directorySlip(String(value)) : undefined;
     if (slip !== undefined) throw refusal(`${name}: ${slip}`);
   }
@@ -72,7 +72,7 @@ function hint(called: string, name: string): string {
   const other = Object.keys(functions).find((each) => Object.hasOwn(functions[each] ?? {}, name));
   if (other !== undefined) return `; it is an option of ${other}`;
   if (classifyBrokerKey(name).verdict === "unknown") return "";
-  return `; it is a setting, to be passed as config: { ${JSON.stringify(name)}: ... }`;
+  return `; to set a broker setting, pass config: { ${JSON.stringify(name)}: ... }`;
 }
 
 /** Converts settings to strings, skipping undefined ones. */
@@ -85,7 +85,7 @@ export function settingsOf(config: Readonly<Record<string, unknown>> = {}): [str
       if (wrong === undefined && values.every((each) => each !== undefined)) {
         return [key, values.map(String).join()];
       }
-      throw refusal(`config: ${key} must be text, a number or a boolean, not ${shown(wrong)}`);
+      throw refusal(`config: ${key} must be a string, number or boolean, got ${shown(wrong)}`);
     });
 }
 

@@ -9,8 +9,8 @@ const problem = (line: string): string => {
   return parsed.command === "invalid" ? parsed.problem : "";
 };
 
-describe("arguments", () => {
-  it("reads a file and every option, with a space or an equals sign", () => {
+describe("parseArguments", () => {
+  it("parses a file and every option, with a space or an equals sign", () => {
     assert.deepEqual(
       parse(
         "start my.properties --port 0 --data-dir=/d --workers 2 --set a=b --override c=d=e --until-stdin-closes",
@@ -33,7 +33,7 @@ describe("arguments", () => {
     );
   });
 
-  it("leaves out what was not said", () => {
+  it("uses defaults for omitted options", () => {
     assert.deepEqual(parse("start"), {
       command: "start",
       propertiesFile: null,
@@ -48,7 +48,7 @@ describe("arguments", () => {
     });
   });
 
-  it("knows help and version wherever they stand", () => {
+  it("recognizes help and version in any position", () => {
     assert.equal(parse("").command, "help");
     assert.equal(parse("start --help").command, "help");
     assert.equal(parse("--version").command, "version");
@@ -56,7 +56,7 @@ describe("arguments", () => {
     assert.equal(parse("-v").command, "version");
   });
 
-  it("says what is wrong with what value", () => {
+  it("names the invalid option and its value", () => {
     assert.match(problem("serve"), /"serve"/);
     assert.match(problem("start --port 65536"), /0 to 65535, got "65536"/);
     assert.match(problem("start --port -1"), /got "-1"/);

@@ -1,4 +1,4 @@
-// `gofka start --check`: the settings with their sources, what a start would come to, and nothing touched.
+// `gofka start --check` reports settings and problems without changing anything.
 
 import { strict as assert } from "node:assert";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -27,14 +27,14 @@ async function check(
   return { code, out: program.stdout, errors };
 }
 
-/** The line of a setting, with single blanks. */
+/** Returns a setting's line with its spaces collapsed. */
 function rowOf(out: string, key: string): string | undefined {
   const lines = out.split("\n").map((line) => line.trim().replace(/ +/g, " "));
   return lines.find((line) => line.startsWith(`${key} `));
 }
 
 describe("gofka start --check", () => {
-  it("shows each setting with its source, and what they come to", async (t) => {
+  it("shows each setting with its source, the listeners and the data directory", async (t) => {
     const scratch = scratchDirectory(t);
     const file = join(scratch, "server.properties");
     const data = join(scratch, "data");
@@ -65,7 +65,7 @@ describe("gofka start --check", () => {
     assert.deepEqual(readdirSync(scratch), ["server.properties"]);
   });
 
-  it("shows the defaults as well when asked to", async (t) => {
+  it("includes defaults with --check=all", async (t) => {
     const words = ["--check=all", "--port", "0", "--set", "log.retention.hours=1"];
     const { code, out } = await check(t, words);
     assert.equal(code, 0, out);
@@ -76,7 +76,7 @@ describe("gofka start --check", () => {
     assert.ok(!existsSync("gofka-data"));
   });
 
-  it("finds what would refuse the start, and leaves it as it is", async (t) => {
+  it("reports a busy port or directory without touching it", async (t) => {
     const scratch = scratchDirectory(t);
     const data = join(scratch, "data");
     const running = runGofka(t, ["start", "--port", "0", "--data-dir", data]);
@@ -99,7 +99,7 @@ describe("gofka start --check", () => {
     assert.deepEqual(readdirSync(data), before);
   });
 
-  it("judges keys and certificates, in whatever encoding they were saved", async (t) => {
+  it("validates keys and certificates, including files saved as UTF-16", async (t) => {
     const scratch = scratchDirectory(t);
     const [store, trusted] = (["authority-node", "authority"] as const).map((name) => {
       const file = join(scratch, `${name}.pem`);
@@ -152,7 +152,7 @@ describe("gofka start --check", () => {
     ],
   ];
   for (const [what, words, message] of wrong) {
-    it(`names ${what} that will not do`, async (t) => {
+    it(`rejects ${what} that is invalid`, async (t) => {
       const { code, errors } = await check(t, ["--check", "--port", "0", ...words]);
       assert.equal(code, 1);
       assert.equal(errors.length, 1, errors.join("\n"));

@@ -1,5 +1,5 @@
-// Variables in settings, held against what Kafka 4.3.1 makes of the same texts; where it leaves one as it
-// stands, the start is refused.
+// Config provider variables, compared with Kafka 4.3.1. Where Kafka leaves a variable unresolved,
+// Gofka refuses to start.
 
 import { strict as assert } from "node:assert";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -45,15 +45,15 @@ const directory = {
 };
 
 describe("config.providers", () => {
-  it("puts in variables of the environment", () => {
+  it("substitutes environment variables", () => {
     assert.equal(rackWith("${env:DATA}/a-${env:SECRET}", env), "/data/x/a-hunter2");
   });
 
-  it("knows its three providers by their usual names as well", () => {
+  it("infers the provider class from its usual name", () => {
     assert.equal(rackWith("${env:DATA}", { "config.providers": "env" }), "/data/x");
   });
 
-  it("goes by the name that the file gives them", () => {
+  it("accepts a custom provider name", () => {
     const settings = {
       "config.providers": "e",
       "config.providers.e.class": `${PACKAGE}EnvVarConfigProvider`,
@@ -61,7 +61,7 @@ describe("config.providers", () => {
     assert.equal(rackWith("${e:DATA}", settings), "/data/x");
   });
 
-  it("heeds allowlist.pattern, which has to match the whole name", () => {
+  it("requires allowlist.pattern to match the whole name", () => {
     const allow = (pattern: string) => ({
       ...env,
       "config.providers.env.param.allowlist.pattern": pattern,
@@ -74,18 +74,18 @@ describe("config.providers", () => {
     assert.match(rackWith("x", allow("("))[0]!, /allowlist\.pattern: Invalid regular expression/);
   });
 
-  it("puts in values of other files, once", (t) => {
+  it("substitutes values from a properties file, but not recursively", (t) => {
     const path = join(files(t), "more.properties");
     assert.equal(rackWith(`\${file:${path}:rack}`, file), "köln");
     assert.equal(rackWith(`\${file:${path}:nested}`, file), "${env:DATA}");
   });
 
-  it("puts in whole files", (t) => {
+  it("substitutes the contents of a file in a directory", (t) => {
     const path = join(files(t), "secrets");
     assert.equal(rackWith(`\${directory:${path}:rack}`, directory), "from a file of its own");
   });
 
-  it("reads below allowed.paths alone", (t) => {
+  it("reads only below allowed.paths", (t) => {
     const home = files(t);
     const allow = (path: string) => ({
       ...file,
@@ -123,17 +123,17 @@ describe("config.providers", () => {
     ["x", { ...env, "config.providers.env.class": "com.x.Y" }, /Gofka has no com\.x\.Y; set/],
   ];
   for (const [rack, settings, expected] of refused) {
-    it(`refuses ${rack} with ${JSON.stringify(settings)}`, () => {
+    it(`rejects ${rack} with ${JSON.stringify(settings)}`, () => {
       assert.match(rackWith(rack, settings)[0]!, expected);
     });
   }
 
-  it("leaves a password alone that looks like a variable", () => {
+  it("doesn't substitute a password that only resembles a variable", () => {
     assert.equal(rackWith("x", { "ssl.key.password": "a${b:c}" }), "x");
     assert.match(rackWith("x", { "ssl.key.password": "${env:SECRET}" })[0]!, /no config provider/);
   });
 
-  it("keeps what it has put in out of complaints", () => {
+  it("keeps substituted values out of error messages", () => {
     const settings = {
       ...env,
       "num.partitions": "${env:SECRET}",

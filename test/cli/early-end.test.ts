@@ -1,5 +1,5 @@
-// A node that is told to end before it is ready: exit code 0, as service managers expect of a stop, and
-// nothing is left that the next start would stumble over.
+// A node that is stopped before it is ready exits with 0, as service managers expect, and leaves
+// nothing behind that would break the next start.
 
 import { strict as assert } from "node:assert";
 import { readdirSync } from "node:fs";
@@ -10,7 +10,7 @@ import { until } from "../support/kafka-client.ts";
 import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** Ports that nobody listens on when they are needed. */
+/** Returns ports that are currently free. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports: number[] = [];
@@ -24,12 +24,12 @@ async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-describe("a start that is called off", () => {
+describe("a canceled start", () => {
   for (const hosts of ["0", "2"]) {
     for (const signal of ["SIGTERM", "SIGINT"] as const) {
-      it(`ends with exit code 0 on ${signal} (${hosts} workers)`, async (t) => {
+      it(`exits with 0 on ${signal} (${hosts} workers)`, async (t) => {
         const data = join(scratchDirectory(t), "data");
-        // It waits for a majority that does not come.
+        // The node waits for a majority that never forms.
         const [own, other] = await freePorts(2);
         const settings = [
           `controller.quorum.voters=1@127.0.0.1:${own},2@127.0.0.1:${other}`,
@@ -47,7 +47,7 @@ describe("a start that is called off", () => {
     }
   }
 
-  it("ends so however early it is told to", async (t) => {
+  it("exits cleanly however early the signal arrives", async (t) => {
     const data = join(scratchDirectory(t), "data");
     for (const delayMs of [150, 250, 350, 450, 600, 800]) {
       const program = runGofka(t, ["start", "--port", "0", "--data-dir", data]);
@@ -55,7 +55,7 @@ describe("a start that is called off", () => {
       await until("it is under way", () => performance.now() > sentMs);
       program.signal("SIGTERM");
       const { code, signal } = await program.ended();
-      // Before Node.js runs any of our code the system ends it, which counts as a clean end as well.
+      // If the signal arrives before our code runs, it kills the process, which is also clean.
       assert.ok(code === 0 || signal === "SIGTERM", `${delayMs} ms: ${code} ${program.stderr}`);
     }
     const next = runGofka(t, ["start", "--port", "0", "--data-dir", data]);

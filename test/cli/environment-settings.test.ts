@@ -9,7 +9,7 @@ function started(environment: Record<string, string>, ...words: string[]) {
   return startSettings(args, environment).resolved;
 }
 
-describe("settings in the environment", () => {
+describe("settings from the environment", () => {
   for (const [variable, key] of [
     ["KAFKA_NUM_PARTITIONS", "num.partitions"],
     ["KAFKA_CFG_NUM_PARTITIONS", "num.partitions"],
@@ -22,10 +22,10 @@ describe("settings in the environment", () => {
     ["KAFKA_HEAP_OPTS", undefined],
     ["NUM_PARTITIONS", undefined],
   ] as const) {
-    it(`${variable} is ${key ?? "none"}`, () => assert.equal(settingForVariable(variable), key));
+    it(`maps ${variable} to ${key ?? "no setting"}`, () => assert.equal(settingForVariable(variable), key));
   }
 
-  it("take the id of a cluster that most Compose files have", () => {
+  it("accepts the CLUSTER_ID that most Compose files use", () => {
     const resolved = started({ CLUSTER_ID: "MkU3OEVBNTcwNTJENDM2Qk" }, "--env-settings");
     assert.equal(
       "settings" in resolved && resolved.settings.quorum.clusterId,
@@ -33,7 +33,7 @@ describe("settings in the environment", () => {
     );
   });
 
-  it("have the escapes of a file, into which Kafka's images write them", () => {
+  it("resolves properties-file escapes, like Kafka's images", () => {
     const variables = {
       KAFKA_SSL_KEYSTORE_KEY: "-----BEGIN\\nx\\\\y",
       KAFKA_BROKER_RACK: "a\\u12",
@@ -47,7 +47,7 @@ describe("settings in the environment", () => {
 
   const environment = { KAFKA_NUM_PARTITIONS: "5", KAFKA_NODE_ID: "3", KAFKA_HOME: "/opt/kafka" };
 
-  it("are taken when asked to, and what is typed holds before them", () => {
+  it("reads variables with --env-settings, and lets --set override them", () => {
     const resolved = started(environment, "--env-settings", "--set", "node.id=4");
     assert.ok("settings" in resolved);
     assert.equal(resolved.settings.numPartitions, 5);
@@ -55,7 +55,7 @@ describe("settings in the environment", () => {
     assert.deepEqual(resolved.warnings, []);
   });
 
-  it("are named in one line otherwise", () => {
+  it("warns once about ignored variables without --env-settings", () => {
     const resolved = started(environment);
     assert.ok("settings" in resolved);
     assert.equal(resolved.settings.numPartitions, 1);
@@ -71,7 +71,7 @@ describe("settings in the environment", () => {
     assert.deepEqual("warnings" in others && others.warnings, []);
   });
 
-  it("name their variable when they are wrong", () => {
+  it("names the variable in errors and warnings", () => {
     assert.deepEqual(started({ KAFKA_NUM_PARTITIONS: "many" }, "--env-settings"), {
       problems: [
         "KAFKA_NUM_PARTITIONS: Invalid value many for configuration num.partitions: " +

@@ -1,5 +1,5 @@
-// What the command says when it cannot do what it was asked to: clear lines on stderr, nothing on
-// stdout, exit code 1, and nothing touched.
+// Errors of `gofka start`: clear lines on stderr, nothing on stdout, exit code 1, and no side
+// effects.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -19,7 +19,7 @@ import { scratchDirectory } from "../support/scratch.ts";
 
 type Options = Parameters<typeof runGofka>[2];
 
-/** What was complained about, a line each. */
+/** Runs a command that must fail, and returns its error lines. */
 async function errors(
   t: TestContext,
   words: readonly string[],
@@ -47,7 +47,7 @@ describe("gofka without a node", () => {
     [["start", "--help"], /^Usage: gofka start \[server\.properties\] \[options\]\n/],
   ];
   for (const [words, page] of pages) {
-    it(`explains itself: gofka ${words.join(" ")}`, async (t) => {
+    it(`prints help for: gofka ${words.join(" ")}`, async (t) => {
       const program = runGofka(t, words);
       assert.equal((await program.ended()).code, 0);
       assert.match(program.stdout, page);
@@ -55,13 +55,13 @@ describe("gofka without a node", () => {
     });
   }
 
-  it("tells its version", async (t) => {
+  it("prints its version", async (t) => {
     const program = runGofka(t, ["--version"]);
     assert.equal((await program.ended()).code, 0);
     assert.equal(program.stdout, `gofka ${manifest.version}\n`);
   });
 
-  it("says in one line that this Node.js is too old", async (t) => {
+  it("prints a one-line error if Node.js is too old", async (t) => {
     const older = `Object.defineProperty(process, "versions", {
       value: { ...process.versions, node: "22.14.0" } });`;
     const nodeOptions = ["--import", `data:text/javascript,${encodeURIComponent(older)}`];
@@ -74,8 +74,8 @@ describe("gofka without a node", () => {
 
 const NOBODY = 65_534;
 
-describe("gofka complains, a line for each reason", () => {
-  it("about words it does not know", async (t) => {
+describe("gofka start errors", () => {
+  it("suggests a correction for an unknown command or option", async (t) => {
     const program = runGofka(t, ["strat"]);
     assert.equal((await program.ended()).code, 2);
     assert.equal(program.stderr, 'gofka: there is no command "strat"; did you mean gofka start?\n');
@@ -84,7 +84,7 @@ describe("gofka complains, a line for each reason", () => {
     ]);
   });
 
-  it("about every unknown or invalid key, and makes no directory", async (t) => {
+  it("reports every unknown or invalid setting, and creates no directory", async (t) => {
     const dataDir = join(scratchDirectory(t), "data");
     const settings = ["num.partition=1", "log.retention.hour=1", "num.io.threads=none", "zzz=1"];
     const words = ["start", "--data-dir", dataDir, ...settings.flatMap((s) => ["--set", s])];
@@ -97,7 +97,7 @@ describe("gofka complains, a line for each reason", () => {
     assert.ok(!existsSync(dataDir));
   });
 
-  it("about a file of properties that it cannot read", async (t) => {
+  it("reports an unreadable settings file", async (t) => {
     const directory = scratchDirectory(t);
     const missing = join(directory, "missing.properties");
     const [line, ...others] = await errors(t, ["start", missing]);
@@ -106,7 +106,7 @@ describe("gofka complains, a line for each reason", () => {
     assert.match((await errors(t, ["start", directory]))[0]!, /^cannot read .*: EISDIR/);
   });
 
-  it("about what stands in a file of properties", async (t) => {
+  it("reports a syntax error in a settings file", async (t) => {
     const file = join(scratchDirectory(t), "server.properties");
     writeFileSync(file, "num.partitions=1\nlog.dirs=\\u12\nnode.id=1\n");
     assert.deepEqual(await errors(t, ["start", file]), [
@@ -114,7 +114,7 @@ describe("gofka complains, a line for each reason", () => {
     ]);
   });
 
-  it("about a port in use", async (t) => {
+  it("reports a port in use", async (t) => {
     const scratch = scratchDirectory(t);
     const first = runGofka(t, ["start", "--port", "0", "--data-dir", join(scratch, "a")]);
     const port = (await first.ready()).split(":")[1]!;
@@ -127,7 +127,7 @@ describe("gofka complains, a line for each reason", () => {
     assert.deepEqual(readdirSync(join(scratch, "b")), []);
   });
 
-  it("about a directory that another node has locked, by its process", async (t) => {
+  it("names the process that has locked the data directory", async (t) => {
     const dataDir = scratchDirectory(t);
     const first = runGofka(t, ["start", "--port", "0", "--data-dir", dataDir]);
     await first.ready();
@@ -138,7 +138,7 @@ describe("gofka complains, a line for each reason", () => {
     assert.equal((await first.ended()).code, 0);
   });
 
-  it("about a directory of other things", async (t) => {
+  it("rejects a data directory with unrelated files", async (t) => {
     const dataDir = scratchDirectory(t);
     writeFileSync(join(dataDir, "photo.jpg"), "");
     const [line, ...others] = await errors(t, ["start", "--port", "0", "--data-dir", dataDir]);
@@ -147,7 +147,7 @@ describe("gofka complains, a line for each reason", () => {
     assert.deepEqual(readdirSync(dataDir), ["photo.jpg"]);
   });
 
-  it("about a directory below a file", async (t) => {
+  it("rejects a data directory below a file", async (t) => {
     const file = join(scratchDirectory(t), "file");
     writeFileSync(file, "");
     const words = ["start", "--port", "0", "--data-dir", join(file, "data")];
@@ -156,9 +156,9 @@ describe("gofka complains, a line for each reason", () => {
     assert.match(line!, /^cannot use the data directory .*\/file\/data: ENOTDIR/);
   });
 
-  it("about a directory that it may not write to", async (t) => {
+  it("rejects a data directory without write permission", async (t) => {
     const parent = scratchDirectory(t);
-    // Root may write everywhere, so the node runs as nobody there.
+    // Root can write anywhere, so run the node as an unprivileged user.
     const options: Options = process.getuid?.() === 0 ? { uid: NOBODY } : {};
     const sources = ["-r", import.meta.filename];
     if (options.uid !== undefined && spawnSync("test", sources, options).status !== 0) {
@@ -177,7 +177,7 @@ describe("gofka complains, a line for each reason", () => {
     }
   });
 
-  it("about a file system that is mounted for reading alone", async (t) => {
+  it("rejects a data directory on a read-only file system", async (t) => {
     const directory = scratchDirectory(t);
     mkdirSync(join(directory, "mount"));
     const mount = join(directory, "mount");

@@ -1,4 +1,4 @@
-// Every option that works is on a help page.
+// Every supported option appears on a help page.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -18,20 +18,20 @@ function assertNamed(page: string, options: readonly string[]): void {
 }
 
 describe("help", () => {
-  it("shows short names beside the long ones", async () => {
+  it("shows short names next to long ones", async () => {
     const { out } = await gofka("topics delete --help");
     assert.match(out, /\n {2}-b, --bootstrap-server HOST:PORT\s/);
     assert.match(out, /\n {2}-y, --yes\s/);
     assertNamed((await gofka("--help")).out, ["-h", "--help", "-v", "--version"]);
   });
 
-  it("names all options of start, cluster and secure", () => {
+  it("lists all options of start, cluster and secure", () => {
     assertNamed(usage, [...Object.keys(startOptions), "--hosts", "-h"]);
     assertNamed(clusterUsage, [...Object.keys(clusterOptionsOf("start")), "--hosts"]);
     assertNamed(secureUsage, Object.keys(secureOptions));
   });
 
-  it("names the options of Kafka's tools that gofka compat takes", async () => {
+  it("lists the options of a gofka compat tool", async () => {
     const { terminal, written } = testTerminal();
     assert.equal(await runCompat(["kafka-topics.sh", "--help"], terminal), 0);
     const names = ["bootstrap-server", ...Object.keys(tool.options)];
@@ -41,7 +41,7 @@ describe("help", () => {
     );
   });
 
-  it("names an unknown option as it was typed", async () => {
+  it("quotes an unknown option as it was typed", async () => {
     const { err } = await gofka("acls list --hosts a");
     assert.equal(err, "gofka: there is no option --hosts; did you mean --host?\n");
   });

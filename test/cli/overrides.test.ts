@@ -4,13 +4,13 @@ import { withOverrides } from "../../src/cli/settings/resolve.ts";
 
 const nothing = { port: null, dataDirectory: null };
 
-describe("what is said beside a configuration", () => {
-  it("changes nothing when nothing is said", () => {
+describe("--port and --data-dir", () => {
+  it("changes nothing without overrides", () => {
     const properties = { listeners: "PLAINTEXT://:9092", "log.dir": "/a" };
     assert.deepEqual(withOverrides(properties, nothing), properties);
   });
 
-  it("replaces the log directories, by either name", () => {
+  it("replaces both log.dir and log.dirs", () => {
     const properties = { "log.dir": "/a", "log.dirs": "/b,/c", "num.partitions": "2" };
     assert.deepEqual(withOverrides(properties, { ...nothing, dataDirectory: "/d" }), {
       "log.dirs": "/d",

@@ -1,4 +1,4 @@
-// The command as a process: what it prints and where, how signals end it, and what the next one finds.
+// `gofka start` as a process: its output, signal handling, and restarts.
 
 import { strict as assert } from "node:assert";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -12,14 +12,14 @@ import { runGofka } from "../support/node-process.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
 const CLEAN_MARK = ".kafka_cleanshutdown";
-/** What a service manager is promised, and what a busy machine may add. */
+/** The five seconds that a node promises, plus slack for a busy machine. */
 const STOP_MS = 5_000 + 10_000;
 
 function start(t: TestContext, dataDir: string, ...words: string[]): Program {
   return runGofka(t, ["start", "--port", "0", "--data-dir", dataDir, ...words]);
 }
 
-/** The structured log, a line each. */
+/** Parses the structured log. */
 function logLines({ stderr }: Program): Record<string, unknown>[] {
   return stderr
     .split("\n")
@@ -53,14 +53,14 @@ describe("gofka start", () => {
     }
   });
 
-  it("logs what it is asked to", async (t) => {
+  it("respects --log-level", async (t) => {
     const node = start(t, scratchDirectory(t), "--log-level", "warn");
     await node.ready();
     await stop(node);
     assert.equal(node.stderr, "");
   });
 
-  it("serves on when nobody reads what it prints", async (t) => {
+  it("keeps serving after stdout and stderr are closed", async (t) => {
     const node = start(t, scratchDirectory(t));
     const address = await node.ready();
     node.child.stdout!.destroy();
@@ -77,7 +77,7 @@ describe("gofka start", () => {
   });
 
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
-    it(`stops in good order on ${signal}, whatever its clients are doing`, async (t) => {
+    it(`stops gracefully on ${signal} with idle, busy and waiting clients`, async (t) => {
       const dataDir = scratchDirectory(t);
       const node = start(t, dataDir, "--workers", "2");
       const address = await node.ready();
@@ -86,7 +86,7 @@ describe("gofka start", () => {
       const idle = await Promise.all([1, 2, 3].map(() => RawConnection.open(address)));
       const halfFrame = await RawConnection.open(address);
       halfFrame.send(new Uint8Array([0, 0, 1, 0, 0]));
-      // A consumer whose fetch is parked for much longer than the stop may take.
+      // This fetch would wait far longer than the stop may take.
       const parked = client.waitForRecords("t", 3, 0, 120_000).catch(() => undefined);
       const producing = producer(address, "t");
       await until("some records are in", () => producing.acked.length > 20);
@@ -110,7 +110,7 @@ describe("gofka start", () => {
     });
   }
 
-  it("recovers after kill -9 what it had acked", async (t) => {
+  it("recovers acknowledged records after kill -9", async (t) => {
     const dataDir = scratchDirectory(t);
     const node = start(t, dataDir);
     const address = await node.ready();
@@ -135,10 +135,10 @@ describe("gofka start", () => {
     await stop(next);
   });
 
-  it("takes a configuration of Kafka's", async (t) => {
+  it("starts with Kafka's server.properties", async (t) => {
     const dataDir = scratchDirectory(t);
     const kafkas = readFileSync(join(import.meta.dirname, "kafka-server.properties"), "utf8");
-    // The controllers' listener is opened as well, and its port may be somebody's.
+    // The controller listener is opened too, and port 9093 may be in use.
     const file = join(scratchDirectory(t), "server.properties");
     writeFileSync(
       file,
@@ -149,7 +149,7 @@ describe("gofka start", () => {
     const port = Number(address.split(":").at(-1));
     using client = new TestClient(address);
     const { brokers } = await client.metadata();
-    // The port is another, and so is what clients are told.
+    // --port also changes the advertised port.
     assert.deepEqual(
       brokers.map((broker) => [broker.nodeId, broker.host, broker.port]),
       [[1, "localhost", port]],
@@ -164,7 +164,7 @@ describe("gofka start", () => {
     );
   });
 
-  it("runs without threads", async (t) => {
+  it("runs without worker threads", async (t) => {
     const node = start(t, scratchDirectory(t), "--workers", "0");
     using client = new TestClient(await node.ready());
     await client.createTopic("t");
@@ -174,7 +174,7 @@ describe("gofka start", () => {
   });
 });
 
-/** Sends records one after the other to partition 0 until it is told to end, or cannot go on. */
+/** Sends records to partition 0 one at a time until it is stopped or a send fails. */
 function producer(address: string, topic: string) {
   const client = new TestClient(address);
   const acked: string[] = [];
@@ -183,7 +183,7 @@ function producer(address: string, topic: string) {
   const loop = (async () => {
     while (!isOver) {
       const value = `record ${state.sent++}`;
-      // One attempt: what was not acked at once may be there or not, and ends the row.
+      // No retries: an unacknowledged record may or may not be stored, so it must be the last.
       const [delivery] = await client.deliver(topic, 0, [value], {
         attemptsMax: acked.length === 0 ? 10 : 1,
         idempotent: false,

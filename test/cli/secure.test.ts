@@ -1,4 +1,4 @@
-// `gofka secure`: what it makes is all that a node and its first client need, and nothing that was there is lost.
+// `gofka secure` creates everything that a node and its first client need, and overwrites nothing.
 
 import { strict as assert } from "node:assert";
 import { readFileSync, statSync } from "node:fs";
@@ -19,7 +19,7 @@ async function secure(t: TestContext, ...words: readonly string[]) {
 }
 
 describe("gofka secure", () => {
-  it("writes paths so that they are read as they were, on Windows, too", () => {
+  it("escapes Windows paths in properties files", () => {
     const path = (name: string): string => String.raw`C:\Users\Jörg\node-1` + `\\${name}`;
     const places = {
       ...{ node: path("listener.pem"), peer: path("peer.pem") },
@@ -35,7 +35,7 @@ describe("gofka secure", () => {
       [ofNode, Object.values(places)],
       [java, [path("ca.pem")]],
     ] as const) {
-      // As Java reads it, which knows no UTF-8 there.
+      // Java reads these files as Latin-1.
       const parsed = parseProperties(Buffer.from(text).toString("latin1"));
       assert.ok("properties" in parsed);
       const paths = Object.entries(parsed.properties).filter(([key]) => key.endsWith(".location"));
@@ -43,7 +43,7 @@ describe("gofka secure", () => {
     }
   });
 
-  it("makes a node that the admin alone can use, from the first start on", async (t) => {
+  it("sets up a node that only the admin can use", async (t) => {
     const scratch = scratchDirectory(t);
     const folder = join(scratch, "secrets");
     const made = await secure(t, "--dir", folder, "--port", "0");
@@ -86,7 +86,7 @@ describe("gofka secure", () => {
     assert.doesNotMatch(node.stderr, /without a login/);
   });
 
-  it("signs for other nodes by the same authorities, and replaces nothing", async (t) => {
+  it("reuses the authorities for more nodes, and overwrites nothing", async (t) => {
     const folder = join(scratchDirectory(t), "secrets");
     assert.equal((await secure(t, "--dir", folder)).code, 0);
     const read = (name: string): string => readFileSync(join(folder, name), "utf8");
@@ -118,7 +118,7 @@ describe("gofka secure", () => {
     [["--dir", "x", "--voters", "one:9093"], /--voters takes ID@HOST:PORT/],
     [["--dir", "x", "y"], /takes options alone/],
   ] as const) {
-    it(`complains about ${words.join(" ")}`, async (t) => {
+    it(`rejects ${words.join(" ")}`, async (t) => {
       const { code, stderr } = await secure(t, ...words);
       assert.equal(code, 1);
       assert.match(stderr, line);

@@ -1,5 +1,5 @@
-// Files of settings as editors, shells and people save them: each reads as it was meant, or is refused by
-// a line that names the place.
+// Settings files as editors and shells save them. Each is read as intended, or rejected with a line
+// number.
 
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { parseArguments } from "../../src/cli/arguments.ts";
 import { startSettings } from "../../src/cli/settings/start-settings.ts";
 import { scratchDirectory } from "../support/scratch.ts";
 
-/** What a start comes to with a file of these bytes; the file's name is left out of the lines. */
+/** Resolves the settings from a file with this content. Strips the file name from messages. */
 function started(t: TestContext, content: string | Uint8Array, ...words: string[]) {
   const path = join(scratchDirectory(t), "server.properties");
   writeFileSync(path, content);
@@ -26,7 +26,7 @@ function started(t: TestContext, content: string | Uint8Array, ...words: string[
 const FILE = "# a node\nnum.partitions=7\nlog.dirs=/data/köln\n";
 const RIGHT = { logDirectories: ["/data/köln"], numPartitions: 7, warnings: [] };
 
-describe("a file of settings", () => {
+describe("a settings file", () => {
   const saved: readonly (readonly [string, string | Uint8Array])[] = [
     ["in UTF-8", FILE],
     ["with a byte order mark", `\uFEFF${FILE}`],
@@ -42,10 +42,10 @@ describe("a file of settings", () => {
     ["with a form feed", FILE.replace("log", "\f\nlog")],
   ];
   for (const [how, content] of saved) {
-    it(`reads one ${how}`, (t) => assert.deepEqual(started(t, content), RIGHT));
+    it(`reads a file ${how}`, (t) => assert.deepEqual(started(t, content), RIGHT));
   }
 
-  it("reads ISO-8859-1 as Kafka does, and says so", (t) => {
+  it("reads ISO-8859-1 like Kafka, with a warning", (t) => {
     assert.deepEqual(started(t, Buffer.from(FILE, "latin1")), {
       ...RIGHT,
       warnings: [
@@ -54,26 +54,26 @@ describe("a file of settings", () => {
     });
   });
 
-  it("does not print a password for that", (t) => {
+  it("hides passwords in the encoding warning", (t) => {
     const found = started(t, Buffer.from("ssl.key.password=ö\nnum.partitions=7", "latin1"));
     assert.deepEqual("warnings" in found && found.warnings, [
       "line 1 is not UTF-8: read as ISO-8859-1, as Kafka does, it is the value of ssl.key.password",
     ]);
   });
 
-  it("says when there is nothing in it", (t) => {
+  it("warns about an empty file", (t) => {
     const { warnings } = started(t, "# num.partitions=7\n");
     assert.deepEqual(warnings, ["it sets nothing: all settings have their defaults"]);
   });
 
-  it("says which of two lines for one key holds", (t) => {
+  it("warns about a duplicate key", (t) => {
     const { warnings } = started(t, "num.partitions=1\nnum.partitions=7\nnode.id=1\nnode.id=1");
     assert.deepEqual(warnings, [
       "num.partitions is set on line 1 and again on line 2: the later one counts",
     ]);
   });
 
-  it("says which of two names for one thing holds", (t) => {
+  it("warns when two synonyms are both set", (t) => {
     const { warnings } = started(t, "log.retention.hours=168\nlog.retention.ms=1000");
     assert.deepEqual(warnings, [
       "line 1: log.retention.hours has no effect: log.retention.ms is set as well",
@@ -129,7 +129,7 @@ describe("a file of settings", () => {
     ["yes for true", "auto.create.topics.enable=yes", /Invalid value yes .* either true or false/],
   ];
   for (const [what, content, expected] of refused) {
-    it(`refuses ${what}, and names the line`, (t) => {
+    it(`rejects ${what} and names the line`, (t) => {
       const { problems = [] } = started(t, content);
       assert.equal(problems.length, 1, problems.join("\n"));
       if (typeof expected === "string") assert.equal(problems[0], expected);
@@ -137,7 +137,7 @@ describe("a file of settings", () => {
     });
   }
 
-  it("names everything that is wrong, once", (t) => {
+  it("reports every error once", (t) => {
     const { problems } = started(t, 'num.partition=1\nnum.io.threads="8"\nnode.id=x');
     assert.deepEqual(problems, [
       'line 2: num.io.threads: quotes would be part of the value; remove them from "8"',
@@ -146,13 +146,13 @@ describe("a file of settings", () => {
     ]);
   });
 
-  it("gives way to what is typed, also by another name", (t) => {
+  it("lets --set override the file, even through a synonym", (t) => {
     const found = started(t, "log.dirs=/a\nnum.partitions=7", "--set", "log.dir=/b");
     assert.deepEqual(found, { ...RIGHT, logDirectories: ["/b"] });
   });
 });
 
-/** As the letters of ISO-8859-1 that have the same bytes. */
+/** Returns the UTF-8 bytes of the text, decoded as ISO-8859-1. */
 function utf8Bytes(text: string): string {
   return Buffer.from(text).toString("latin1");
 }

@@ -1,5 +1,5 @@
-// A service may run as a user that the system does not know, and without HOME: systemd's DynamicUser, and
-// containers that are given a number.
+// A service may run as an unknown user without HOME, as with systemd's DynamicUser or a container
+// with a numeric user.
 
 import { strict as assert } from "node:assert";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ const main = join(import.meta.dirname, "../../src/main.ts");
 const UNKNOWN_USER = 54_321;
 const isRoot = process.getuid?.() === 0;
 
-it("a user without a name or a home can run the command", { skip: !isRoot }, async (t) => {
+it("runs as a user without a name or home directory", { skip: !isRoot }, async (t) => {
   const without = 'unset HOME XDG_CACHE_HOME NODE_COMPILE_CACHE; exec "$0" "$@"';
   const words = ["-c", without, process.execPath, main, "--version"];
   const program = runProgram(t, words, { command: "/bin/sh", uid: UNKNOWN_USER });

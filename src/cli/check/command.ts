@@ -45,9 +45,9 @@ export async function checkStart(
   );
   const text = [
     section("Settings", settingsTable(settings, effective, args)),
-    section("Listens on", lines(await listenerLines(settings))),
-    section("Keeps its data in", lines(data)),
-    section("Runs as", lines([`  ${roleOf(settings)}, ${threadsOf(args)}`])),
+    section("Listeners", lines(await listenerLines(settings))),
+    section("Data directories", lines(data)),
+    section("Node", lines([`  ${roleOf(settings)}, ${threadsOf(args)}`])),
     section("Warnings", lines([...resolved.warnings, ...seen.warnings].map((line) => `  ${line}`))),
     problems.length === 0 ? "The node can start.\n" : "",
   ];
@@ -81,7 +81,7 @@ async function listenerLines({ listeners, quorum }: BrokerSettings): Promise<rea
   const how = tls === null ? "" : " with TLS";
   return [
     ...forClients,
-    `  ${bootstrapAddress(quorum.listen)} for the controllers of other nodes${how}`,
+    `  ${bootstrapAddress(quorum.listen)} for the metadata quorum${how}`,
   ];
 }
 
@@ -94,7 +94,7 @@ function roleOf({ nodeId, quorum }: BrokerSettings): string {
 
 function threadsOf({ workers }: StartArguments): string {
   const count = workers ?? defaultWorkers();
-  if (count === 0) return "on one thread";
+  if (count === 0) return "single-threaded";
   return count === 1 ? "one worker thread" : `${count} worker threads`;
 }
 
@@ -133,12 +133,12 @@ function settingsTable(
     ({ name, internal }) => !internal && !Object.hasOwn(staticProperties, name),
   );
   if (args.check !== "all") {
-    const more = `  ${others.length} more have their defaults: --check=all shows them\n`;
+    const more = `  ${others.length} more settings use their defaults; --check=all shows them\n`;
     return `${table(sorted(set))}${more}`;
   }
   const defaults = others.map(({ name }): Row => {
     const [source] = brokerSources(settings, name);
-    const from = source === undefined || source.name === name ? "default" : `by ${source.name}`;
+    const from = source === undefined || source.name === name ? "default" : `from ${source.name}`;
     return [name, shownValue(name, brokerText(settings, name)), from];
   });
   return table(sorted([...set, ...defaults]));

@@ -32,31 +32,31 @@ export type ClusterArguments = {
 export const clusterUsage = `Usage: gofka cluster start|stop|kill|pause|resume|status [N] [options]
        gofka cluster replicate COUNT [options]
 
-Runs a cluster of 1 to ${NODES_MAX} nodes on this machine, each a process of its own that outlives the
-shell. N is the id of a node; without it the command is for all of them.
+Run a local cluster of 1 to ${NODES_MAX} nodes. Each node is a background process that outlives the shell.
+N is a node ID. Without it, the command applies to all nodes.
 
-  start     starts the nodes that are stopped; the first time, without N, it creates the cluster
-  stop      ends nodes in order: requests under way are answered, another node takes over
-  kill      ends nodes at once, as a crash does (SIGKILL)
-  pause     halts nodes (SIGSTOP): their processes stay and answer nothing
-  resume    lets paused nodes go on (SIGCONT)
-  status    shows which node leads the metadata and since when, how far the others lag, which
-            brokers are fenced, who leads the partitions and which of them lack a replica
-  replicate gives every partition COUNT replicas, those of internal topics too, and waits until they
-            are in sync; it takes none away
+Commands:
+  start      start stopped nodes; the first start creates the cluster
+  stop       stop nodes gracefully: finish requests and hand over leadership
+  kill       kill nodes immediately, simulating a crash (SIGKILL)
+  pause      freeze nodes, so they stop responding (SIGSTOP)
+  resume     resume paused nodes (SIGCONT)
+  status     show the quorum leader, each node's state and lag, and under-replicated partitions
+  replicate  raise every partition, including internal ones, to COUNT replicas and wait until
+             they are in sync; never removes replicas
 
-  --dir DIR         ports, data and logs of the cluster are kept here  (default ./gofka-cluster)
+Options:
+  --dir DIR        directory for the cluster's data and logs (default ./gofka-cluster)
 
-The first start also takes:
-  --nodes COUNT     how many                                    (default 3)
-  --port N          node 1 serves clients at port N, node 2 at N+1, ...; their controllers
-                    listen at N+10, N+11, ...; 0 takes free ports (default 9092)
-  --workers N       worker threads of each node; 0: all on one      (default 0)
-                    --hosts is its older name
-  --set KEY=VALUE   any setting of server.properties, for every node
+Options for the first start:
+  --nodes COUNT    number of nodes (default 3)
+  --port N         first client port: nodes use N, N+1, ..., and their controllers use
+                   N+10, N+11, ...; 0 picks free ports (default 9092)
+  --workers N      worker threads per node; 0 runs single-threaded (default 0; alias: --hosts)
+  --set KEY=VALUE  set a server.properties setting on every node (repeatable)
 
-The exit code is 0 when all is done, and 1 with a line that says why not. That of status is 3 when a
-node does not run, no node leads the metadata, or a partition lacks a replica.
+Exit codes: 0 on success, 1 on error. status exits with 3 if a node isn't running, the quorum has
+no leader, or a partition is under-replicated.
 `;
 
 export const DEFAULT_FOLDER = "./gofka-cluster";

@@ -39,7 +39,7 @@ export async function askNodes<T>(
   nodes: readonly NodePlan[],
   question: (client: Cluster) => Promise<Outcome<T>>,
 ): Promise<Outcome<T>> {
-  let fault = failure("stopped", "no node runs");
+  let fault = failure("stopped", "no nodes are running");
   const answers = nodes.map(async (node) => {
     const answer = await askNode(node, question, ASK_WITHIN_MS);
     if (answer.ok) return answer;

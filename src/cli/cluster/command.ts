@@ -39,14 +39,14 @@ async function run(args: ClusterArguments): Promise<number> {
   if (args.command === "start") return await start(args);
   const plan = readPlan(folder);
   if (plan === undefined) {
-    throw new StartRefused(`there is no cluster in ${folder}; gofka cluster start makes one`);
+    throw new StartRefused(`no cluster found in ${folder}; run 'gofka cluster start' to create one`);
   }
   const nodes = selectedNodes(plan, args);
   if (args.command === "status") return await showStatus(plan, nodes, folder);
   if (args.command === "replicate") {
     const isRunning = ({ nodeId }: NodePlan) => findProcess(folder, nodeId).state === "running";
     const running = plan.nodes.filter(isRunning);
-    if (running.length === 0) throw new StartRefused("no node runs; gofka cluster start does that");
+    if (running.length === 0) throw new StartRefused("no nodes are running; run 'gofka cluster start' first");
     return await replicate(running, args.replicas!, say);
   }
   const found = nodes.map((node) => ({ node, ...findProcess(folder, node.nodeId) }));
@@ -71,8 +71,8 @@ function selectedNodes(
   const node = nodes.find((each) => each.nodeId === nodeId);
   if (node !== undefined) return [node];
   const last = nodes.length;
-  const there = last === 1 ? "node 1 alone" : `nodes 1 to ${last}`;
-  throw new StartRefused(`there is no node ${nodeId}: the cluster in ${folder} has ${there}`);
+  const there = last === 1 ? "only node 1" : `nodes 1 to ${last}`;
+  throw new StartRefused(`node ${nodeId} not found: the cluster in ${folder} has ${there}`);
 }
 
 // ------------------------------------------------------------------ start
@@ -88,7 +88,7 @@ async function start(args: ClusterArguments): Promise<number> {
   const toStart = nodes.filter(isStopped);
   if (toStart.length === 0) {
     const who = args.nodeId === null ? "the cluster" : `node ${args.nodeId}`;
-    throw new StartRefused(`${who} runs already; see gofka cluster status`);
+    throw new StartRefused(`${who} is already running; see 'gofka cluster status'`);
   }
   const running = plan.nodes.filter((node) => !isStopped(node)).length + toStart.length;
   const majority = Math.floor(plan.nodes.length / 2) + 1;
@@ -98,10 +98,10 @@ async function start(args: ClusterArguments): Promise<number> {
     if (known === undefined) discardPlan(folder, plan);
     throw error;
   }
-  const what = running >= majority ? "ready at" : "started; clients will find it at";
+  const what = running >= majority ? "ready at" : "started; clients can connect once it is ready at";
   for (const node of toStart) say(`node ${node.nodeId} ${what} ${addressOf(node)}`);
   if (running < majority) {
-    say(`${running} of ${plan.nodes.length} nodes run; clients are served when ${majority} do`);
+    say(`${running} of ${plan.nodes.length} nodes are running; ${majority} are needed to serve clients`);
   } else say(`bootstrap servers: ${plan.nodes.map(addressOf).join()}`);
   return 0;
 }
@@ -136,7 +136,7 @@ async function firstPlan(args: ClusterArguments): Promise<ClusterPlan> {
   const isDescribed = (nodes ?? port ?? workers) !== null || Object.keys(settings).length > 0;
   if (nodeId !== null && !isDescribed) {
     throw new StartRefused(
-      `there is no cluster in ${folder}, so no node ${nodeId}; check --dir, or create one with gofka cluster start --nodes COUNT`,
+      `cannot start node ${nodeId}: no cluster found in ${folder}; check --dir, or run 'gofka cluster start --nodes COUNT' to create one`,
     );
   }
   refuseOwnSettings(settings);
@@ -157,8 +157,7 @@ function refuseOtherPlan(plan: ClusterPlan, args: ClusterArguments): void {
   ].filter((name) => name !== undefined);
   if (differs.length === 0) return;
   throw new StartRefused(
-    `the cluster in ${folder} was created with another ${differs.join(", ")}: leave that out, ` +
-      `change ${folder}/cluster.json while it is stopped, or take another --dir`,
+    `the cluster in ${folder} was created with a different ${differs.join(", ")}; omit the option, edit ${folder}/cluster.json while the cluster is stopped, or use another --dir`,
   );
 }
 
@@ -183,7 +182,7 @@ async function end(
   if (left.length === 0) return 0;
   return reportError(
     ...left.map(({ node, pid }) => {
-      return `node ${node.nodeId} (process ${pid}) still runs after ${STOP_WITHIN_MS} ms; gofka cluster kill ${node.nodeId} ends it`;
+      return `node ${node.nodeId} (process ${pid}) is still running after ${STOP_WITHIN_MS} ms; run 'gofka cluster kill ${node.nodeId}' to force it to stop`;
     }),
   );
 }
@@ -198,8 +197,8 @@ async function changeState(
   if (there.length === 0) {
     if (found.every(({ state }) => state === "stopped")) throw nothingRuns(found);
     const [first] = found;
-    const who = found.length === 1 ? `node ${first?.node.nodeId} is` : "all nodes that run are";
-    throw new StartRefused(`${who} ${into} already`);
+    const who = found.length === 1 ? `node ${first?.node.nodeId} is` : "all live nodes are";
+    throw new StartRefused(`${who} already ${into}`);
   }
   for (const { pid } of there) sendSignal(pid!, signal);
   const isTurned = ({ node }: NodeProcess) => findProcess(folder, node.nodeId).state === into;
@@ -210,15 +209,15 @@ async function changeState(
   return reportError(
     ...left.map(
       ({ node }) =>
-        `node ${node.nodeId} is not ${into} after ${SIGNALLED_WITHIN_MS} ms; see gofka cluster status`,
+        `node ${node.nodeId} is not ${into} after ${SIGNALLED_WITHIN_MS} ms; see 'gofka cluster status'`,
     ),
   );
 }
 
 function nothingRuns(found: readonly NodeProcess[]): StartRefused {
   const [first] = found;
-  const who = found.length === 1 ? `node ${first?.node.nodeId}` : "no node";
-  return new StartRefused(`${who} ${found.length === 1 ? "does not run" : "runs"}`);
+  const who = found.length === 1 ? `node ${first?.node.nodeId}` : "no nodes";
+  return new StartRefused(`${who} ${found.length === 1 ? "is not running" : "are running"}`);
 }
 
 function say(line: string): void {

@@ -58,7 +58,7 @@ function keptPort({ nodes, dataDir, port }: DevPlan): number | undefined {
   const kept = nodes === 1 || dataDir === undefined ? undefined : readPlan(dataDir)?.nodes[0]?.port;
   if (kept === undefined || port === null || port === 0 || port === kept) return kept;
   throw new StartRefused(
-    `the nodes in ${dataDir} have ports from ${kept} on: leave --port out, or take another --data-dir`,
+    `the cluster in ${dataDir} uses ports starting at ${kept}; omit --port, or use another --data-dir`,
   );
 }
 
@@ -90,7 +90,7 @@ async function startOne(plan: DevPlan, port: number): Promise<Started> {
 
 async function startSeveral(plan: DevPlan, port: number): Promise<Started> {
   const { nodes, isOpen, dataDir, settings } = plan;
-  if (port > LAST_PORT) throw new StartRefused(`there are too few ports after ${port}`);
+  if (port > LAST_PORT) throw new StartRefused(`not enough ports above ${port} for the cluster`);
   const firstPort = port === 0 ? null : port;
   const config = { "gofka.advertise.reached.host": "true", ...settings };
   const options = { nodes, config, ...(dataDir === undefined ? {} : { dataDir }) };

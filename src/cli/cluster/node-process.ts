@@ -99,7 +99,7 @@ function failureReason(text: string): string {
   const complaints = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
   if (complaints.length > 0) return complaints.map((line) => line.slice(7)).join("; ");
   return (
-    lines.slice(-LOG_TAIL_LINES).join("\n") || "its process ended and wrote nothing to its log"
+    lines.slice(-LOG_TAIL_LINES).join("\n") || "the process exited without logging anything"
   );
 }
 

@@ -77,7 +77,7 @@ const ownSettings = [
 export function refuseOwnSettings(settings: Readonly<Record<string, string>>): void {
   const own = ownSettings.find((key) => Object.hasOwn(settings, key));
   if (own === undefined) return;
-  const sentence = `${own} is different for each node, and the cluster sets it; leave it out`;
+  const sentence = `${own} can't be set, because the cluster sets it for each node`;
   throw new StartRefused(sentence, "INVALID_SETTING");
 }
 
@@ -121,7 +121,7 @@ export function writePlan(folder: string, plan: ClusterPlan): void {
     const old = plan.nodes.map(({ nodeId }) => dataOf(folder, nodeId)).find(existsSync);
     if (old !== undefined && !existsSync(path)) {
       throw new Error(
-        `${old} has data of a cluster, and ${path}, which describes it, is missing; bring that file back or take another directory`,
+        `${old} contains cluster data, but ${path} is missing; restore that file or use another directory`,
       );
     }
     writeFileSync(`${path}.new`, `${JSON.stringify(plan, null, 2)}\n`);
@@ -153,7 +153,7 @@ export function readPlan(folder: string): ClusterPlan | undefined {
     throw new StartRefused(`cannot read ${path}: ${(error as Error).message}`);
   }
   throw new StartRefused(
-    `${path} does not describe a cluster; bring the file back that gofka cluster start wrote, or take another directory`,
+    `${path} is not a valid cluster file; restore the one that 'gofka cluster start' wrote, or use another directory`,
   );
 }
 

@@ -36,7 +36,7 @@ export async function replicate(
   if (brokers.length < count) {
     const there = brokers.length === 1 ? "1 node is" : `${brokers.length} nodes are`;
     throw new StartRefused(
-      `${count} replicas need ${count} nodes, and ${there} there; see gofka cluster status`,
+      `${count} replicas need ${count} nodes, but only ${there} available; see 'gofka cluster status'`,
     );
   }
   const replicas = partitions.map((partition) => partition.replicas);
@@ -46,14 +46,14 @@ export async function replicate(
   for (let from = 0; from < grown.length; from += PER_REQUEST) {
     await change(running[0]!, grown.slice(from, from + PER_REQUEST));
   }
-  if (grown.length > 0) say(`${grown.length} of ${partitions.length} partitions get more replicas`);
+  if (grown.length > 0) say(`adding replicas to ${grown.length} of ${partitions.length} partitions`);
   return await untilInSync(running, count, say);
 }
 
 async function view(running: readonly NodePlan[]): Promise<PartitionsView> {
   const seen = await viewPartitions(running);
   if (seen.ok) return seen.value;
-  throw new StartRefused(`the nodes do not tell which topics there are: ${seen.detail}`);
+  throw new StartRefused(`cannot list topics: ${seen.detail}`);
 }
 
 async function change(node: NodePlan, grown: readonly Grown[]): Promise<void> {
@@ -70,7 +70,7 @@ async function change(node: NodePlan, grown: readonly Grown[]): Promise<void> {
     (client) => ask(client, reassignApi, body),
     CHANGED_WITHIN_MS + LOOK_EVERY_MS,
   );
-  if (!answer.ok) throw new StartRefused(`the replicas were not changed: ${answer.detail}`);
+  if (!answer.ok) throw new StartRefused(`cannot reassign replicas: ${answer.detail}`);
   const { errorCode, errorMessage, responses } = answer.value;
   const each = responses.flatMap(({ name, partitions }) =>
     partitions.map((partition) => ({ ...partition, what: `${name}-${partition.partitionIndex}` })),
@@ -80,7 +80,7 @@ async function change(node: NodePlan, grown: readonly Grown[]): Promise<void> {
   );
   if (refused === undefined) return;
   const why = refused.errorMessage || describeError(refused.errorCode).name;
-  throw new StartRefused(`the replicas of ${refused.what} were not changed: ${why}`);
+  throw new StartRefused(`cannot reassign the replicas of ${refused.what}: ${why}`);
 }
 
 async function untilInSync(
@@ -100,7 +100,7 @@ async function untilInSync(
     if (done > best) [best, movedMs] = [done, nowMs];
     const progress = `${done} of ${partitions.length} partitions have ${count} replicas in sync`;
     if (nowMs - movedMs > STALLED_MS) {
-      say(`${progress}, and no more for a minute; see gofka cluster status`);
+      say(`${progress}, with no progress for a minute; see 'gofka cluster status'`);
       return UNHEALTHY;
     }
     if (done !== reported && nowMs - reportedMs >= REPORT_EVERY_MS) {

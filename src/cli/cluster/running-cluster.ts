@@ -93,7 +93,7 @@ export class GofkaClusterNode {
    * Restarts the node with its data. Resolves when clients can connect, which requires a majority.
    */
   async start(): Promise<void> {
-    if (this.state !== "stopped") throw new Error(`node ${this.nodeId} runs already`);
+    if (this.state !== "stopped") throw new Error(`node ${this.nodeId} is already running`);
     this.launched = launch(this.plan, this.own, this.folder, { tied: true });
     if (!this.keepsAlive) this.launched.child.unref();
     await this.launched.ready();
@@ -183,7 +183,7 @@ export class GofkaCluster implements AsyncDisposable {
     checkOptions("Gofka.startCluster", options);
     const { nodes: count = 3, dataDir, hosts = 0, workers = hosts } = options;
     if (!isNodeCount(count)) {
-      const sentence = `a local cluster has 1 to ${NODES_MAX} nodes, not ${count}`;
+      const sentence = `nodes must be between 1 and ${NODES_MAX}, got ${count}`;
       throw new StartRefused(sentence, "INVALID_OPTION");
     }
     const settings = Object.fromEntries(settingsOf(options.config));
@@ -193,7 +193,7 @@ export class GofkaCluster implements AsyncDisposable {
     if (known !== undefined && known.nodes.length !== count) {
       const there = known.nodes.length;
       throw new StartRefused(
-        `the cluster in ${dataDir} was created with nodes: ${there}, not ${count}; pass that, or another dataDir`,
+        `the cluster in ${dataDir} was created with nodes: ${there}, not ${count}; pass the same number, or use another dataDir`,
       );
     }
     for (let attempt = 1; ; attempt++) {

@@ -37,7 +37,7 @@ export async function showStatus(
   const quorum = view.ok && view.value.leaderId >= 0 ? view.value : undefined;
   if (quorum === undefined) {
     const why = view.ok ? "" : ` (${view.detail})`;
-    process.stdout.write(`cluster in ${folder}: no node leads the metadata${why}\n`);
+    process.stdout.write(`cluster in ${folder}: the metadata quorum has no leader${why}\n`);
   } else {
     const { clusterId, leaderId, term, highWatermark, gofkaVersion } = quorum;
     const untilWhen =
@@ -88,7 +88,7 @@ async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
 async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): Promise<boolean> {
   const view = await viewPartitions(running);
   if (!view.ok) {
-    process.stdout.write(`the nodes do not tell which partitions there are: ${view.detail}\n`);
+    process.stdout.write(`cannot list partitions: ${view.detail}\n`);
     return false;
   }
   const { partitions } = view.value;
@@ -98,7 +98,7 @@ async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): 
     return `node ${nodeId} leads ${count}`;
   });
   const lacking = partitions.filter((partition) => isUnderReplicated(partition));
-  const few = lacking.length === 1 ? "1 lacks a replica" : `${lacking.length} lack replicas`;
+  const few = lacking.length === 1 ? "1 is under-replicated" : `${lacking.length} are under-replicated`;
   const state = lacking.length === 0 ? "all replicas are in sync" : few;
   process.stdout.write(`partitions: ${partitions.length}; ${led.join(", ")}; ${state}\n`);
   if (lacking.length === 0) return true;

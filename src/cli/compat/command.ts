@@ -21,11 +21,14 @@ const tools: Readonly<Record<string, () => Promise<{ readonly tool: Tool }>>> = 
   "kafka-console-consumer": () => import("./kafka-console-consumer.ts"),
 };
 
-const usage = `Usage: gofka compat TOOL [the options of that tool]
+const usage = `Usage: gofka compat TOOL [options]
 
-Answers as Kafka's own tool does, without a JVM: ${Object.keys(tools).join(", ")}.
+Run a drop-in replacement for one of Kafka's tools, without a JVM.
+
+Tools: ${Object.keys(tools).join(", ")}
+
 In a script: alias kafka-topics.sh="gofka compat kafka-topics"
-gofka compat TOOL --help lists the options that work.
+Run 'gofka compat TOOL --help' for the supported options.
 `;
 
 const connection: JavaSpec = { "bootstrap-server": "value", "command-config": "value" };
@@ -47,7 +50,7 @@ export async function runCompat(
     : undefined;
   if (load === undefined) {
     terminal.writeError(
-      `gofka: there is no ${visibleLines(name)} here, only ${Object.keys(tools).join(", ")}\n`,
+      `gofka: unknown tool "${visibleLines(name)}"; available tools: ${Object.keys(tools).join(", ")}\n`,
     );
     return ExitCode.USAGE;
   }
@@ -78,7 +81,7 @@ export async function runCompat(
 function pageOf(tool: string, spec: JavaSpec): string {
   const values = { value: " VALUE", maybe: " [VALUE]", flag: "" };
   const lines = Object.entries(spec).map(([name, kind]) => `  --${name}${values[kind]}\n`);
-  return `Usage: gofka compat ${tool} [options]\n\nThese options work as in Kafka's own tool:\n\n${lines.join("")}`;
+  return `Usage: gofka compat ${tool} [options]\n\nSupported options, which work as in Kafka's tool:\n\n${lines.join("")}`;
 }
 
 type Properties = Readonly<Record<string, string>>;

@@ -110,7 +110,7 @@ function groupReader({ options, properties, requests }: ToolCall, readCommitted:
   const own = `console-consumer-${Buffer.from(realRandom.bytes(3)).readUIntBE(0, 3) % 100_000}`;
   const { "group.id": group = options.text("group") } = properties;
   if (group !== undefined && options.has("group") && group !== options.text("group")) {
-    throw new CommandError(`--group is ${options.text("group")}, and group.id is ${group}`);
+    throw new CommandError(`--group is ${options.text("group")}, but group.id is ${group}`);
   }
   const groupId = group ?? own;
   // A generated group ID is never reused, so its offsets aren't committed.

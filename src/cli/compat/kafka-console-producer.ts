@@ -58,7 +58,7 @@ export const tool: Tool = {
 function acksOf(text: string): number {
   const acks = text === "all" ? -1 : Number(text);
   if (acks === -1 || acks === 0 || acks === 1) return acks;
-  throw new CommandError(`request-required-acks is one of all, -1, 0 and 1, not "${text}"`);
+  throw new CommandError(`request-required-acks must be all, -1, 0 or 1, got "${text}"`);
 }
 
 type Parts = {

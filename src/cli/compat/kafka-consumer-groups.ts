@@ -73,7 +73,7 @@ async function namedGroups({ options, requests }: ToolCall): Promise<readonly st
   if (!options.has("all-groups")) {
     const groups = options.all("group");
     if (groups.length > 0) return groups;
-    throw new CommandError("one of --group and --all-groups is needed");
+    throw new CommandError("--group or --all-groups is required");
   }
   return (await consumerGroups(requests)).map(({ groupId }) => groupId);
 }
@@ -240,7 +240,7 @@ function reasonOf(error: ClientError): string {
 
 async function removeOffsets({ options, requests, terminal }: ToolCall): Promise<number> {
   const group = options.text("group");
-  if (group === undefined) throw new CommandError("--group is needed");
+  if (group === undefined) throw new CommandError("--group is required");
   const named = options.all("topic").map(partitionsOf);
   const described = await describeTopics(
     requests,

@@ -68,7 +68,7 @@ export class JavaOptions {
   pairs(name: string): Readonly<Record<string, string>> {
     const pairs = this.all(name).map((text) => {
       const equals = text.indexOf("=");
-      if (equals < 1) throw usageError(`--${name} takes key=value, not "${text}"`);
+      if (equals < 1) throw usageError(`--${name} must be key=value, got "${text}"`);
       return [text.slice(0, equals).trim(), text.slice(equals + 1)] as const;
     });
     return Object.fromEntries(pairs);
@@ -79,7 +79,7 @@ export function readJavaOptions(words: readonly string[], spec: JavaSpec): JavaO
   const values = new Map<string, readonly string[]>();
   for (let at = 0; at < words.length; at++) {
     const word = words[at]!;
-    if (!word.startsWith("--")) throw usageError(`"${word}" is no option of this tool`);
+    if (!word.startsWith("--")) throw usageError(`"${word}" is not a recognized option`);
     const equals = word.indexOf("=");
     const typed = word.slice(2, equals < 0 ? undefined : equals);
     const name = nameOf(typed, spec);
@@ -93,7 +93,7 @@ export function readJavaOptions(words: readonly string[], spec: JavaSpec): JavaO
     if (kind === "value" && value === undefined) {
       throw usageError(`Option ${name} requires an argument`);
     }
-    if (kind === "flag" && value !== undefined) throw usageError(`--${name} takes no value`);
+    if (kind === "flag" && value !== undefined) throw usageError(`--${name} doesn't take a value`);
     values.set(name, [...(values.get(name) ?? []), ...(value === undefined ? [] : [value])]);
   }
   return new JavaOptions(values);
@@ -104,7 +104,7 @@ function nameOf(typed: string, spec: JavaSpec): string {
   const begun = typed === "" ? [] : Object.keys(spec).filter((name) => name.startsWith(typed));
   const [only] = begun;
   if (only === undefined) throw usageError(`${typed} is not a recognized option`);
-  if (begun.length > 1) throw usageError(`${typed} may be ${begun.join(" or ")}`);
+  if (begun.length > 1) throw usageError(`${typed} is ambiguous; it may be ${begun.join(" or ")}`);
   return only;
 }
 

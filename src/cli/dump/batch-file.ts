@@ -23,16 +23,16 @@ export function* batchesIn(path: string): Generator<PlacedBatch> {
       if (head.every((byte) => byte === 0)) return;
       if (isOldMessage(head) && batchSizeOf(head) <= left) {
         throw new CommandError(
-          `${path}: the records from byte ${position} on have format ${magicOf(head)}, which Kafka wrote before 0.11; read them from a Kafka broker with gofka consume`,
+          `${path}: the records at byte ${position} use format ${magicOf(head)}, from before Kafka 0.11; read them from a Kafka broker with 'gofka consume'`,
         );
       }
       const size = head.length < recordsAt ? Infinity : batchSizeOf(head);
       if (size < recordsAt || magicOf(head) !== 2 || size > left) {
         const what =
           size > left && magicOf(head) === 2
-            ? "a batch begins that the file does not have whole"
-            : "no batch of record format 2 begins";
-        throw new CommandError(`${path}: at byte ${position} ${what}; ${left} bytes are left`);
+            ? "incomplete batch"
+            : "no valid batch (record format 2)";
+        throw new CommandError(`${path}: ${what} at byte ${position}; ${left} bytes remain`);
       }
       yield { position, batch: read(file, position, size) };
       position += size;
@@ -51,7 +51,7 @@ function open(path: string): number {
     throw new CommandError(`cannot read ${path}: ${(error as Error).message}`);
   }
   throw new CommandError(
-    `${path} is no file; name segments (*.log) or snapshots (*.checkpoint) in it`,
+    `${path} is not a file; pass the segments (*.log) or snapshots (*.checkpoint) inside it`,
   );
 }
 

@@ -99,7 +99,7 @@ function readCoordinators(key: Uint8Array, value: Uint8Array | null, kind: Store
 function decode(name: string, version: number, bytes: Uint8Array): Value {
   const message = messagesByName.get(name);
   if (message === undefined || version > message.versions[1]) {
-    throw new WireError(`${name} has no version ${version} here`, 0);
+    throw new WireError(`unsupported version ${version} of ${name}`, 0);
   }
   const decoded = message.exactly(version).decodeWhole(new Reader(bytes));
   return plain(exactJson(message, version).toJson(decoded));

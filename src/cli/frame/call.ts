@@ -111,7 +111,7 @@ export function formOf(
 /** The last field of every command that makes several changes. */
 export const errorField = {
   error: {
-    description: "why it was not done, with Kafka's name of the error; null: it is done",
+    description: "Kafka error name and message; null on success",
     isRare: true,
   },
 } as const satisfies Fields;

@@ -89,16 +89,16 @@ export async function connectWith(options: KafkaOptions): Promise<AdminRequests>
  */
 const names: readonly (readonly [RegExp, string])[] = [
   [/^\w+: /, ""],
-  [/check the address$/, "name others with --bootstrap-server"],
+  [/check the address$/, "check --bootstrap-server"],
   [
     /it may require TLS \(ssl: true\)/,
     "it may require TLS (security.protocol=SSL in --command-config)",
   ],
   [/or authentication \(sasl\)/, "or authentication (SASL_SSL, SASL_PLAINTEXT)"],
-  [/: set ssl$/, ": set security.protocol=SSL in a file for --command-config"],
+  [/: set ssl$/, ": set security.protocol=SSL in the --command-config file"],
   [
     /: Client network socket disconnected.*$/,
-    ": the port may speak without it (security.protocol=PLAINTEXT or SASL_PLAINTEXT)",
+    ": the port may not use TLS (try security.protocol=PLAINTEXT or SASL_PLAINTEXT)",
   ],
   [/remove the ssl option/, "set security.protocol=PLAINTEXT or SASL_PLAINTEXT"],
 ];

@@ -11,14 +11,14 @@ export const ExitCode = {
 } as const;
 
 export const exitCodes: readonly (readonly [code: number, what: string])[] = [
-  [ExitCode.OK, "all is done"],
-  [ExitCode.FAILED, "the cluster has refused it, or a part of it, or something else has failed"],
+  [ExitCode.OK, "success"],
+  [ExitCode.FAILED, "the operation failed, fully or in part"],
   [
     ExitCode.USAGE,
-    "the command line was not understood, or lacks `--yes`; nothing has been asked of the cluster",
+    "invalid usage, or `--yes` is required; nothing was changed",
   ],
-  [ExitCode.UNHEALTHY, "all was looked at, and not all is well (`cluster health`, `cluster wait`)"],
-  [ExitCode.NO_CLUSTER, "no broker can be reached, or none lets the client in"],
+  [ExitCode.UNHEALTHY, "the check ran and found a problem (`cluster health`, `cluster wait`)"],
+  [ExitCode.NO_CLUSTER, "cannot connect or log in to any broker"],
 ];
 
 /** Ends a command with a message and an exit code. The message should say what to do next. */
@@ -38,16 +38,16 @@ export function usageError(sentence: string): CommandError {
 
 /** Hints by Kafka error name. */
 const next: Readonly<Record<string, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: "gofka topics list shows which there are",
-  TOPIC_ALREADY_EXISTS: "gofka topics describe shows what it is like",
-  GROUP_ID_NOT_FOUND: "gofka groups list shows which there are",
-  NON_EMPTY_GROUP: "stop its consumers first; gofka groups describe shows them",
-  TOPIC_AUTHORIZATION_FAILED: "gofka acls list shows who may do what",
-  GROUP_AUTHORIZATION_FAILED: "gofka acls list shows who may do what",
-  CLUSTER_AUTHORIZATION_FAILED: "gofka acls list shows who may do what",
-  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "gofka acls list shows who may do what",
+  UNKNOWN_TOPIC_OR_PARTITION: "run 'gofka topics list' to see all topics",
+  TOPIC_ALREADY_EXISTS: "run 'gofka topics describe' to inspect it",
+  GROUP_ID_NOT_FOUND: "run 'gofka groups list' to see all groups",
+  NON_EMPTY_GROUP: "stop its consumers first; 'gofka groups describe' lists them",
+  TOPIC_AUTHORIZATION_FAILED: "run 'gofka acls list' to check permissions",
+  GROUP_AUTHORIZATION_FAILED: "run 'gofka acls list' to check permissions",
+  CLUSTER_AUTHORIZATION_FAILED: "run 'gofka acls list' to check permissions",
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "run 'gofka acls list' to check permissions",
   SECURITY_DISABLED: "set authorizer.class.name on the brokers",
-  INVALID_REPLICATION_FACTOR: "gofka cluster info shows how many brokers there are",
+  INVALID_REPLICATION_FACTOR: "run 'gofka cluster info' to see the available brokers",
 };
 
 const unreachable = new Set([
@@ -62,7 +62,7 @@ const unreachable = new Set([
 /** Suggests a next step, or returns undefined if none would always help. */
 export function hintFor({ code }: ClientError): string | undefined {
   // The bootstrap broker responded, so an advertised address is the likely cause.
-  if (unreachable.has(code)) return "gofka doctor looks at every address that the brokers give";
+  if (unreachable.has(code)) return "run 'gofka doctor' to check the brokers' advertised addresses";
   return next[code];
 }
 
@@ -82,7 +82,7 @@ export function explainError(error: ClientError): CommandError {
   const [, broker] = /there is no broker (\d+)/.exec(message) ?? [];
   if (broker !== undefined) {
     return new CommandError(
-      `there is no broker ${broker}; gofka cluster info shows which there are`,
+      `broker ${broker} not found; run 'gofka cluster info' to see all brokers`,
     );
   }
   const hint = hintFor(error);

@@ -13,31 +13,31 @@ export type Format = (typeof formats)[number];
 /** Options of every command that connects to a cluster. */
 export const clusterOptions = {
   "--bootstrap-server": {
-    description: "any brokers of the cluster, with commas between them (default 127.0.0.1:9092)",
+    description: "comma-separated brokers to connect to (default 127.0.0.1:9092)",
     value: "HOST:PORT",
   },
   "--command-config": {
-    description: "a file with Kafka's client properties: TLS, login, and the brokers too",
+    description: "Kafka client properties file with TLS, login and broker settings",
     value: "FILE",
     names: "files",
   },
   "--timeout": {
     description:
-      "how long to wait for an answer: seconds, or with a unit as in 500ms or 2m (default 30)",
+      "request timeout, in seconds or with a unit like 500ms or 2m (default 30)",
     value: "SECONDS",
   },
 } as const satisfies Options;
 
 export const formatOption = {
   "--format": {
-    description: "text for people, wide with more columns, or for programs (default text)",
+    description: "output format (default text)",
     value: "FORMAT",
     among: formats,
   },
 } as const satisfies Options;
 
 export const yesOption = {
-  "--yes": { description: "does not ask whether to go on" },
+  "--yes": { description: "skip the confirmation prompt" },
 } as const satisfies Options;
 
 /** Environment variables that apply when the option isn't on the command line. */
@@ -133,7 +133,7 @@ export class Args {
     const ms = Number(count) * unitsMs[unit as TimeUnit];
     if (ms > 0 && ms <= unitsMs.d) return ms;
     throw usageError(
-      `${this.nameOf(name)} takes seconds, or a duration like 500ms or 2m, from 1ms to 1d, not "${text}"`,
+      `${this.nameOf(name)} must be seconds or a duration like 500ms or 2m, from 1ms to 1d; got "${text}"`,
     );
   }
 
@@ -193,7 +193,7 @@ function valuesOf(read: readonly ReadWord[], options: Options): Map<string, (str
     const spec = (options as Readonly<Record<string, OptionSpec>>)[name]!;
     const before = values.get(name) ?? [];
     if (before.length > 0 && spec.value !== undefined && spec.isMany !== true) {
-      throw usageError(`${name} is given twice: "${before[0]}" and "${value}"`);
+      throw usageError(`${name} can only be used once, got "${before[0]}" and "${value}"`);
     }
     if (value !== null) checkValue(name, value, spec);
     values.set(name, [...before, value]);
@@ -212,13 +212,13 @@ function checkWords(called: string, takes: string, words: readonly string[]): vo
   const least = wanted.filter((each) => !each.startsWith("[")).length;
   const isOpen = wanted.some((each) => each.includes("..."));
   if (words.length < least) {
-    throw usageError(`${called} needs ${wanted[words.length]}: ${called} ${takes}`);
+    throw usageError(`missing argument ${wanted[words.length]}; usage: ${called} ${takes}`);
   }
   if (!isOpen && words.length > wanted.length) {
     const extra = words[wanted.length];
-    const hint = takes === "" ? `takes none; see ${called} --help` : `takes only ${takes}`;
-    throw usageError(`"${extra}" is one word too many: ${called} ${hint}`);
+    const hint = takes === "" ? "takes no arguments" : `takes only ${takes}`;
+    throw usageError(`unexpected argument "${extra}"; ${called} ${hint}`);
   }
   const empty = words.indexOf("");
-  if (empty >= 0) throw usageError(`word ${empty + 1} behind ${called} is empty`);
+  if (empty >= 0) throw usageError(`argument ${empty + 1} of ${called} must not be empty`);
 }

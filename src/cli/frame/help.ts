@@ -35,15 +35,17 @@ export function overview(): string {
     );
   return `Usage: gofka COMMAND ...
 
-A node, and those that look at and change any cluster that speaks Kafka's protocol:
+Run a Gofka node, or manage any Kafka-compatible cluster.
 
+Commands:
 ${lines(others)}
 ${summaries(nouns)}${summaries(singles)}
-gofka COMMAND --help (or -h) says more, and gofka --version (or -v) shows the version. The broker is
-at 127.0.0.1:9092 unless --bootstrap-server (or -b) or GOFKA_BOOTSTRAP_SERVER says otherwise.
+Examples:
+  gofka start
+  gofka topics create orders
 
-  gofka start                     starts a node
-  gofka topics create orders      makes a topic
+Commands connect to 127.0.0.1:9092 unless you set --bootstrap-server (-b) or GOFKA_BOOTSTRAP_SERVER.
+Run 'gofka COMMAND --help' (-h) for details, or 'gofka --version' (-v) for the version.
 `;
 }
 
@@ -55,7 +57,7 @@ async function nounPage(noun: string, { verbs, own }: Noun): Promise<string> {
     return `${line(`${name} ${takes}`.trim(), description, 30)}\n`;
   });
   const standalone = own === undefined ? "" : `\n${await own.page()}`;
-  return `Usage: gofka ${noun} COMMAND ...\n\n${lines.join("")}\ngofka ${noun} COMMAND --help says more.\n${standalone}`;
+  return `Usage: gofka ${noun} COMMAND ...\n\nCommands:\n${lines.join("")}\nRun 'gofka ${noun} COMMAND --help' for details.\n${standalone}`;
 }
 
 export function pageOf(called: string, command: Verb): string {
@@ -67,23 +69,20 @@ export function pageOf(called: string, command: Verb): string {
   const parts = [`Usage: ${usage.join(" ")}\n`, `${sentence(description)}\n`];
   if (details !== undefined) parts.push(`${details.trim()}\n`);
   if (options.length > 0) {
-    parts.push(
-      options
-        .map(([name, spec]) => `${optionLine(name, spec, variableOf(command, name))}\n`)
-        .join(""),
-    );
+    const lines = options.map(([name, spec]) => optionLine(name, spec, variableOf(command, name)));
+    parts.push(`Options:\n${lines.join("\n")}\n`);
   }
   if (gives !== undefined) {
     const fields = Object.entries(gives).map(([name, field]) =>
       line(name, fieldOf(field).description, 20),
     );
-    parts.push(`It shows, in --format json under these names:\n${fields.join("\n")}\n`);
+    parts.push(`Output fields:\n${fields.join("\n")}\n`);
   }
   if (examples.length > 0) {
-    parts.push(`For example:\n${examples.map((each) => `  gofka ${each}\n`).join("")}`);
+    parts.push(`Examples:\n${examples.map((each) => `  gofka ${each}\n`).join("")}`);
   }
-  const codes = exitCodes.map(([code, meaning]) => `${code} ${meaning}`).join("; ");
-  parts.push(wrapped(`Exit codes: ${codes}.`, ""));
+  const codes = exitCodes.map(([code, meaning]) => line(String(code), meaning, 3));
+  parts.push(`Exit codes:\n${codes.join("\n")}\n`);
   return parts.join("\n");
 }
 
@@ -94,9 +93,9 @@ function sentence(description: string): string {
 function optionLine(name: string, spec: OptionSpec, variable: string | undefined): string {
   const { description, among, isMany } = spec;
   const notes = [
-    among === undefined ? "" : `: ${among.join(", ")}`,
-    isMany === true ? "; may be given several times" : "",
-    variable === undefined ? "" : `; else ${variable}`,
+    among === undefined ? "" : `; one of: ${among.join(", ")}`,
+    isMany === true ? " (repeatable)" : "",
+    variable === undefined ? "" : ` [env: ${variable}]`,
   ];
   return line(optionText(name, spec), description + notes.join(""), 30);
 }

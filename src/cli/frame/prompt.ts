@@ -36,8 +36,8 @@ export async function confirm(terminal: Terminal, args: Args, what: string): Pro
   if (args.has("--yes")) return;
   terminal.writeError(`${visibleLines(what)}\n`);
   if (!terminal.isInteractive) {
-    throw usageError("nobody is there to be asked, so this needs --yes; nothing has been done");
+    throw usageError("--yes is required when not running interactively; nothing was changed");
   }
-  const said = await terminal.ask("Go on? [y/N] ");
-  if (!/^y(?:es)?$/i.test(said.trim())) throw new CommandError("nothing has been done");
+  const said = await terminal.ask("Continue? [y/N] ");
+  if (!/^y(?:es)?$/i.test(said.trim())) throw new CommandError("canceled; nothing was changed");
 }

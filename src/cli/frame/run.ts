@@ -77,8 +77,8 @@ async function find(words: readonly string[]): Promise<ResolvedCommand | "help">
 function unknownFirst(first: string): CommandError {
   const known = [...Object.keys(nouns), ...Object.keys(singles), ...Object.keys(others)];
   const nearest = nearestName(first, known);
-  const hint = nearest === undefined ? "gofka --help lists all" : `did you mean gofka ${nearest}?`;
-  return usageError(`there is no command "${first}"; ${hint}`);
+  const hint = nearest === undefined ? "run 'gofka --help' for a list of commands" : `did you mean gofka ${nearest}?`;
+  return usageError(`unknown command "${first}"; ${hint}`);
 }
 
 function unknownVerb(first: string, { verbs, own }: Noun, second: string): CommandError {
@@ -86,9 +86,9 @@ function unknownVerb(first: string, { verbs, own }: Noun, second: string): Comma
   const nearest = nearestName(second, known);
   const hint =
     nearest === undefined
-      ? `gofka ${first} takes ${known.join(", ")}`
+      ? `gofka ${first} supports ${known.join(", ")}`
       : `did you mean gofka ${first} ${nearest}?`;
-  return usageError(`there is no command "gofka ${first} ${second}"; ${hint}`);
+  return usageError(`unknown command "gofka ${first} ${second}"; ${hint}`);
 }
 
 async function run(

@@ -67,7 +67,7 @@ export function outliveLostOutput(command: { readonly changes: boolean }): void 
       if (!command.changes) process.exit(ExitCode.OK);
       return;
     }
-    process.stderr.write(`gofka: the output cannot be written: ${error.message}\n`);
+    process.stderr.write(`gofka: cannot write output: ${error.message}\n`);
     process.once("exit", () => (process.exitCode = ExitCode.FAILED));
   });
   // There is nowhere left to report this error.

@@ -37,11 +37,11 @@ export function exportedTimeOf(text: string): number | undefined {
 /** Parses a date, or milliseconds since the epoch. */
 export function timeOf(name: string, text: string): number {
   if (/^\d{10}$/.test(text)) {
-    throw usageError(`${name} ${text} looks like seconds; give milliseconds, as in ${text}000`);
+    throw usageError(`${name} ${text} looks like seconds; use milliseconds, as in ${text}000`);
   }
   const timeMs = /^\d{9,15}$/.test(text) ? Number(text) : dateOf(text);
   if (timeMs !== undefined) return timeMs;
-  throw usageError(`${name} takes a time like 2026-01-31T08:00:00Z, not "${text}"`);
+  throw usageError(`${name} must be a time like 2026-01-31T08:00:00Z, got "${text}"`);
 }
 
 const partsMs = [unitsMs.d, unitsMs.h, unitsMs.m, unitsMs.s] as const;
@@ -53,7 +53,7 @@ export function durationOf(name: string, text: string): number {
   const iso = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/.exec(text);
   const parts = iso?.slice(1) ?? [];
   if (parts.every((part) => part === undefined)) {
-    throw usageError(`${name} takes a duration like 90m, 2h or PT1H30M, not "${text}"`);
+    throw usageError(`${name} must be a duration like 90m, 2h or PT1H30M, got "${text}"`);
   }
   return parts.reduce((sum, part, at) => sum + Number(part ?? 0) * partsMs[at]!, 0);
 }
@@ -125,7 +125,7 @@ function endOf(text: string, nowMs: number): number {
 function timeOnDay(name: string, text: string, dayMs: number, daysLater = 0): number {
   const [hours = 0, minutes = 0, seconds = 0] = text.split(":").map(Number);
   if (hours > 23 || minutes > 59 || seconds > 59) {
-    throw usageError(`${name}: there is no time "${text}" in a day`);
+    throw usageError(`${name}: "${text}" is not a valid time of day`);
   }
   const day = new Date(dayMs);
   const date = day.getDate() + daysLater;

@@ -36,15 +36,15 @@ export function sentenceOf(event: HistoryEvent): string {
       return settingSentence(event);
     case "node":
       return {
-        starting: "started, and takes no clients yet",
-        serving: "serves clients",
-        away: "is away: clients are sent to other nodes",
-        removed: "was removed from the cluster",
+        starting: "started, not serving clients yet",
+        serving: "serving clients",
+        away: "unavailable: clients are sent to other nodes",
+        removed: "removed from the cluster",
       }[event.is];
     case "controller":
-      return "is the controller now";
+      return "became the controller";
     case "rebalance":
-      return `shares its partitions anew: ${causeOf(event)}`;
+      return `started rebalancing: ${causeOf(event)}`;
     case "shared":
       return overSentence(event);
   }
@@ -66,17 +66,17 @@ function partitionsSentence(change: PartitionsChanged): string {
   if (leads === null) return "deleted";
   const parts: string[] = [];
   if (led !== leads) {
-    const before = led === -1 ? "nobody did" : `node ${led} did`;
+    const before = led === -1 ? "none" : `node ${led}`;
     parts.push(
       leads === -1
-        ? `nobody leads (node ${led} did): it cannot be read or written until a replica that has all records is back`
-        : `node ${leads} leads (before, ${before})`,
+        ? `no leader (was node ${led}): unavailable until an in-sync replica returns`
+        : `node ${leads} became leader (was ${before})`,
     );
   }
   parts.push(...inSyncParts(change));
   if (replicas[0].join() !== replicas[1].join()) {
     parts.push(
-      `its replicas are on ${nodesText(replicas[1])} (before, on ${nodesText(replicas[0])})`,
+      `replicas moved to ${nodesText(replicas[1])} (was ${nodesText(replicas[0])})`,
     );
   }
   return parts.join("; ");
@@ -88,18 +88,18 @@ function inSyncParts({ inSync: [before, after] }: PartitionsChanged): string[] {
   const are = (ids: readonly number[]): string =>
     `${nodesText(ids)} ${ids.length === 1 ? "is" : "are"}`;
   return [
-    ...(gone.length > 0 ? [`${are(gone)} not in sync any more`] : []),
+    ...(gone.length > 0 ? [`${are(gone)} no longer in sync`] : []),
     ...(back.length > 0 ? [`${are(back)} in sync`] : []),
   ];
 }
 
 function ledBy(leader: number | null): string {
-  return leader === null || leader < 0 ? "nobody leads" : `node ${leader} leads`;
+  return leader === null || leader < 0 ? "no leader" : `leader is node ${leader}`;
 }
 
 function settingSentence({ key, value: [before, after] }: SettingChanged): string {
-  if (after === null) return `${key} is not set any more (it was ${shown(before)})`;
-  return `${key} is ${shown(after)}${before === null ? "" : ` (it was ${shown(before)})`}`;
+  if (after === null) return `${key} unset (was ${shown(before)})`;
+  return `${key} set to ${shown(after)}${before === null ? "" : ` (was ${shown(before)})`}`;
 }
 
 const shown = (value: string | null): string => (value === "" ? "empty" : (value ?? "not set"));
@@ -112,13 +112,13 @@ export const clientText = ({
   readonly host: string;
 }): string => {
   const address = host.replace(/^\//, "");
-  return `${client === "" ? "a client without a name" : client}${address === "" ? "" : ` on ${address}`}`;
+  return `${client === "" ? "an unnamed client" : client}${address === "" ? "" : ` on ${address}`}`;
 };
 
 /** Returns the cause of a rebalance as a clause that can follow "because". */
 export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan): string {
   const who = clientText({ client, host });
-  const by = cause === "assignment not stored" ? "" : "it says: ";
+  const by = cause === "assignment not stored" ? "" : "client's reason: ";
   const said = reason === null || reason === "" ? "" : ` (${by}${reason})`;
   const changed = topics.map(
     ({ name, partitionsBefore, partitions }) =>
@@ -126,17 +126,17 @@ export function causeOf({ cause, client, host, reason, topics }: RebalanceBegan)
   );
   const known: Readonly<Record<string, string>> = {
     "member joined": `${who} joined`,
-    "member rejoined": `${who} joined again`,
+    "member rejoined": `${who} rejoined`,
     "member left": `${who} left`,
-    "session expired": `nothing was heard of ${who} for longer than its session timeout`,
-    "join not repeated in time": `${who} did not come back in time`,
-    "subscription changed": `${who} wants to read other topics than before`,
-    "leader rejoined": `${who}, which shares out the partitions, asked for it`,
-    "static member returned": `${who} came back under its group.instance.id`,
-    "no assignment asked for in time": `${who} did not fetch its share in time`,
-    "assignment not stored": "the shares could not be written to __consumer_offsets",
-    "too many members": "it had more members than group.max.size allows",
-    "partitions not given up in time": `${who} did not give up its partitions in time`,
+    "session expired": `the session of ${who} timed out`,
+    "join not repeated in time": `${who} did not rejoin in time`,
+    "subscription changed": `${who} changed its subscription`,
+    "leader rejoined": `the group leader, ${who}, requested it`,
+    "static member returned": `${who} rejoined with its group.instance.id`,
+    "no assignment asked for in time": `${who} did not fetch its assignment in time`,
+    "assignment not stored": "the assignment could not be written to __consumer_offsets",
+    "too many members": "it exceeded group.max.size",
+    "partitions not given up in time": `${who} did not revoke its partitions in time`,
     "topics changed": namesInLine(changed, 3) || "its topics changed",
   };
   return `${known[cause] ?? cause}${said}`;
@@ -162,14 +162,14 @@ export function heldUpBy({ halfMs, last, changes }: RebalanceOver) {
 function overSentence(event: RebalanceOver): string {
   const { tookMs, members, changes, changeCount } = event;
   const readers =
-    members === 0 ? "it has no members any more" : `${counted(members, "member")} read`;
+    members === 0 ? "no members left" : counted(members, "member");
   const many = counted(changeCount, "member");
   const doings = new Set(changes.map(({ did }) => did));
-  const meanwhile = changeCount > 1 ? `; ${many} ${[...doings].join(" or ")} meanwhile` : "";
+  const meanwhile = changeCount > 1 ? `; ${many} changed (${[...doings].join(" or ")})` : "";
   const [late] = heldUpBy(event);
   const waited =
-    late === undefined ? "" : `; it waited ${spanText(late.afterMs)} for ${clientText(late)}`;
-  return `shared after ${spanText(tookMs)}, ${readers}${meanwhile}${waited}`;
+    late === undefined ? "" : `; waited ${spanText(late.afterMs)} for ${clientText(late)}`;
+  return `rebalanced in ${spanText(tookMs)}, ${readers}${meanwhile}${waited}`;
 }
 
 // ---------------------------------------------------------------- grouping by cause
@@ -232,8 +232,8 @@ function changesText(changes: readonly PartitionsChanged[]): string {
     .sort(([a], [b]) => a - b)
     .map(([leader, some]) =>
       leader < 0
-        ? `nobody leads ${partitionsText(some)}`
-        : `node ${leader} leads ${countOf(some)} of them${before === null ? "" : " now"}`,
+        ? `no leader for ${partitionsText(some)}`
+        : `node ${leader} ${before === null ? "leads" : "now leads"} ${countOf(some)} of them`,
     );
   if (before === null) return [`created on ${placesOf(changes)}`, ...leaders].join("; ");
   const moved = changes.filter(({ replicas }) => replicas[0].join() !== replicas[1].join());

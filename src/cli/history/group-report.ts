@@ -20,8 +20,7 @@ const SLOW_SHOWN = 3;
 const MANY_MEMBERS = 8;
 const MANY_REBALANCES = 5;
 const TOO_LARGE_ADVICE =
-  "The record holds the topics of every member, and its size is in the log of the group's coordinator. " +
-  "To make it smaller, subscribe to fewer topics, or use group.protocol=consumer.";
+  "The record lists every member's topics; the group coordinator logs its size. To shrink " + "it, subscribe to fewer topics or use group.protocol=consumer.";
 
 type RebalanceStart = RebalanceBegan & HistoryEvent;
 type RebalanceEnd = RebalanceOver & HistoryEvent;
@@ -125,23 +124,22 @@ function mainSentence(facts: Facts): string {
   const [first] = began;
   const members = over.at(-1)?.members ?? 0;
   const end =
-    members === 0 ? "Nobody is left in it." : `It has ${counted(members, "member")} since.`;
+    members === 0 ? "It has no members left." : `It now has ${counted(members, "member")}.`;
   const times = began.length === 1 ? "once" : `${began.length} times`;
   if (isDeploy(facts)) {
     return (
-      `${counted(left, "member")} went and ${joined} came, one after another: that is what a rolling deploy or restart ` +
-      `looks like. For that the group shared its partitions anew ${times}. ${end}`
+      `${counted(left, "member")} left and ${joined} joined, one after another, which looks like a rolling deploy or restart. The group rebalanced ${times}. ${end}`
     );
   }
-  if (first === undefined) return `The group shared its partitions. ${end}`;
+  if (first === undefined) return `The group rebalanced. ${end}`;
   if (began.length === 1 && joined + left <= 1)
-    return `The group shared its partitions anew because ${causeOf(first)}. ${end}`;
+    return `The group rebalanced because ${causeOf(first)}. ${end}`;
   const moves = [
-    joined > 0 ? `${counted(joined, "member")} came` : "",
-    left > 0 ? `${counted(left, "member")} went` : "",
+    joined > 0 ? `${counted(joined, "member")} joined` : "",
+    left > 0 ? `${counted(left, "member")} left` : "",
   ].filter((part) => part !== "");
-  const why = moves.length === 0 ? `at first because ${causeOf(first)}` : moves.join(" and ");
-  return `The group shared its partitions anew ${times}: ${why}. ${end}`;
+  const why = moves.length === 0 ? `first because ${causeOf(first)}` : moves.join(" and ");
+  return `The group rebalanced ${times}: ${why}. ${end}`;
 }
 
 /** Returns the members that the group waited for, longest wait first. */
@@ -175,7 +173,7 @@ function waitSentences({ over, waits, laggard }: Facts): string[] {
   const longest = Math.max(0, ...over.map((event) => event.tookMs));
   const total =
     over.length > 1
-      ? `Sharing took ${spanText(tookMs)} altogether, ${spanText(longest)} at the longest.`
+      ? `Rebalancing took ${spanText(tookMs)} in total; the longest rebalance took ${spanText(longest)}.`
       : `It took ${spanText(tookMs)}.`;
   const slowest = waits.slice(0, SLOW_SHOWN).map(({ who, ms, times }) => {
     const often = times === 1 ? "" : ` in ${times} rebalances`;
@@ -186,15 +184,15 @@ function waitSentences({ over, waits, laggard }: Facts): string[] {
   const often =
     laggard === undefined
       ? []
-      : [`${laggard.who} was among the last to be back ${laggard.times} of ${laggard.of} times.`];
+      : [`${laggard.who} was among the last to rejoin ${laggard.times} of ${laggard.of} times.`];
   if (slowest.length === 0) return [total, ...often];
-  return [total, `All others had to wait for ${slowest.join(", ")}${rest}.`, ...often];
+  return [total, `The group had to wait for ${slowest.join(", ")}${rest}.`, ...often];
 }
 
 function lateSentences({ changes }: Facts): string[] {
   const late = [...new Set(changes.filter(({ did }) => did === "late").map(clientText))];
   if (late.length === 0) return [];
-  return [`Left behind, because they did not come back in time: ${namesInLine(late, SLOW_SHOWN)}.`];
+  return [`Removed for not rejoining in time: ${namesInLine(late, SLOW_SHOWN)}.`];
 }
 
 function adviceFor(facts: Facts): string[] {
@@ -202,31 +200,28 @@ function adviceFor(facts: Facts): string[] {
   const advice: string[] = [];
   if (facts.silent.length > 0) {
     advice.push(
-      "Check whether the process crashed, was killed or ran out of memory; if it still runs, look for long pauses and network " +
-        "errors. Close consumers when their process ends, or the group waits for session.timeout.ms.",
+      "Check whether the process crashed, was killed or ran out of memory. If it is still " + "running, look for long pauses and network errors. Close consumers on shutdown; otherwise " + "the group waits for session.timeout.ms.",
     );
   }
   if (isDeploy(facts)) {
     advice.push(
-      "Give each consumer a group.instance.id of its own: one that is back within its session.timeout.ms gets its partitions " +
-        "again, and the others notice nothing. Or set group.protocol=consumer: then the others read on meanwhile.",
+      "Give each consumer its own group.instance.id. If it returns within session.timeout.ms, " + "it keeps its partitions without a rebalance. Or set group.protocol=consumer, so the " + "other members keep consuming during a rebalance.",
     );
   }
   const slowest = laggard?.who ?? waits[0]?.who;
   if (slowest !== undefined) {
     advice.push(
-      `Let ${slowest} poll more often: it comes back only when it has worked off what it polled last. A smaller ` +
-        "max.poll.records does that.",
+      `Make ${slowest} poll more often by lowering max.poll.records. It can only rejoin after processing the records of its last poll.`,
     );
   }
   if (changes.some(({ did }) => did === "late")) {
     advice.push(
-      "Who was left behind works longer on one poll than max.poll.interval.ms allows: raise that, or poll fewer records.",
+      "The removed members took longer than max.poll.interval.ms between polls. Raise that " + "setting, or poll fewer records.",
     );
   }
   if (began.some(({ cause }) => cause === "subscription changed")) {
     advice.push(
-      "Members want to read different topics: after a deploy all of them should have the same list.",
+      "Members subscribe to different topics. After a deploy, they should all have the same subscription.",
     );
   }
   return advice;
@@ -250,18 +245,17 @@ export function lagSentences(curves: Curves | undefined): readonly string[] {
     reads.reduce((sum, value) => sum + value, 0) / (reads.length || 1) / (stepMs / 1_000);
   const few = perSecond * FEW_SECONDS;
   const most = known.reduce((max, each) => (each.value > max.value ? each : max));
-  if (most.value <= few) return [`For ${since} it has kept up with what is written.`];
+  if (most.value <= few) return [`It has kept up for the last ${since}.`];
   const ago = spanText((lag.length - most.at) * stepMs);
   if (last.value <= few) {
-    return [`It keeps up now. ${ago} ago it was ${counted(most.value, "record")} behind.`];
+    return [`It is keeping up now. ${ago} ago it was ${counted(most.value, "record")} behind.`];
   }
   if (last.value > first.value * 1.1 && last.value >= most.value * 0.9) {
     return [
-      `It falls behind: ${counted(last.value, "record")} now, ${first.value} ${since} ago, while it reads ` +
-        `${Math.round(perSecond)} a second. More consumers help, up to one for each partition, or faster ones.`,
+      `It is falling behind: ${counted(last.value, "record")} now, up from ${first.value} ${since} ago, while reading ${Math.round(perSecond)} per second. Add consumers (up to one per partition) or make them faster.`,
     ];
   }
-  const way = last.value < most.value * 0.9 ? "and catches up" : "and stays there";
+  const way = last.value < most.value * 0.9 ? "and catching up" : "and holding steady";
   return [`It is ${counted(last.value, "record")} behind ${way}; ${ago} ago it was ${most.value}.`];
 }
 
@@ -288,7 +282,7 @@ type GroupReport = {
 export function reportText(report: GroupReport, columns: number): string {
   const { group, state, now, slowest, lately } = report;
   const width = Math.min(columns, WIDTH_MAX);
-  const behind = slowest === null ? "" : ` Most of what is left to read is in ${slowest}.`;
+  const behind = slowest === null ? "" : ` Lag is highest on ${slowest}.`;
   const parts = [wrapped(`${group} is ${state}. ${now}${behind}`, "", width)];
   for (const { from, to, rebalances, what, advice } of lately ?? []) {
     const time = from === to ? from : `${from} to ${to}`;

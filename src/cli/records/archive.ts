@@ -199,7 +199,7 @@ function folderOf(folder: string): string {
   if (only !== undefined && found.length === 1)
     return join(folder, only.slice(0, -"topic.json".length));
   const what =
-    only === undefined ? "has no exported topic" : `has ${found.length} topics: name one`;
+    only === undefined ? "contains no exported topic" : `contains ${found.length} exported topics; pass the directory of one`;
   throw new CommandError(`${folder} ${what}`);
 }
 
@@ -210,17 +210,17 @@ function readJson(path: string): unknown {
   } catch (error) {
     throw new CommandError(`cannot read ${path}: ${(error as Error).message}`);
   }
-  throw new CommandError(`${path} was written by a newer gofka`);
+  throw new CommandError(`${path} was written by a newer version of Gofka`);
 }
 
 /** Throws if the file's size or checksum doesn't match its metadata. */
 export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
   const found = statSync(path, { throwIfNoEntry: false })?.size;
-  if (found !== bytes) throw new CommandError(`${path} has ${found ?? "no"} bytes, not ${bytes}`);
+  if (found !== bytes) throw new CommandError(`${path} has ${found ?? "no"} bytes, expected ${bytes}`);
   const hash = createHash("sha256");
   for (const { batch } of batchesIn(path)) hash.update(batch);
   if (hash.digest("hex") !== sha256)
-    throw new CommandError(`${path} is damaged: its checksum differs`);
+    throw new CommandError(`${path} is damaged: checksum mismatch`);
 }
 
 /** Skips transaction markers and aborted records. */

@@ -69,7 +69,7 @@ export class CsvRecords {
 
   /** Call at the end of the input. */
   end(): readonly CsvRow[] {
-    return this.reader?.isOpen === true ? [this.row({ problem: "a quote is not closed" })] : [];
+    return this.reader?.isOpen === true ? [this.row({ problem: "unclosed quote" })] : [];
   }
 
   private decode(bytes: Uint8Array): string {
@@ -80,7 +80,7 @@ export class CsvRecords {
       if (unused.test(text)) {
         const line = this.line + 1;
         throw usageError(
-          `line ${line} isn't UTF-8; name its encoding, such as --charset shift_jis`,
+          `line ${line} isn't UTF-8; specify its encoding, such as --charset shift_jis`,
         );
       }
       if (!this.hasGuessed) this.options.guessed(this.line + 1);
@@ -144,7 +144,7 @@ class Columns {
     this.options = options;
     const twice = names.find((name, at) => name !== "" && names.indexOf(name) !== at);
     if (twice !== undefined) {
-      throw usageError(`line ${line} names two columns "${twice}"; rename one of them`);
+      throw usageError(`line ${line} has two columns named "${twice}"; rename one of them`);
     }
     this.keyAt = options.key === undefined ? -1 : this.find("--key", options.key);
     this.numbersAt = new Set(options.numbers.map((name) => this.find("--number", name)));
@@ -174,8 +174,8 @@ class Columns {
     const known = names.findLastIndex((name) => name !== "") + 1;
     const used = cells.findLastIndex((cell) => cell !== "") + 1;
     if (used > names.length || (cells.length === 1 && names.length > 1)) {
-      const counts = `it has ${counted(cells.length, "cell")}, and line ${line} names ${counted(known, "column")}`;
-      return `${counts}; remove lines that aren't part of the table, and put cells with "${separator}" in quotes`;
+      const counts = `the row has ${counted(cells.length, "cell")}, but line ${line} names ${counted(known, "column")}`;
+      return `${counts}; remove lines that aren't part of the table, and quote cells that contain "${separator}"`;
     }
     const members: string[] = [];
     for (const [at, name] of names.entries()) {
@@ -183,7 +183,7 @@ class Columns {
       // Only the first column may be unnamed, like the index column from pandas or R.
       if (name === "" && at > 0) {
         if (cell === "") continue;
-        return `"${cell.slice(0, 40)}" is in column ${at + 1}, which has no name in line ${line}; name it, or remove lines above the names`;
+        return `"${cell.slice(0, 40)}" is in column ${at + 1}, which has no name in line ${line}; name the column, or remove the lines above the header`;
       }
       const value = this.numbersAt.has(at) ? numberOf(cell, separator) : this.textOf(cell);
       if (value === undefined) {

@@ -62,7 +62,7 @@ class Splitter {
   end(): readonly Element[] {
     if (this.inside === "word") return [this.take(new Uint8Array(0)), ...this.end()];
     const isCut = this.inside !== undefined || this.isInArray;
-    return isCut && !this.isBroken ? [this.broken("the input ends before the JSON does")] : [];
+    return isCut && !this.isBroken ? [this.broken("unexpected end of JSON input")] : [];
   }
 
   /** Handles a byte between elements. Returns an error message if it is invalid there. */
@@ -76,12 +76,12 @@ class Splitter {
       this.isInArray = this.needsComma = false;
       return undefined;
     }
-    if (this.needsComma) return "a comma is missing before it";
+    if (this.needsComma) return "missing comma before this element";
     if (!this.isInArray && mark === OPEN_ARRAY) {
       this.isInArray = true;
       return undefined;
     }
-    if (mark === COMMA || closing.has(mark)) return `"${String.fromCharCode(mark)}" stands alone`;
+    if (mark === COMMA || closing.has(mark)) return `unexpected "${String.fromCharCode(mark)}"`;
     this.firstLine = this.line;
     this.inside = mark === QUOTE ? "text" : opening.has(mark) ? "nested" : "word";
     this.depth = this.inside === "nested" ? 1 : 0;
@@ -110,7 +110,7 @@ class Splitter {
     this.bytes += piece.length;
     if (this.bytes <= LINE_BYTES_MAX) return;
     throw new CommandError(
-      `the JSON from line ${this.firstLine} on has more than ${LINE_BYTES_MAX} bytes`,
+      `the JSON element at line ${this.firstLine} exceeds ${LINE_BYTES_MAX} bytes`,
     );
   }
 

@@ -82,7 +82,7 @@ export function fromJson(text: string, options: JsonOptions = {}): RecordToSend 
   try {
     parsed = parseExactJson(text);
   } catch (error) {
-    return `it is no JSON: ${(error as Error).message}`;
+    return `invalid JSON: ${(error as Error).message}`;
   }
   if (options.areValues !== true && isObject(parsed) && looksLikeRecord(parsed)) {
     return recordIn(parsed);
@@ -110,7 +110,7 @@ function looksLikeRecord(fields: JsonObject): boolean {
 
 function valueAsRecord(value: unknown, keyIn: JsonOptions["keyIn"]): RecordToSend | string {
   const key = keyIn?.(value);
-  if (keyIn !== undefined && key === undefined) return "it lacks the field that --key names";
+  if (keyIn !== undefined && key === undefined) return "missing the field named by --key";
   return {
     ...{ key: bytesOf(key), value: bytesOf(value), headers: [] },
     ...{ partition: undefined, timestampMs: undefined },
@@ -127,12 +127,12 @@ function recordIn(fields: JsonObject): RecordToSend | string {
   const headers = headersIn(fields["headers"]);
   for (const problem of [key, value, headers]) if (typeof problem === "string") return problem;
   if (partition !== undefined && !(Number.isInteger(partition) && Number(partition) >= 0)) {
-    return "its partition is no number from 0 on";
+    return "partition must be a non-negative integer";
   }
   const timestampMs =
     typeof timestamp === "string" ? (exportedTimeOf(timestamp) ?? NaN) : timestamp;
   if (timestampMs !== undefined && !Number.isSafeInteger(timestampMs)) {
-    return "its timestamp is neither milliseconds nor a time such as 2027-01-31T12:00:00Z";
+    return "timestamp must be milliseconds or a time such as 2027-01-31T12:00:00Z";
   }
   return {
     key: key as Uint8Array | null,
@@ -152,8 +152,8 @@ function unknownField(name: string): string {
   const others: Readonly<Record<string, string>> = { payload: "value", ts: "timestamp" };
   const nearest = others[name] ?? nearestName(name, known);
   const hint = nearest === undefined ? "" : `; did you mean "${nearest}"?`;
-  const whole = "--format values writes whole objects as values";
-  return `a record has no field ${JSON.stringify(name)}${hint} (${whole})`;
+  const whole = "use --format values to write whole objects as values";
+  return `unknown record field ${JSON.stringify(name)}${hint} (${whole})`;
 }
 
 /** Encodes non-strings as JSON, preserving the digits of numbers. */
@@ -166,9 +166,9 @@ function bytesIn(fields: JsonObject, name: string): Uint8Array | null | string {
   const value = fields[name];
   const coded = fields[`${name}Base64`];
   if (coded === undefined) return bytesOf(value);
-  if (value !== undefined) return `it has both ${name} and ${name}Base64`;
+  if (value !== undefined) return `can't have both ${name} and ${name}Base64`;
   if (typeof coded !== "string" || !/^[A-Za-z0-9+/]*={0,2}$/.test(coded)) {
-    return `its ${name}Base64 is no base64`;
+    return `${name}Base64 is not valid base64`;
   }
   return Buffer.from(coded, "base64");
 }
@@ -176,7 +176,7 @@ function bytesIn(fields: JsonObject, name: string): Uint8Array | null | string {
 /** Accepts `[{"name": "a", "value": "b"}]`, or `{"a": "b"}` if names are unique. */
 function headersIn(raw: unknown): readonly Header[] | string {
   if (raw === undefined || raw === null) return [];
-  if (typeof raw !== "object") return "its headers are neither a list nor an object";
+  if (typeof raw !== "object") return "headers must be an array or an object";
   const listed = Array.isArray(raw)
     ? (raw as readonly unknown[])
     : Object.entries(raw).map(([name, value]) => ({ name, value: value as unknown }));

@@ -36,7 +36,7 @@ export async function* linesOf(
     if (from === chunk.length) continue;
     openBytes += chunk.length - from;
     if (openBytes > LINE_BYTES_MAX) {
-      throw new CommandError(`line ${number + 1} has more than ${LINE_BYTES_MAX} bytes`);
+      throw new CommandError(`line ${number + 1} exceeds ${LINE_BYTES_MAX} bytes`);
     }
     open.push(chunk.subarray(from));
   }
@@ -73,7 +73,7 @@ function decoderFor(charset: string): Decoder {
     return new TextDecoder(charset);
   } catch {
     throw usageError(
-      `--charset takes a name such as windows-1252, shift_jis or utf-16le, not "${charset}"`,
+      `--charset must be an encoding such as windows-1252, shift_jis or utf-16le, got "${charset}"`,
     );
   }
 }

@@ -26,22 +26,22 @@ type Model = {
 };
 
 export const newTopicOptions = {
-  "--replicas": { description: "on how many brokers each partition is kept", value: "N" },
+  "--replicas": { description: "replication factor of the new topic", value: "N" },
   "--config": {
-    description: "a setting of the new topic, instead of the old one's",
+    description: "override a setting of the new topic",
     value: "KEY=VALUE",
     isMany: true,
   },
 } as const satisfies Options;
 
 export const newTopicFields = {
-  topic: "the new one's name",
-  partitions: "how many it has",
-  records: "how many were written",
+  topic: "name of the new topic",
+  partitions: "number of partitions",
+  records: "number of records written",
 };
 
 export const aboutRetention =
-  "If records are older than the new topic's retention, that is raised, so that they stay.";
+  "If records are older than the new topic's retention, the retention is raised to keep them.";
 
 /** Returns the row that the command shows. */
 export async function fillNewTopic(
@@ -75,7 +75,7 @@ export async function fillNewTopic(
       }
       progress(counted(written, "record"));
       await sender.hasRoom();
-      if (interruption.exitCode > 0) failure ??= "it was interrupted";
+      if (interruption.exitCode > 0) failure ??= "interrupted";
       if (failure !== undefined) break;
     }
   } finally {
@@ -84,8 +84,7 @@ export async function fillNewTopic(
   }
   if (failure !== undefined) {
     throw new CommandError(
-      `${topic} is not complete, it has ${counted(written, "record")}: ${failure}; ` +
-        `gofka topics delete ${topic}, and begin again`,
+      `${topic} is incomplete after ${counted(written, "record")}: ${failure}; run 'gofka topics delete ${topic}' and try again`,
       interruption.exitCode || ExitCode.FAILED,
     );
   }
@@ -102,7 +101,7 @@ export async function knownTopic(requests: AdminRequests, name: string): Promise
     describeConfigs(requests, [{ type: "topic", name }]),
   ]);
   const error = found?.error ?? described?.error ?? null;
-  if (found === undefined || error !== null) throw error ?? new CommandError(`there is no ${name}`);
+  if (found === undefined || error !== null) throw error ?? new CommandError(`topic "${name}" not found`);
   const configs = (described?.configs ?? []).flatMap((config) =>
     config.source === "topic" && config.value !== null ? [[config.name, config.value]] : [],
   );

@@ -34,8 +34,7 @@ export function positionOf(option: string, text: string, nowMs: number): Positio
   const timeMs = dateOf(text);
   if (timeMs !== undefined) return { timeMs };
   throw usageError(
-    `${option} takes beginning, end, an offset, a time such as 2027-01-31T12:00, or 15m for ` +
-      `15 minutes ago (s, m, h, d), not "${text}"`,
+    `${option} must be beginning, end, an offset, a time such as 2027-01-31T12:00, or an age such as 15m (s, m, h, d); got "${text}"`,
   );
 }
 
@@ -94,7 +93,7 @@ async function partitionsOf(
     const there = partitions.map(({ partition }) => partition);
     const missing = only.find((partition) => !there.includes(partition));
     if (missing !== undefined) {
-      throw new CommandError(`${name} has no partition ${missing}, only 0 to ${there.length - 1}`);
+      throw new CommandError(`${name} has no partition ${missing}; valid partitions are 0 to ${there.length - 1}`);
     }
     const chosen = only.length === 0 ? there : there.filter((each) => only.includes(each));
     return chosen.map((partition) => ({ topic: name, partition }));

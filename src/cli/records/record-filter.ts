@@ -31,7 +31,7 @@ export function valueFilter(text: string): RecordFilter {
   const [, path = "", sign, wanted = ""] = /^([^=!]*)(?:(!?=)(.*))?$/s.exec(text) ?? [];
   const steps = stepsOf(path.trim());
   if (steps === undefined) {
-    throw usageError(`--where takes PATH, PATH=VALUE or PATH!=VALUE, not "${text}"`);
+    throw usageError(`--where must be PATH, PATH=VALUE or PATH!=VALUE, got "${text}"`);
   }
   return ({ value }) => {
     const found = value === null ? undefined : fieldAt(jsonOf(value), steps);

@@ -47,7 +47,7 @@ const unfit: Readonly<Record<string, readonly `--${string}`[]>> = {
 export function inputOpenerFor(args: Args): (source: Omit<Source, "args">) => Promise<RecordInput> {
   const format = args.text("--format") ?? "text";
   for (const option of unfit[format] ?? []) {
-    if (args.has(option)) throw usageError(`${option} doesn't go with --format ${format}`);
+    if (args.has(option)) throw usageError(`${option} can't be used with --format ${format}`);
   }
   const common = commonOf(args);
   if (format === "text") {
@@ -96,7 +96,7 @@ async function* textItems(
     count += lines.length;
     if (isFirst && count > 1 && /^[[{]$/.test(first) && !isChosen) {
       throw usageError(
-        "the input is JSON over many lines: --format json writes its elements, --format text its lines",
+        "the input is multi-line JSON; use --format json to write its elements, or --format text " + "to write its lines",
       );
     }
     yield lines.map((line) => ({ ...line, record: read(line) }));
@@ -110,7 +110,7 @@ function textReader(args: Args, common: Common): ReadLine {
   const typedKey = args.text("--key");
   const delimiter = unescaped(args.text("--key-delimiter") ?? "");
   if (typedKey !== undefined && delimiter.length > 0) {
-    throw usageError("give --key for all lines, or --key-delimiter where each has its own");
+    throw usageError("--key can't be used with --key-delimiter");
   }
   const commonKey = typedKey === undefined ? null : Buffer.from(typedKey);
   const decode = decoderOf(args.text("--encoding"));
@@ -119,7 +119,7 @@ function textReader(args: Args, common: Common): ReadLine {
     const cut = delimiter.length === 0 ? -1 : line.indexOf(delimiter);
     if (delimiter.length > 0 && cut < 0) {
       if (line.toString().trim() === "") return undefined;
-      return `it has no ${JSON.stringify(delimiter.toString())} between key and value`;
+      return `missing ${JSON.stringify(delimiter.toString())} between key and value`;
     }
     const value = decode(cut < 0 ? line : line.subarray(cut + delimiter.length));
     const key = cut < 0 ? commonKey : decode(line.subarray(0, cut));
@@ -134,7 +134,7 @@ function decoderOf(encoding: string | undefined): (bytes: Buffer) => Uint8Array 
   const pattern = encoding === "hex" ? /^([0-9a-f]{2})*$/i : /^[A-Za-z0-9+/]*={0,2}$/;
   return (bytes) => {
     const text = bytes.toString("latin1").trim();
-    return pattern.test(text) ? Buffer.from(text, encoding) : `it is no ${encoding}`;
+    return pattern.test(text) ? Buffer.from(text, encoding) : `invalid ${encoding}`;
   };
 }
 
@@ -152,7 +152,7 @@ async function openJson({ args, chunks, signal }: Source, common: Common): Promi
     const text = typeof bytes === "string" ? bytes : textOf(bytes);
     // Many programs end a JSON Lines file with an empty line.
     if (text?.trim() === "") return undefined;
-    const why = "it isn't UTF-8; --charset names another encoding, such as windows-1252";
+    const why = "invalid UTF-8; specify the encoding, such as --charset windows-1252";
     const record = text === undefined ? why : fromJson(text, options);
     return typeof record === "string" ? record : completed(record, common);
   };
@@ -237,7 +237,7 @@ async function* csvItems(
     numbers: args.all("--number"),
     emptyIsNull: common.emptyIsNull,
     guessed: (line) => {
-      say(`line ${line} isn't UTF-8 and is read as Windows-1252; --charset names another encoding`);
+      say(`line ${line} isn't UTF-8 and is read as Windows-1252; --charset selects another encoding`);
     },
   });
   const toItems = (rows: ReturnType<CsvRecords["read"]>): readonly InputItem[] =>

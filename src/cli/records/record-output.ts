@@ -17,7 +17,7 @@ export function writerOf(
 ): WriteRecords {
   if (/^\w+$/.test(format) && format !== "json" && format !== "text") {
     throw usageError(
-      `--format takes text, json, or a format string such as '%k %s\\n', not "${format}"`,
+      `--format must be text, json, or a format string such as '%k %s\\n'; got "${format}"`,
     );
   }
   const encode = encoderOf(encoding);
@@ -45,11 +45,11 @@ function encoderOf(encoding: string | undefined): (record: ShownRecord) => Shown
 
 export const formatLetters: Readonly<Record<string, string>> = {
   "%s": "value",
-  "%S": "its size in bytes, -1 where it is null",
-  "%R": "the same as 4 bytes",
+  "%S": "value size in bytes (-1 if null)",
+  "%R": "value size as 4 binary bytes",
   "%k": "key",
-  "%K": "its size in bytes, -1 where it is null",
-  "%h": "headers, as name=value, with commas between them",
+  "%K": "key size in bytes (-1 if null)",
+  "%h": "headers as comma-separated name=value pairs",
   "%t": "topic",
   "%p": "partition",
   "%o": "offset",
@@ -92,7 +92,7 @@ export function compileFormat(text: string): (record: ShownRecord) => Uint8Array
       const part = Object.hasOwn(parts, letter) ? parts[letter] : undefined;
       if (part === undefined) {
         const letters = Object.keys(formatLetters).join(" ");
-        throw usageError(`%${letter} means nothing in a format; there are ${letters}`);
+        throw usageError(`unknown format specifier %${letter}; use one of ${letters}`);
       }
       compiled.push(part);
     } else {

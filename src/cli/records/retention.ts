@@ -38,7 +38,7 @@ export async function deletionWarning(
     const retentionMs = await retentionOf(requests, topic);
     if (ageMs < retentionMs) return undefined;
     const why = `some records are older than the topic's retention of ${spanText(retentionMs)}`;
-    return `${why} and will be deleted; gofka topics alter ${topic} --set ${RETENTION_KEY}=-1 keeps them`;
+    return `${why} and will be deleted; to keep them, run 'gofka topics alter ${topic} --set ${RETENTION_KEY}=-1'`;
   } catch (error) {
     // The records are already written, and many producers aren't allowed to read topic settings.
     if (error instanceof ClientError) return undefined;
@@ -86,7 +86,7 @@ export class Retention {
     throw new CommandError(
       withAdvice(
         `${this.why}, and its retention can't be raised: ${changed.error.message}`,
-        `gofka topics delete ${topic}, and begin again with --config ${RETENTION_KEY}=${this.raisedMs}`,
+        `run 'gofka topics delete ${topic}' and try again with --config ${RETENTION_KEY}=${this.raisedMs}`,
       ),
     );
   }
@@ -96,11 +96,11 @@ export class Retention {
     if (this.ageMs < this.ownMs) return undefined;
     const { topic, ownMs } = this;
     if (this.isFixed) {
-      const again = `gofka topics delete ${topic}, and begin again with --config ${RETENTION_KEY}=-1`;
+      const again = `run 'gofka topics delete ${topic}' and try again with --config ${RETENTION_KEY}=-1`;
       return `${this.why}, and will be deleted; to keep them, ${again}`;
     }
     const raised = `it now keeps records for ${spanText(this.raisedMs)}`;
-    return `${this.why}, so ${raised}; gofka topics alter ${topic} --set ${RETENTION_KEY}=${ownMs} deletes them`;
+    return `${this.why}, so ${raised}; to delete them, run 'gofka topics alter ${topic} --set ${RETENTION_KEY}=${ownMs}'`;
   }
 
   private get why(): string {

@@ -100,13 +100,13 @@ export class Tally {
     // Don't suggest --skip before any record: the user may remove title lines before retrying.
     const isBegun = this.begun > 0 && first - 1 > this.skipped;
     const again = this.ahead.size;
-    const twice = again === 0 ? "" : `; that writes ${counted(again, "record")} a second time`;
+    const twice = again === 0 ? "" : `; this will duplicate ${counted(again, "record")}`;
     return `${isBegun ? `to continue, add --skip ${first - 1}` : "run the command again"}${twice}`;
   }
 }
 
 function sentenceOf(unit: string, { error, ...lines }: Failure): string {
-  const notWritten = lines.count === 1 ? "is not written" : "are not written";
+  const notWritten = lines.count === 1 ? "was not written" : "were not written";
   const state = error.kind === "unknown" ? "may be missing" : notWritten;
   return `${placeOf(unit, lines)} ${state}: ${visible(messageOf(error))}`;
 }
@@ -125,5 +125,5 @@ function placeOf(unit: string, { first, last, count }: Omit<Failure, "error">): 
 function retryHint({ code }: ClientError): string | undefined {
   const codes: Readonly<Record<string, number>> = ErrorCode;
   const isPassing = code === "no leader" || errorDescriptions.get(codes[code] ?? 0)?.retriable;
-  return isPassing === true ? "this may pass; a longer --timeout retries for longer" : undefined;
+  return isPassing === true ? "this may be temporary; raise --timeout to retry for longer" : undefined;
 }

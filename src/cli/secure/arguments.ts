@@ -16,17 +16,17 @@ export type SecureArguments = {
 
 export const secureUsage = `Usage: gofka secure --dir DIR [options]
 
-Makes what a node needs so that clients have to log in and all bytes are encrypted: certificates, an admin
-with a random password, and settings files for the node and for its clients.
+Set up a node with TLS and authentication. Creates certificates, an admin user with a random
+password, and settings files for the node and its clients.
 
-  --dir DIR     put it there
-  --host NAME   a name or address by which clients find the node; may be given many times
-                (localhost and this machine's name are in any case)
-  --port N      where it listens                                   (default 9092)
-  --node ID     another node of the same cluster: called again with the same DIR, or a copy of it
-                (default 1)
-  --voters ...  the nodes that keep the metadata, the same list for each of them:
-                1@host1:9093,2@host2:9093,3@host3:9093
+Options:
+  --dir DIR      output directory (required)
+  --host NAME    host name or address that clients use to reach the node (repeatable);
+                 localhost and this machine's name are always included
+  --port N       port to listen on (default 9092)
+  --node ID      node ID; to add a node, run again with the same DIR or a copy of it (default 1)
+  --voters LIST  voters of the metadata quorum, the same for every node:
+                 1@host1:9093,2@host2:9093,3@host3:9093
 `;
 
 export const secureOptions: OptionKinds = {
@@ -53,15 +53,15 @@ export function parseSecureArguments(words: readonly string[]): SecureArguments 
   };
   for (const { name, value } of read) {
     const text = value ?? "";
-    if (name === null) return `gofka secure takes options alone, not "${text}"`;
+    if (name === null) return `unexpected argument "${text}"; gofka secure takes only options`;
     if (name === "--dir") args.folder = text;
     if (name === "--host") {
       const host = withoutBrackets(text);
-      if (!HOST.test(host)) return `--host takes a name or an address, not "${text}"`;
+      if (!HOST.test(host)) return `--host must be a host name or an address, got "${text}"`;
       args.hosts = [...args.hosts, host];
     }
     if (name === "--voters") {
-      if (!VOTERS.test(text)) return `--voters takes ID@HOST:PORT,ID@HOST:PORT..., not "${text}"`;
+      if (!VOTERS.test(text)) return `--voters must be ID@HOST:PORT,ID@HOST:PORT..., got "${text}"`;
       args.voters = text;
     }
     if (name === "--port" || name === "--node") {
@@ -71,5 +71,5 @@ export function parseSecureArguments(words: readonly string[]): SecureArguments 
       args[name === "--port" ? "port" : "nodeId"] = number;
     }
   }
-  return args.folder === "" ? "say where to put the files: gofka secure --dir secrets" : args;
+  return args.folder === "" ? "--dir is required, for example: gofka secure --dir secrets" : args;
 }

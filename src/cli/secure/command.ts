@@ -64,7 +64,7 @@ function secure(
   const own = join(root, `node-${nodeId}`);
   if (existsSync(own)) {
     throw new StartRefused(
-      `${own} is there already; take another --dir, or --node for another node of the cluster`,
+      `${own} already exists; use another --dir, or --node to add a node to the cluster`,
     );
   }
   const secrets = new Secrets(root);
@@ -87,13 +87,13 @@ function secure(
     nodeProperties({ nodeId, port, voters }, places, admin),
   );
   const at = `localhost:${port}`;
-  return `${settings} makes a node secure. Start it, and ask it something:
+  return `Created ${settings}. Start the node and test it:
 
   gofka start ${quoted(settings)}
   kcat -F ${quoted(join(root, "client-librdkafka.properties"))} -b ${at} -L
 
-Clients log in as ${ADMIN}; ${root}/client-* have the settings for Java, librdkafka, kafkajs and Python.
-${root}/authorities signs certificates: keep it where no node runs.
+Clients log in as ${ADMIN}. Settings for Java, librdkafka, kafkajs and Python are in ${root}/client-*.
+${root}/authorities holds the signing keys. Move it to a machine that doesn't run a node.
 `;
 }
 

@@ -71,7 +71,7 @@ function createProvider(
   )?.[1];
   if (kind === undefined) {
     const there = Object.values(kinds).map((each) => each.className);
-    const what = className === undefined ? "is not set" : `Gofka has no ${className}`;
+    const what = className === undefined ? "is not set" : `${className} is not supported`;
     return `${classKey}: ${what}; set it to one of ${there.join(", ")}`;
   }
   return kind.create(`${PROVIDERS}.${name}.param.`, properties, environment);
@@ -82,7 +82,7 @@ function replaceAll(text: string, providers: ReadonlyMap<string, Provider>): Loo
   const value = text.replace(VARIABLE, (variable, name: string, path = "", key: string) => {
     const provider = providers.get(name);
     const found = provider?.(path, key) ?? {
-      problem: `there is no config provider "${name}"; add it to config.providers`,
+      problem: `unknown config provider "${name}"; add it to config.providers`,
     };
     if ("value" in found) return found.value;
     problem ??= `${variable} cannot be replaced: ${found.problem}`;
@@ -107,7 +107,7 @@ function environmentProvider(
     return `${setting}: ${(error as Error).message}`;
   }
   return (path, key) => {
-    if (path !== "") return { problem: "it has to be of the form ${env:NAME}" };
+    if (path !== "") return { problem: `expected \${env:NAME}` };
     if (!allowed.test(key)) return { problem: `${setting} does not allow it` };
     const value = environment[key];
     return value === undefined
@@ -120,19 +120,19 @@ function environmentProvider(
 
 function fileProvider(prefix: string, properties: Properties): Provider | string {
   return withinAllowed(prefix, properties, (path, key) => {
-    if (path === "") return { problem: "it has to be of the form ${file:PATH:KEY}" };
+    if (path === "") return { problem: `expected \${file:PATH:KEY}` };
     const text = textOf(path);
     if ("problem" in text) return text;
     const parsed = parseProperties(text.value);
     if ("problems" in parsed) return { problem: `${path}: ${parsed.problems[0]}` };
     const value = new Map(Object.entries(parsed.properties)).get(key);
-    return value === undefined ? { problem: `${path} has no ${key}` } : { value };
+    return value === undefined ? { problem: `${path} has no key "${key}"` } : { value };
   });
 }
 
 function directoryProvider(prefix: string, properties: Properties): Provider | string {
   return withinAllowed(prefix, properties, (path, key) => {
-    if (path === "") return { problem: "it has to be of the form ${directory:PATH:FILE}" };
+    if (path === "") return { problem: `expected \${directory:PATH:FILE}` };
     // As in Kafka, the key is a file name and can't escape the directory.
     if (/[/\\]|^\.{0,2}$/.test(key))
       return { problem: `"${key}" is not the name of a file in that directory` };

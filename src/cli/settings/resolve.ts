@@ -57,7 +57,7 @@ export function gather(
       for (const key of family) effective.delete(key);
       // A conflict between node.id and broker.id is rejected elsewhere.
       if (first === "node.id") continue;
-      for (const key of others) warnings.push(`${key} has no effect: ${first} is set as well`);
+      for (const key of others) warnings.push(`${key} has no effect because ${first} is also set`);
     }
     for (const [key, each] of own) effective.set(key, each);
   }

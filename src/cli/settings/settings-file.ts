@@ -23,7 +23,7 @@ export function readSettingsFile(path: string): SettingsFile {
     if (size > BYTES_MAX)
       return {
         problems: [
-          `${path} is not a settings file: it has ${size} bytes, and at most ${BYTES_MAX} are read`,
+          `${path} is too large for a settings file: ${size} bytes, limit ${BYTES_MAX}`,
         ],
       };
     bytes = readFileSync(path);
@@ -35,25 +35,25 @@ export function readSettingsFile(path: string): SettingsFile {
   if (zero >= 0) {
     const line = text.slice(0, zero).split(/\r\n|\n|\r/).length;
     const why = "the file is binary, or mixes UTF-8 and UTF-16; save it as UTF-8";
-    return { problems: [`${path}: line ${line} holds a NUL character: ${why}`] };
+    return { problems: [`${path}: line ${line} contains a NUL character: ${why}`] };
   }
   const parsed = parseProperties(text);
   if ("problems" in parsed) return { problems: parsed.problems.map((line) => `${path}: ${line}`) };
   const { entries } = parsed;
   if (entries.length >= UNKNOWN_KEYS_MIN && entries.every(({ key }) => !isKnown(key))) {
-    const why = `no line of it names a setting of Kafka or Gofka; the first has "${entries[0]?.key}"`;
+    const why = `it contains no known settings; the first key is "${entries[0]?.key}"`;
     return { problems: [`${path} is not a settings file: ${why}`] };
   }
   const legacy = entriesAt(legacyLines, entries);
   const problems = [
     ...entries
       .filter(({ key }) => key === "")
-      .map(({ line }) => `line ${line} has a value, but no setting's name before it`),
+      .map(({ line }) => `line ${line} has a value but no key`),
     ...legacy.filter((entry) => !isLatin1(entry)).map(unknownEncoding),
   ];
   if (problems.length > 0) return { problems: problems.map((line) => `${path}: ${line}`) };
   const warnings = [...legacy.map(readAsLatin1), ...givenTwice(entries)];
-  if (entries.length === 0) warnings.push("it sets nothing: all settings have their defaults");
+  if (entries.length === 0) warnings.push("the file has no settings; using the defaults");
   return {
     settings: entries.map(({ line, key, value, rawValue }) => {
       return { key, value, rawValue, from: `${path}: line ${line}`, isNamed: true };
@@ -93,11 +93,11 @@ function isLatin1({ key, value }: PropertyEntry): boolean {
 }
 
 function unknownEncoding(entry: PropertyEntry): string {
-  return `line ${entry.line} is in an unknown encoding, and would be read as ${shown(entry)}; save the file as UTF-8`;
+  return `line ${entry.line} is in an unknown encoding and would be read as ${shown(entry)}; save the file as UTF-8`;
 }
 
 function readAsLatin1(entry: PropertyEntry): string {
-  return `line ${entry.line} is not UTF-8: read as ISO-8859-1, as Kafka does, it is ${shown(entry)}`;
+  return `line ${entry.line} is not UTF-8; like Kafka, Gofka reads it as ISO-8859-1: ${shown(entry)}`;
 }
 
 /** Hides passwords, and the values of unknown keys, which could be passwords. */
@@ -113,6 +113,6 @@ function givenTwice(entries: readonly PropertyEntry[]): readonly string[] {
   return entries.flatMap(({ key, value, line }) => {
     const holds = last.get(key);
     if (holds === undefined || holds.line === line || holds.value === value) return [];
-    return [`${key} is set on line ${line} and again on line ${holds.line}: the later one counts`];
+    return [`${key} is set on line ${line} and again on line ${holds.line}; the last value is used`];
   });
 }

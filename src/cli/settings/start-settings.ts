@@ -104,7 +104,7 @@ function misspelledVariables(environment: Environment): readonly string[] {
   return Object.keys(environment).flatMap((variable) => {
     const key = settingForVariable(variable) === undefined ? keyOf(variable) : undefined;
     const nearest = key === undefined ? undefined : nearestKey(key, keys);
-    return nearest === undefined ? [] : [`${variable} is no setting; did you mean ${nearest}?`];
+    return nearest === undefined ? [] : [`${variable} is not a known setting; did you mean ${nearest}?`];
   });
 }
 
@@ -117,6 +117,6 @@ function unreadVariables(environment: Environment): string | undefined {
   });
   const [first, ...others] = names;
   if (first === undefined) return undefined;
-  const more = others.length === 0 ? "" : ` and ${others.length} more like it`;
-  return `the environment sets ${first}${more}, without effect: add --env-settings to have such variables read`;
+  const more = others.length === 0 ? "" : ` and ${others.length} more`;
+  return `ignoring ${first}${more} in the environment; add --env-settings to read such variables`;
 }

@@ -20,17 +20,21 @@ export function chooseNames(
     if (isPattern(word)) {
       if (existing.some(patternOf([word]))) continue;
       throw new CommandError(
-        `no ${kind} fits "${word}"; gofka ${kind}s list shows which there are`,
+        `no ${kind} matches "${word}"; run '${listCommandOf(kind)}' to see all`,
       );
     }
     const nearest = nearestName(word, existing);
     const hint =
       nearest === undefined
-        ? `gofka ${kind}s list shows all that you may see`
+        ? `run '${listCommandOf(kind)}' to see all that you can access`
         : `did you mean "${nearest}"?`;
-    throw new CommandError(`there is no ${kind} "${word}"; ${hint}`);
+    throw new CommandError(`${kind} "${word}" not found; ${hint}`);
   }
   return existing.filter(patternOf(words));
+}
+
+function listCommandOf(kind: string): string {
+  return `gofka ${kind === "application" ? "streams" : `${kind}s`} list`;
 }
 
 export type ChosenPartitions = {
@@ -76,7 +80,7 @@ export function choosePartitions<P extends { readonly partition: number }>(
     const missing = [...some].find((id) => !partitions.some(({ partition }) => partition === id));
     if (missing !== undefined) {
       throw new CommandError(
-        `${topic} has no partition ${missing}; gofka topics describe ${topic} shows which there are`,
+        `${topic} has no partition ${missing}; run 'gofka topics describe ${topic}' to see its partitions`,
       );
     }
     return partitions
@@ -88,7 +92,7 @@ export function choosePartitions<P extends { readonly partition: number }>(
 /** Parses a comma-separated list of broker IDs. */
 export function brokersOf(name: string, text: string): readonly number[] {
   const ids = text.split(",").map((each) => integerOf(name, each.trim(), { max: 0x7fff_ffff }));
-  if (new Set(ids).size < ids.length) throw usageError(`${name} names a broker twice: ${text}`);
+  if (new Set(ids).size < ids.length) throw usageError(`${name} lists a broker twice: ${text}`);
   return ids;
 }
 

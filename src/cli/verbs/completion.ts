@@ -51,13 +51,13 @@ complete -c gofka -f -a '(__gofka_complete)'
 };
 
 export const command = verb({
-  description: "prints what lets a shell complete commands, options, topics and groups",
+  description: "print a shell completion script",
   takes: "SHELL",
   isLocal: true,
-  details: `SHELL is bash, zsh or fish. To have it in every shell:
+  details: `SHELL is bash, zsh or fish. Completes commands, options, topics and groups. To install it:
 
   bash  echo 'source <(gofka completion bash)' >> ~/.bashrc
-  zsh   echo 'source <(gofka completion zsh)' >> ~/.zshrc        behind the line with compinit
+  zsh   echo 'source <(gofka completion zsh)' >> ~/.zshrc        (after compinit)
   fish  gofka completion fish > ~/.config/fish/completions/gofka.fish`,
   async run({ args, terminal }) {
     const [shell = ""] = args.words;

@@ -23,21 +23,21 @@ import { formatLetters, writerOf } from "../records/record-output.ts";
 const letters = Object.entries(formatLetters).map(([letter, what]) => `${letter} ${what}`);
 
 export const command = verb({
-  description: "shows the records of topics",
+  description: "read records from topics",
   takes: "TOPIC...",
   names: "topics",
   options: {
-    "--from": { description: "where to begin (default beginning)", value: POSITION },
-    "--last": { description: "begins with the last N records of each partition", value: "N" },
+    "--from": { description: "where to start (default beginning)", value: POSITION },
+    "--last": { description: "start with the last N records of each partition", value: "N" },
     "--until": {
-      description: "where to end; without it, it goes on with what comes",
+      description: "where to stop (default: keep waiting for new records)",
       value: POSITION,
     },
-    "--count": { description: "ends after N records", value: "N" },
-    "--partition": { description: "only these", value: "N", isMany: true },
+    "--count": { description: "exit after N records", value: "N" },
+    "--partition": { description: "only read this partition", value: "N", isMany: true },
     "--group": {
       description:
-        "reads as a member of this consumer group, from where it has got to, and commits",
+        "read as a member of this consumer group, and commit offsets",
       value: "GROUP",
       names: "groups",
     },
@@ -48,22 +48,25 @@ export const command = verb({
       isMany: true,
     },
     "--where": {
-      description: "only records that have this in their JSON, such as user.id=7",
+      description: "only records whose JSON value matches, such as user.id=7",
       value: "PATH[=VALUE]",
       isMany: true,
     },
     "--format": {
-      description: "text: the value; json: a line each, with all there is; or a format string",
+      description: "text (values only), json (one record per line), or a format string",
       value: "FORMAT",
     },
     "--encoding": {
-      description: "how text and format strings show keys and values",
+      description: "encoding of keys and values in text and format strings",
       value: "NAME",
       among: ["raw", "base64", "hex"],
     },
-    "--read-committed": { description: "nothing of transactions that are open or were aborted" },
+    "--read-committed": { description: "skip records of open and aborted transactions" },
   },
-  details: `A time is written as 2027-01-31T12:00, in UTC unless it names a zone, or as 15m for how long ago. With a time, --until reads each partition to its end and shows the records before that time, because timestamps can be out of order. Format strings are kcat's: ${letters.join(", ")}.`,
+  details: `TIME is a date like 2027-01-31T12:00 (UTC unless it has a zone) or an age like 15m. Timestamps can
+be out of order, so --until TIME reads each partition to its end and filters by timestamp.
+
+Format strings are the same as kcat's: ${letters.join(", ")}.`,
   examples: [
     "consume orders",
     "consume orders --last 10 --until end --format json",
@@ -146,7 +149,7 @@ async function readPlaces(
   const nowMs = realClock.wallMs();
   const last = args.number("--last", { min: 1 });
   const until = args.text("--until");
-  if (last !== undefined && args.has("--from")) throw usageError("give --from or --last");
+  if (last !== undefined && args.has("--from")) throw usageError("--from can't be used with --last");
   const readCommitted = args.has("--read-committed");
   const reading: Reading = {
     topics,
@@ -174,7 +177,7 @@ function inPeriod(
 
 function partitionOf(text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
-  throw usageError(`--partition takes a number, not "${text}"`);
+  throw usageError(`--partition must be a non-negative integer, got "${text}"`);
 }
 
 async function* inParts(
@@ -203,11 +206,11 @@ async function* readGroup(
   signal: AbortSignal,
 ): AsyncGenerator<Part> {
   for (const option of ["--last", "--until", "--partition"] as const) {
-    if (args.has(option)) throw usageError(`a group has no ${option}: it goes on where it was`);
+    if (args.has(option)) throw usageError(`${option} can't be used with --group, which resumes from its committed offsets`);
   }
   const from = args.text("--from") ?? "beginning";
   if (from !== "beginning" && from !== "end") {
-    throw usageError("a group without offsets begins at the beginning or at the end");
+    throw usageError("with --group, --from must be beginning or end");
   }
   // Check up front: a group consumer would silently wait for a missing or unauthorized topic.
   const described = await describeTopics(requests, topics);

@@ -22,47 +22,47 @@ const LOOK_EVERY_MS = 20;
 type WantedTopic = { readonly topic: string; readonly partitions: number };
 
 export const command = verb({
-  description: "starts a node for a developer's day: in memory, at localhost, ready in a moment",
+  description: "start a local, in-memory node for development",
   isLocal: true,
   options: {
     "--port": {
       description:
-        "of the first node; others get the next ones (default 9092, or the next that is free)",
+        "port of the first node; others use the next ports (default: 9092 or the next free port)",
       value: "PORT",
     },
     "--topic": {
-      description: "creates a topic, with 1 partition or as many as are named",
+      description: "create a topic, with 1 partition unless specified",
       value: "NAME[:PARTITIONS]",
       isMany: true,
     },
-    "--nodes": { description: `how many nodes, 1 to ${NODES_MAX} (default 1)`, value: "N" },
+    "--nodes": { description: `number of nodes, 1 to ${NODES_MAX} (default 1)`, value: "N" },
     "--data-dir": {
-      description: "keeps the data there; without it, it ends with the node",
+      description: "keep data in this directory (default: discard it on exit)",
       value: "DIR",
       names: "files",
     },
     "--open": {
-      description: "lets clients on other machines and in containers in as well, without a login",
+      description: "accept clients from other machines and containers, without authentication",
     },
     "--advertise": {
       description:
-        "the address that clients are told, for a node behind a published container port; implies --open",
+        "address to advertise to clients, such as a published container port; implies --open",
       value: "HOST[:PORT]",
     },
     "--set": {
-      description: "any setting of server.properties",
+      description: "set a server.properties setting",
       value: "KEY=VALUE",
       isMany: true,
     },
     "--log-level": {
-      description: "of what goes to stderr (default warn)",
+      description: "log level (default warn)",
       value: "LEVEL",
       among: logLevels,
     },
   },
   details:
-    "Clients are told the address at which they have reached the node, so nothing has to be set for them. " +
-    "It is not for production: gofka start is.",
+    `The node advertises the address that each client connected to, so clients need no extra setup.
+For production, use gofka start.`,
   examples: ["dev --topic orders:6", "dev --nodes 3 --data-dir ./kafka-data"],
   run: async ({ args, terminal, say }) => {
     const topics = args.all("--topic").map(topicOf);
@@ -73,7 +73,7 @@ export const command = verb({
       shutdown.ready();
       await create(topics, running.bootstrapServers, plan.nodes);
       terminal.write(screen(plan, topics, running.bootstrapServers));
-      if (running.isNext) say(`port 9092 is in use, so this node has ${running.port}`);
+      if (running.isNext) say(`port 9092 is in use; using ${running.port} instead`);
       // The cause of a failure has already been logged.
       return (await shutdown.requested) === "failed" ? ExitCode.FAILED : ExitCode.OK;
     } finally {
@@ -88,7 +88,7 @@ function planOf(args: Args, onFailed: () => void): DevPlan {
   const advertise = args.text("--advertise");
   if (nodes > 1 && advertise !== undefined) {
     throw usageError(
-      "--advertise is for one node; deploy/compose.yaml shows several in containers",
+      "--advertise only works with one node; see deploy/compose.yaml for several nodes in containers",
     );
   }
   return {
@@ -105,7 +105,7 @@ function planOf(args: Args, onFailed: () => void): DevPlan {
 
 /** Accepts `host`, `host:port`, `::1` or `[::1]:port`. */
 function addressOf(text: string, port: number): string {
-  if (/[\s,/]/.test(text)) throw usageError(`--advertise takes HOST[:PORT], not "${text}"`);
+  if (/[\s,/]/.test(text)) throw usageError(`--advertise must be HOST[:PORT], got "${text}"`);
   const colons = text.split(":").length - 1;
   if (text.startsWith("[")) return text.endsWith("]") ? `${text}:${port}` : text;
   if (colons > 1) return `[${text}]:${port}`;
@@ -115,7 +115,7 @@ function addressOf(text: string, port: number): string {
 function topicOf(text: string): WantedTopic {
   const [, topic = text, count = "1"] = /^(.*):(.*)$/.exec(text) ?? [];
   const range = { min: 1, max: PARTITIONS_MAX };
-  return { topic, partitions: integerOf(`--topic ${topic}:`, count, range) };
+  return { topic, partitions: integerOf(`the partition count of --topic ${topic}`, count, range) };
 }
 
 /** Topics that already exist in the data directory are left unchanged. */
@@ -169,6 +169,6 @@ ${listed.join("")}
   echo hello | npx gofka produce ${topic}${at}
   npx gofka consume ${topic}${at}
 
-Ctrl-C ends it.
+Press Ctrl-C to stop.
 `;
 }

@@ -20,22 +20,22 @@ type Finding = {
 type Attempt = { readonly address: string; readonly requests: AdminRequests | CommandError };
 
 export const command = verb({
-  description: "finds out why clients cannot reach a cluster, and which line to change",
+  description: "diagnose why clients can't connect to a cluster",
   gives: {
-    address: "where it tried to connect",
-    broker: "which broker tells clients to come there; null: you have named it",
-    reached: "whether a broker of this cluster answers",
-    found: "what it found",
-    next: { description: "what to change, where something has to be", isRare: true },
+    address: "address that was tried",
+    broker: "broker that advertises the address; null for a bootstrap address",
+    reached: "whether a broker of this cluster responded",
+    found: "result of the attempt",
+    next: { description: "suggested fix, if one is needed", isRare: true },
   },
   details:
-    "A client connects to the address that it was given, and from then on to those that the brokers advertise. " +
-    "Where those cannot be reached from here, clients connect and then hang.",
+    `Clients connect to a bootstrap address first, then to the addresses that the brokers advertise.
+If those are unreachable, clients connect and then hang. This command tries all of them.`,
   examples: ["doctor", "doctor --bootstrap-server kafka.example:9092"],
   async run({ args, show, progress }) {
     const options = await kafkaOptionsOf(args);
     const named = addressesOf(options.brokers as string).map(bootstrapAddress);
-    progress(`connects to ${named.join()}`);
+    progress(`connecting to ${named.join()}`);
     const tried = await Promise.all(named.map(async (address) => await attempt(options, address)));
     try {
       const first = tried.find(({ requests }) => !(requests instanceof CommandError));
@@ -69,7 +69,7 @@ function close(tried: readonly Attempt[]): void {
 
 function findingOf({ address, requests }: Attempt): Finding {
   const isReached = !(requests instanceof CommandError);
-  const found = isReached ? "a broker answers" : requests.message;
+  const found = isReached ? "connected" : requests.message;
   return { address, broker: null, reached: isReached, found, next: null };
 }
 
@@ -84,7 +84,7 @@ async function follow(
   return await Promise.all(
     brokers.map(async ({ nodeId, host, port }) => {
       const announced = bootstrapAddress({ host, port });
-      progress(`follows broker ${nodeId} to ${announced}`);
+      progress(`connecting to broker ${nodeId} at ${announced}`);
       const tried = await attempt(options, announced);
       try {
         return await judge(tried, { nodeId, cluster, reachedBy: address });
@@ -110,15 +110,15 @@ async function judge(
   const isOnly = cluster.brokers.length === 1;
   const next = isOnly
     ? `on broker ${nodeId}: advertised.listeners=PLAINTEXT://${reachedBy}`
-    : `start broker ${nodeId}; if it runs, set there: advertised.listeners=PLAINTEXT://HOST:PORT, with the address at which clients reach it`;
+    : `start broker ${nodeId}; if it is running, set advertised.listeners=PLAINTEXT://HOST:PORT to an address that clients can reach`;
   if (requests instanceof CommandError) {
-    const found = `clients are sent here, and ${requests.message}`;
+    const found = `advertised address failed: ${requests.message}`;
     return { ...finding, reached: false, found, next };
   }
   const { clusterId } = await requests.metadata([]);
   if (clusterId !== cluster.clusterId) {
-    const found = `clients are sent here, and another cluster answers: ${clusterId}`;
+    const found = `advertised address belongs to another cluster: ${clusterId}`;
     return { ...finding, reached: false, found, next };
   }
-  return { ...finding, found: "clients are sent here, and a broker answers" };
+  return { ...finding, found: "connected to the advertised address" };
 }

@@ -21,28 +21,28 @@ const HOUR_MS = 3_600_000;
 
 export const command = verb({
   description:
-    "tells what changed in a cluster, when and why: leaders, replicas in sync, settings, nodes, groups",
+    "show changes to leaders, in-sync replicas, settings, nodes and groups, with their causes",
   options: {
     "--topic": { description: "only this topic", value: "TOPIC", names: "topics" },
     "--group": { description: "only this group", value: "GROUP", names: "groups" },
-    "--node": { description: "only what concerns this node", value: "ID" },
-    "--at": { description: "what held at that time, instead of what changed", value: "TIME" },
-    "--from": { description: "not what is older", value: "TIME" },
-    "--to": { description: "not what is newer", value: "TIME" },
-    "--limit": { description: `at most N lines, the newest (default ${LIMIT})`, value: "N" },
-    "--internal": { description: "also internal topics, such as __consumer_offsets" },
+    "--node": { description: "only this node", value: "ID" },
+    "--at": { description: "show the state at this time instead of changes", value: "TIME" },
+    "--from": { description: "only changes at or after this time", value: "TIME" },
+    "--to": { description: "only changes at or before this time", value: "TIME" },
+    "--limit": { description: `show only the newest N lines (default ${LIMIT})`, value: "N" },
+    "--internal": { description: "include internal topics, such as __consumer_offsets" },
   },
   gives: {
-    at: "when it changed; with --at, since when it held, null: since before the history begins",
-    about: "a topic with its partitions, a group, or a node",
-    what: "what changed, or what held",
-    because: { description: "why; null: it speaks for itself", isRare: true },
-    by: { description: "who asked for it: user, client id and address", isRare: true },
-    event: { description: "the same for programs (docs/HISTORY.md)", isWide: true },
+    at: "time of the change; null if it predates the history",
+    about: "topic and partitions, group, or node",
+    what: "the change, or with --at the state",
+    because: { description: "cause; null if none applies", isRare: true },
+    by: { description: "user, client ID and address that requested it", isRare: true },
+    event: { description: "the raw event (see docs/HISTORY.md)", isWide: true },
   },
-  details: `As text, all partitions that one cause has changed share a line, and internal topics are left out. Other formats list
-every change. A TIME is a local time of day like 10:00, how long ago it was (90m, 2h), or a date like 2026-01-31T08:00:00Z.
-Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
+  details: `Text output merges partition changes that have the same cause, and hides internal topics. Other
+formats list every change. TIME is a local time like 10:00, an age like 90m, or a date like
+2026-01-31T08:00:00Z. Each Gofka node keeps 64 MiB of history; Apache Kafka keeps none.`,
   examples: [
     "history --topic orders --at 10:00",
     "history --group billing --from 2h",
@@ -64,7 +64,7 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
       });
       if (sinceMs === null || sinceMs > atMs) {
         const since = sinceMs === null ? "now" : timeText(sinceMs);
-        say(`the history begins at ${since}: what held before follows from what changed first`);
+        say(`the history starts at ${since}; the earlier state is inferred from the first changes`);
       }
       const { topic } = about;
       const last = events.findLast((event) => event.atMs <= atMs);
@@ -84,13 +84,13 @@ Each node of Gofka keeps 64 MiB of history; Kafka's brokers keep none.`,
     const wanted = showsInternal ? events : events.filter((event) => !isInternal(event));
     const lines = isSummary ? byCause(wanted) : wanted.map((event) => [event]);
     show(lines.slice(-limit).map((line) => ({ ...rowOf(line[0]!, timeText), ...summaryOf(line) })));
-    if (events.length === 0) say("nothing of that kind has changed in that time");
-    if (wanted.length < events.length) say("internal topics are left out: --internal shows them");
+    if (events.length === 0) say("no matching changes in that period");
+    if (wanted.length < events.length) say("internal topics are hidden; use --internal to show them");
     if (lines.length > limit || isCut) {
       const way = lines.length >= limit ? `--limit ${limit * 10}` : "an earlier --to";
-      say(`there is more, which is older: ${way} shows it`);
+      say(`older changes are not shown; use ${way} to see them`);
     }
-    if (silent.length > 0) say(`node ${silent.join(", ")} did not answer: groups may be missing`);
+    if (silent.length > 0) say(`node ${silent.join(", ")} did not respond, so some groups may be missing`);
   },
 });
 
@@ -100,9 +100,9 @@ type About = Pick<HistoryQuery, "topic" | "group" | "node">;
 function aboutIn(args: Args): About {
   const [topic, group, node] = [args.text("--topic"), args.text("--group"), args.number("--node")];
   const count = [topic, group, node].filter((each) => each !== undefined).length;
-  if (count > 1) throw usageError("give one of --topic, --group and --node");
+  if (count > 1) throw usageError("use only one of --topic, --group and --node");
   if (count === 0 && args.text("--at") !== undefined) {
-    throw usageError("--at needs --topic, --group or --node");
+    throw usageError("--at requires --topic, --group or --node");
   }
   if (topic !== undefined) return { topic };
   return group !== undefined ? { group } : node !== undefined ? { node } : {};
@@ -111,7 +111,7 @@ function aboutIn(args: Args): About {
 async function ask(requests: AdminRequests, query: HistoryQuery) {
   const found = await findHistory(requests, query);
   if (found !== null) return found;
-  throw new CommandError("these brokers keep no history; Gofka's nodes do");
+  throw new CommandError("history is only available from Gofka brokers");
 }
 
 function isInternal(event: HistoryEvent): boolean {
@@ -148,7 +148,7 @@ async function stateRows(
     ...{ partition, leader, inSync },
   }));
   const partitions = partitionsAt(events, atMs, now);
-  if (partitions.length === 0) throw new CommandError(`nothing is known of a topic "${topic}"`);
+  if (partitions.length === 0) throw new CommandError(`topic "${topic}" not found`);
   const settings = new Map<string, HistoryEvent>();
   for (const event of events) {
     if (event.what === "setting" && event.atMs <= atMs) settings.set(event.key, event);
@@ -193,7 +193,7 @@ function snapshotRow(
   timeText: TimeText,
 ) {
   const led =
-    leader === null ? "it was not there" : leader < 0 ? "nobody led" : `node ${leader} led`;
+    leader === null ? "did not exist" : leader < 0 ? "no leader" : `leader was node ${leader}`;
   return {
     at: by === undefined ? null : timeText(by.atMs),
     about: `${topic}:${partition}`,

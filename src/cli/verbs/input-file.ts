@@ -33,7 +33,7 @@ export function csvLines(file: string, text: string): readonly CsvLine[] {
     const cells = rowIn(reader, line, `${file}, line ${number}`);
     if (cells !== undefined) read.push({ number, cells: cells.map(withoutGuard) });
   }
-  if (reader.isOpen) throw new CommandError(`${file}, line ${number}: a quote is not closed`);
+  if (reader.isOpen) throw new CommandError(`${file}, line ${number}: unclosed quote`);
   return read;
 }
 

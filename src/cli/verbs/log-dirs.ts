@@ -10,24 +10,24 @@ import { verb } from "../frame/verb.ts";
 import { brokersOf, chooseNames } from "./choose.ts";
 
 export const command = verb({
-  description: "shows what lies in the directories of brokers, and how much room is left",
+  description: "show disk usage of the brokers' data directories",
   takes: "[TOPIC...]",
   names: "topics",
-  options: { "--broker": { description: "only of these", value: "ID,..." } },
+  options: { "--broker": { description: "only these brokers", value: "ID,..." } },
   gives: {
-    broker: "its id",
-    path: "the directory",
-    bytes: { description: "what lies there, in bytes; null: not told", unit: "bytes" },
-    free: { description: "how much room is left; null: not told", unit: "bytes" },
-    total: { description: "of the volume; null: not told", unit: "bytes" },
+    broker: "broker ID",
+    path: "directory path",
+    bytes: { description: "total size of its replicas; null if unknown", unit: "bytes" },
+    free: { description: "free space on the volume; null if unknown", unit: "bytes" },
+    total: { description: "size of the volume; null if unknown", unit: "bytes" },
     replicas: {
-      description: "the largest first",
+      description: "replicas in the directory, largest first",
       of: {
-        topic: "its name",
-        partition: "its number",
-        bytes: { description: "how large it is", unit: "bytes" },
+        topic: "topic name",
+        partition: "partition number",
+        bytes: { description: "size in bytes", unit: "bytes" },
         behind: {
-          description: "records that are still to come, while it is moved here",
+          description: "records left to copy while the replica is being moved here",
           isRare: true,
         },
       },
@@ -44,7 +44,7 @@ export const command = verb({
     const missing = brokers?.find((id) => !directories.some(({ nodeId }) => nodeId === id));
     if (missing !== undefined) {
       throw new CommandError(
-        `there is no broker ${missing}; gofka cluster info shows which there are`,
+        `broker ${missing} not found; run 'gofka cluster info' to see all brokers`,
       );
     }
     return showChanges(

@@ -19,63 +19,66 @@ const acks: Readonly<Record<string, number>> = { all: -1, leader: 1, none: 0 };
 const GRACE_MS = 2_000;
 
 export const command = verb({
-  description: "writes each line, JSON element or CSV row of stdin or of a file as a record",
+  description: "write lines, JSON elements or CSV rows from stdin or a file to a topic",
   takes: "TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--file": { description: "reads it instead of stdin; -: stdin", value: "FILE", names: "files" },
+    "--file": { description: "read from this file instead of stdin; - for stdin", value: "FILE", names: "files" },
     "--format": {
       description:
-        "text: a line is the value; json: lines or an array, of records as gofka consume writes them or of other objects, " +
-        "which are values; values: JSON that is always the value; csv: a row is an object",
+        "input format (default text)",
       value: "FORMAT",
       among: inputFormats,
     },
     "--key": {
       description:
-        "the key of all records; in CSV, and in JSON objects that are values, the column or field that has it",
+        "key for all records; for CSV and JSON values, the column or field that holds the key",
       value: "KEY",
     },
     "--key-delimiter": {
-      description: String.raw`what stands between key and value in a line, such as :, \t or \x1f`,
+      description: String.raw`separator between key and value in each line, such as :, \t or \x1f`,
       value: "TEXT",
     },
     "--number": {
-      description: "a column of CSV with numbers; other cells are text",
+      description: "CSV column to write as a number instead of a string",
       value: "COLUMN",
       isMany: true,
     },
     "--charset": {
       description:
-        "the encoding of the input, such as windows-1252 (default UTF-8, or what its first bytes tell)",
+        "input encoding, such as windows-1252 (default: UTF-8, or detected from a byte order mark)",
       value: "NAME",
     },
-    "--header": { description: "a header of all records", value: "NAME=VALUE", isMany: true },
+    "--header": { description: "header to add to all records", value: "NAME=VALUE", isMany: true },
     "--partition": {
-      description: "writes there; else the key decides, or they take turns",
+      description: "partition to write to (default: by key, or spread evenly)",
       value: "N",
     },
     "--encoding": {
-      description: "of keys and values in lines of text",
+      description: "encoding of keys and values in text input",
       value: "NAME",
       among: encodings,
     },
     "--empty-as-null": {
-      description: "an empty value is null, which deletes a key in compacted topics",
+      description: "write empty values as null, which deletes the key in a compacted topic",
     },
-    "--compression": { description: "of what is sent", value: "NAME", among: codecNames },
+    "--compression": { description: "compression codec", value: "NAME", among: codecNames },
     "--acks": {
-      description: "who has to have a record (default all)",
-      value: "WHO",
+      description: "acknowledgements to wait for (default all)",
+      value: "ACKS",
       among: Object.keys(acks),
     },
-    "--tee": { description: "also writes each line to stdout" },
-    "--skip": { description: "leaves out the first N lines, or elements of an array", value: "N" },
+    "--tee": { description: "also print each line to stdout" },
+    "--skip": { description: "skip the first N lines or array elements", value: "N" },
   },
   details:
-    "Lines end as on Unix or Windows. Errors that may pass, such as too few replicas, are retried until --timeout. If a line can't " +
-    "be read or written, the command ends, names the line, and says which --skip continues there.",
+    `With --format text, each line is a value. With json, the input is JSON lines or an array: records as
+gofka consume prints them are written as they were, and other objects become values. With values,
+every JSON element is a value. With csv, each row becomes a JSON object.
+
+Transient errors, such as too few replicas, are retried until --timeout. If a line can't be read or
+written, the command stops, reports the line, and prints the --skip value that resumes from it.`,
   examples: [
     "produce orders < orders.txt",
     "produce orders --key-delimiter : --file orders.txt",

@@ -6,11 +6,11 @@ import type { Args } from "../frame/given.ts";
 import type { Options } from "../frame/verb.ts";
 
 export const settingOptions = {
-  "--set": { description: "gives a setting this value", value: "KEY=VALUE", isMany: true },
-  "--unset": { description: "gives a setting its default again", value: "KEY", isMany: true },
-  "--append": { description: "adds to a setting that is a list", value: "KEY=VALUE", isMany: true },
+  "--set": { description: "set a value", value: "KEY=VALUE", isMany: true },
+  "--unset": { description: "reset a setting to its default", value: "KEY", isMany: true },
+  "--append": { description: "add a value to a list setting", value: "KEY=VALUE", isMany: true },
   "--subtract": {
-    description: "takes from a setting that is a list",
+    description: "remove a value from a list setting",
     value: "KEY=VALUE",
     isMany: true,
   },
@@ -28,7 +28,7 @@ export function settingChanges(args: Args): readonly ConfigChange[] {
     }),
   ];
   if (changes.length === 0) {
-    throw usageError(`${args.called} needs --set KEY=VALUE or --unset KEY`);
+    throw usageError(`${args.called} requires --set KEY=VALUE or --unset KEY`);
   }
   return changes;
 }

@@ -35,31 +35,33 @@ export type WireArguments =
 
 export const usage = `Usage: gofka wire COMMAND [options] < input
 
-Kafka's protocol as JSON and back, in the shape of Kafka's own JSON converters.
+Convert Kafka protocol messages to and from JSON, in the format of Kafka's JSON converters.
 
-  decode --message NAME --version N    bytes into JSON
-  encode --message NAME --version N    JSON into bytes
-  frame                                a captured request, its header and body
-  frame --api NAME --version N         a captured response
-  verify                               lines of {"message", "version", "json", "hex"}: whether
-                                       hex and json are the same; the differing ones are printed
+Commands:
+  decode --message NAME --version N  convert bytes to JSON
+  encode --message NAME --version N  convert JSON to bytes
+  frame                              decode a captured request, with its header
+  frame --api NAME --version N       decode a captured response
+  verify                             check lines of {"message", "version", "json", "hex"} and
+                                     print those where the JSON and the hex differ
 
-Messages have Kafka's names: FetchRequest, OffsetCommitValue, TopicRecord, RequestHeader. Without
---message the bytes are record batches. Bytes are taken as hex (also with blanks, 0x, or as xxd and
-hexdump -C print it), as base64, or as they are.
+Messages use Kafka's names, such as FetchRequest, OffsetCommitValue, TopicRecord or RequestHeader.
+Input can be hex (including xxd and hexdump -C output), base64 or raw bytes.
 
-  --message NAME    what to decode or encode                 (default: a record batch)
-  --version N       its version                              (default: the only one there is)
-  --api NAME|KEY    the API that a captured frame answers    (default: the frame is a request)
-  --records         frame: every record of its batches       (default: a line for each batch)
-  --unknown-tags    decode: also tagged fields that Kafka 4.3 does not know
-  --hex, --base64   what the bytes are, or are to be         (default: as they look; encode: hex)
-  --compact         JSON on one line
-  --help            this page
+Options:
+  --message NAME   message to decode or encode (default: record batches)
+  --version N      message version; optional if the message has only one
+  --api NAME|KEY   API of a captured response (default: treat the frame as a request)
+  --records        frame: show every record instead of a summary of each batch
+  --unknown-tags   decode: include tagged fields that Kafka 4.3 doesn't define
+  --hex, --base64  encoding of the bytes (default: detect input, and write hex)
+  --compact        print JSON on one line
+  --help           show this help
 
-For example: echo 0012 0003 0000 0001 0002 6d65 00 056b636174 0231 00 | gofka wire frame
+Example:
+  echo 0012 0003 0000 0001 0002 6d65 00 056b636174 0231 00 | gofka wire frame
 
-The exit code is 0 if all went well, 1 if the input is not what it should be, 2 if the command is not.
+Exit codes: 0 on success, 1 for invalid input, 2 for invalid usage.
 `;
 
 const options = {
@@ -89,14 +91,14 @@ export function parseWireArguments(words: readonly string[]): WireArguments {
     return { command: "help" };
   }
   const takes = Object.hasOwn(known, command) ? known[command] : undefined;
-  if (takes === undefined) return invalid(`there is no command "gofka wire ${command}"`);
+  if (takes === undefined) return invalid(`unknown command "gofka wire ${command}"`);
   const args = collect(rest, takes);
   if (typeof args === "string") return invalid(`gofka wire ${command}: ${args}`);
   const version = args.get("--version") ?? null;
   if (version !== null && !/^\d{1,5}$/.test(version)) {
-    return invalid(`--version takes a number, not "${version}"`);
+    return invalid(`--version must be a number, got "${version}"`);
   }
-  if (args.has("--hex") && args.has("--base64")) return invalid("either --hex or --base64");
+  if (args.has("--hex") && args.has("--base64")) return invalid("use either --hex or --base64, not both");
   return toArguments(command, args, version === null ? null : Number(version));
 }
 
@@ -110,9 +112,9 @@ function toArguments(
   const common = { version, form, compact: args.has("--compact") } as const;
   if (command === "frame") {
     const api = args.get("--api") ?? args.get("--key") ?? null;
-    if (api === null && version !== null) return invalid("--version goes with --api");
+    if (api === null && version !== null) return invalid("--version requires --api");
     if (api !== null && version === null) {
-      return invalid("a response does not say its version: --version is needed with --api");
+      return invalid("--version is required with --api, because responses don't include their version");
     }
     return { command, api, records: args.has("--records"), ...common };
   }
@@ -131,8 +133,8 @@ function collect(
   if (typeof read === "string") return read;
   const args = new Map<string, string>();
   for (const { name, value } of read) {
-    if (name === null) return `"${value}" is not expected; the input is read from standard input`;
-    if (value === "") return `${name} needs a value`;
+    if (name === null) return `unexpected argument "${value}"; input is read from standard input`;
+    if (value === "") return `${name} requires a value`;
     args.set(name, value ?? "");
   }
   return args;

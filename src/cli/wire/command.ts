@@ -17,7 +17,7 @@ export async function runWire(words: readonly string[]): Promise<number> {
   // EPIPE means that the reader closed the pipe, which needs no message.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     const isRead = error.code === "EPIPE";
-    process.exit(isRead ? BAD_INPUT : reportError(`cannot write: ${error.message}`, BAD_INPUT));
+    process.exit(isRead ? BAD_INPUT : reportError(`cannot write output: ${error.message}`, BAD_INPUT));
   });
   const parsed = parseWireArguments(words);
   switch (parsed.command) {
@@ -55,7 +55,7 @@ function decode(parsed: ConvertArguments, input: Buffer): void {
   const bytes = bytesFromInput(input, parsed.form);
   const { shown, hidesTags } = decodeBytes(bytes, parsed, parsed.unknownTags);
   for (const json of shown) print(json, parsed.compact);
-  if (hidesTags) hint("there are tagged fields that Kafka 4.3 does not know; --unknown-tags");
+  if (hidesTags) hint("some tagged fields are unknown to Kafka 4.3; show them with --unknown-tags");
 }
 
 function encode(parsed: ConvertArguments, input: Buffer): void {

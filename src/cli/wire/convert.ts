@@ -92,7 +92,7 @@ export function namedMessage(name: string, version: number | null): NamedMessage
 function versionOf({ name, versions: [min, max] }: Message<Shape>, version: number | null): number {
   const range = min === max ? `version ${min} only` : `versions ${min} to ${max}`;
   if (version === null && min === max) return min;
-  if (version === null) throw new InputError(`${name} has ${range}; say which with --version`);
+  if (version === null) throw new InputError(`${name} has ${range}; choose one with --version`);
   if (Number.isInteger(version) && min <= version && version <= max) return version;
   throw new InputError(`${name} has ${range}, not ${version}`);
 }
@@ -105,6 +105,6 @@ function noSuchMessage(name: string): string {
     const other = known.toLowerCase();
     return word.length > 2 && (other.includes(word) || word.includes(other));
   });
-  const hint = near.length === 0 ? "" : `; there is ${near.slice(0, SUGGESTIONS_MAX).join(", ")}`;
-  return `there is no message ${name}${hint}`;
+  const hint = near.length === 0 ? "" : `; similar names: ${near.slice(0, SUGGESTIONS_MAX).join(", ")}`;
+  return `unknown message ${name}${hint}`;
 }

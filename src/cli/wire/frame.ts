@@ -43,7 +43,7 @@ export function framesToJson(bytes: Uint8Array, options: FrameOptions): Json[] {
     const hints = frames === undefined ? [lengthPrefixHint(bytes)] : [];
     if (options.respondsTo === null) {
       hints.push(
-        "it was read as a request; for a response, name the request that it answers by --api and --version",
+        "the input was read as a request; for a response, pass --api and --version",
       );
     }
     throw new InputError([error.message, ...hints].join("\n  "));
@@ -68,11 +68,11 @@ function splitFrames(bytes: Uint8Array): [from: number, end: number][] | undefin
 
 /** Explains why the first four bytes weren't taken as a length, which may be the real problem. */
 function lengthPrefixHint(bytes: Uint8Array): string {
-  const taken = "it was read as one frame without a length in front";
+  const taken = "the input was read as one frame without a length prefix";
   if (bytes.byteLength < FRAME_LENGTH_BYTES) return taken;
   const said = new DataView(bytes.buffer, bytes.byteOffset).getInt32(0);
   const there = bytes.byteLength - FRAME_LENGTH_BYTES;
-  return `${taken}: the first four bytes would be the length ${said}, and ${there} bytes follow`;
+  return `${taken}: the first four bytes would be the length ${said}, but ${there} bytes follow`;
 }
 
 function frameToJson(reader: Reader, options: FrameOptions): JsonObject {
@@ -86,7 +86,7 @@ const KEY_AND_VERSION_BYTES = 4;
 function requestToJson(reader: Reader, options: FrameOptions): JsonObject {
   const { at } = reader;
   if (reader.remaining() < KEY_AND_VERSION_BYTES) {
-    const what = `a request begins with an API key and a version, 4 bytes, and there are ${reader.remaining()}`;
+    const what = `a request starts with a 4-byte API key and version, but the frame has only ${reader.remaining()}`;
     throw new WireError(what, at, "RequestHeader");
   }
   const key = reader.int16();
@@ -95,7 +95,7 @@ function requestToJson(reader: Reader, options: FrameOptions): JsonObject {
   const api = apiOf(key);
   const headerVersion = requestHeaderVersion(key, version);
   if (api === undefined || headerVersion === undefined) {
-    throw new WireError(`there is no API with key ${key}`, at);
+    throw new WireError(`unknown API key ${key}`, at);
   }
   const [min, max] = api.request.versions;
   if (version < min || version > max) {
@@ -132,7 +132,7 @@ function findApi(raw: string): Api {
     : apis.find((api) => api.name.toLowerCase() === name);
   if (found === undefined)
     throw new InputError(
-      `there is no API ${raw}; name one as Kafka does, such as Fetch, or by its key`,
+      `unknown API ${raw}; use a Kafka API name, such as Fetch, or its key`,
     );
   return found;
 }

@@ -34,7 +34,7 @@ function isPlain(text: string): boolean {
 }
 
 export function bytesFromText(text: string, form: BytesForm | null = null): Uint8Array {
-  if (text.trim() === "") throw new InputError("nothing came on standard input");
+  if (text.trim() === "") throw new InputError("no input on standard input");
   if (form === "base64") return bytesOfBase64(text);
   const dump = hexOfDump(text);
   const hex = dump ?? text.replace(betweenHex, "");
@@ -44,7 +44,7 @@ export function bytesFromText(text: string, form: BytesForm | null = null): Uint
   }
   if (form === "hex") {
     const at = hex.search(/[^0-9a-f]/i);
-    throw new InputError(`this is not hexadecimal: ${JSON.stringify(hex.slice(at, at + 20))}`);
+    throw new InputError(`invalid hex: ${JSON.stringify(hex.slice(at, at + 20))}`);
   }
   return bytesOfBase64(text);
 }
@@ -57,11 +57,11 @@ function hexOfDump(text: string): string | undefined {
   let hex = "";
   for (const line of lines) {
     if (repeated.test(line))
-      throw new InputError("the dump has * in place of repeated lines; make it with hexdump -v");
+      throw new InputError("the dump has * in place of repeated lines; create it with hexdump -v");
     if (lastOffset.test(line)) continue;
     const found = dump.exec(line);
     if (found === null)
-      throw new InputError(`this line is not one of a hex dump: ${line.slice(0, 60)}`);
+      throw new InputError(`invalid line in hex dump: ${line.slice(0, 60)}`);
     hex += (found[1] ?? "").replace(/\s/g, "");
   }
   return hex;
@@ -72,7 +72,7 @@ function bytesOfBase64(text: string): Uint8Array {
   if (/^[A-Za-z0-9+/_-]*={0,2}$/.test(packed)) return plain(Buffer.from(packed, "base64"));
   const at = packed.search(/[^A-Za-z0-9+/_-]/);
   throw new InputError(
-    `this is neither hexadecimal nor base64: ${JSON.stringify(packed.slice(at, at + 20))}`,
+    `the input is neither hex nor base64: ${JSON.stringify(packed.slice(at, at + 20))}`,
   );
 }
 

@@ -31,8 +31,8 @@ export function verifyLine(text: string): string | undefined {
       return under(title, verifyBatch(json, bytes));
     }
     if (typeof message !== "string")
-      return '"message" has to be the name of a message, such as FetchRequest';
-    if (typeof version !== "number") return `${message}: "version" has to be a number`;
+      return "\"message\" must be a message name, such as FetchRequest";
+    if (typeof version !== "number") return `${message}: "version" must be a number`;
     const named = namedMessage(message, version);
     title = `${named.title} `;
     return under(title, verifyMessage(named, json, bytes, line["unknownTags"] === true));
@@ -44,7 +44,7 @@ export function verifyLine(text: string): string | undefined {
 /** Returns the message of an input error. Rethrows any other error. */
 export function inputErrorMessage(error: unknown, title = ""): string {
   if (error instanceof JsonError) return `${title}${error.message}`;
-  if (error instanceof SyntaxError) return `this is not JSON: ${error.message}`;
+  if (error instanceof SyntaxError) return `invalid JSON: ${error.message}`;
   if (error instanceof InputError) return error.message;
   if (error instanceof WireError || error instanceof DraftError) return error.message;
   throw error;
@@ -94,7 +94,7 @@ function verifyBatchWith(keys: HeaderKeys, json: Json, bytes: Uint8Array): strin
   if (decoded !== undefined) return decoded;
   const crc = computeCrc(bytes);
   if (crc !== crcOf(bytes))
-    return `crc: that of the bytes is ${crc}, the one in the header ${crcOf(bytes)}`;
+    return `crc: computed ${crc}, but the header has ${crcOf(bytes)}`;
   const encoded = batchFromJson(json, keys);
   if (codecNameOf(bytes) === "none") return differentBytes(encoded, bytes, () => undefined);
   // Compressors produce different bytes, so compare the decoded contents instead.
@@ -106,7 +106,7 @@ function verifyBatchWith(keys: HeaderKeys, json: Json, bytes: Uint8Array): strin
 function differs(ours: Json, theirs: Json): string | undefined {
   const found = firstDifference(ours, theirs);
   if (found === undefined) return undefined;
-  return `${found.path}: the bytes say ${found.ours}, the JSON ${found.theirs}`;
+  return `${found.path}: decoded ${found.ours}, expected ${found.theirs}`;
 }
 
 function differentBytes(
@@ -120,5 +120,5 @@ function differentBytes(
   while (at < length && ours[at] === theirs[at]) at += 1;
   const sizes = `${ours.byteLength} bytes, not ${theirs.byteLength}`;
   const what = field(ours);
-  return `the encoded JSON differs from the hex from byte ${at} on (${sizes})${what === undefined ? "" : `; ${what}`}`;
+  return `the encoded JSON differs from the hex at byte ${at} (${sizes})${what === undefined ? "" : `; ${what}`}`;
 }

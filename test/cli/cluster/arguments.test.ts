@@ -4,8 +4,8 @@ import { parseClusterArguments } from "../../../src/cli/cluster/arguments.ts";
 
 const parse = (line: string) => parseClusterArguments(line.split(" "));
 
-describe("arguments of gofka cluster", () => {
-  it("are a command, a node, and options", () => {
+describe("parseClusterArguments", () => {
+  it("parses a command, a node ID and options", () => {
     assert.deepEqual(
       parse("start 2 --dir /d --nodes=5 --port 0 --workers 1 --set a=b --set c=d=e"),
       {
@@ -31,7 +31,7 @@ describe("arguments of gofka cluster", () => {
     });
   });
 
-  it("are a number of replicas for replicate", () => {
+  it("parses the replica count of replicate", () => {
     const parsed = parse("replicate 3 --dir /d");
     assert.ok(typeof parsed === "object");
     assert.deepEqual([parsed.command, parsed.replicas, parsed.nodeId], ["replicate", 3, null]);
@@ -62,7 +62,7 @@ describe("arguments of gofka cluster", () => {
     ["start --speed 3", "there is no option --speed; see gofka cluster --help"],
     ["stop --nodes 3", "--nodes only applies to gofka cluster start"],
   ] as const) {
-    it(`complains of "${line}"`, () => {
+    it(`rejects "${line}"`, () => {
       assert.equal(parse(line), problem);
     });
   }

@@ -1,4 +1,4 @@
-// What `gofka cluster status` sees of a node where the system has no `ps`, as on Windows.
+// How `gofka cluster status` sees a node on a system without `ps`, such as Windows.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -7,7 +7,7 @@ import { dataOf } from "../../../src/cli/cluster/plan.ts";
 import { lockDirectory } from "../../../src/storage/directory-lock/directory-lock.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
-it("a node whose state the system does not tell runs", async (t) => {
+it("reports a node as running if the system has no ps", async (t) => {
   const folder = scratchDirectory(t);
   const lock = await lockDirectory(dataOf(folder, 1));
   assert.ok(lock.ok);

@@ -1,4 +1,4 @@
-// When the leader of the metadata was elected: as nodes tell it, or as the log of an earlier release has it.
+// The time of the quorum leader's election, from the protocol or from an earlier release's log.
 
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
@@ -13,12 +13,12 @@ const view: QuorumView = {
   ...{ members: [], gofkaVersion: 2, aliveBrokers: [] },
 };
 
-test("a node that tells it is believed, whatever its log says", (t) => {
+test("prefers the election time that the node reports", (t) => {
   const told = { ...view, leaderSinceMs: Date.UTC(2026, 0, 2) };
   assert.equal(ledSince(scratchDirectory(t), told), "2026-01-02T00:00:00.000Z");
 });
 
-test("of a node of an earlier release the log line of this term says it", (t) => {
+test("falls back to the log line of the current term for an earlier release", (t) => {
   const folder = scratchDirectory(t);
   assert.equal(ledSince(folder, view), undefined);
   const line = (term: number, time: string): string =>

@@ -1,4 +1,4 @@
-// `gofka cluster` as people type it: nodes that outlive the command, found again by the next one.
+// `gofka cluster` as a process: nodes outlive the command, and the next command finds them.
 
 import { strict as assert } from "node:assert";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { findProcess } from "../../../src/cli/cluster/node-process.ts";
 import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
-/** Several nodes start on a machine that is busy with other tests. */
+/** Generous, because several nodes start while other tests load the machine. */
 const WITHIN_MS = 180_000;
 
 type CommandResult = {
@@ -20,10 +20,10 @@ type CommandResult = {
   readonly stderr: string;
 };
 
-/** Runs commands on a cluster of its own, of which nothing outlives the test. */
+/** Runs commands on a new cluster and kills its nodes after the test. */
 function clusterOf(t: TestContext) {
   const place = { folder: "" };
-  // Registered before the directory is, and so run before that is removed: it says who is there.
+  // Registered first, so it runs before the directory with the nodes' PIDs is removed.
   t.after(() => {
     for (let nodeId = 1; nodeId <= NODES_MAX; nodeId++) {
       const { pid } = findProcess(place.folder, nodeId);
@@ -41,7 +41,7 @@ function clusterOf(t: TestContext) {
 }
 
 describe("gofka cluster", () => {
-  it("starts, pauses, kills and stops nodes, and shows how they are", async (t) => {
+  it("starts, pauses, kills and stops nodes, and shows their status", async (t) => {
     const { folder, run } = clusterOf(t);
     const none = await run("status");
     assert.equal(none.code, 1);
@@ -92,11 +92,11 @@ describe("gofka cluster", () => {
     assert.match((await run("stop")).stderr, /^gofka: no node runs\n$/);
   });
 
-  it("does not take another process for a node of its own", async (t) => {
+  it("doesn't mistake a process with a reused PID for a node", async (t) => {
     const { folder, run } = clusterOf(t);
     await run("start --nodes 1 --port 0");
     await run("kill 1");
-    // As if the number of the killed process had come to somebody else: here, to this test.
+    // Simulate the PID being reused, by this test's process.
     const lock = join(folder, "node-1", ".lock.owner");
     const text = JSON.stringify({ ...JSON.parse(readFileSync(lock, "utf8")), pid: process.pid });
     writeFileSync(lock, text);

@@ -1,4 +1,4 @@
-// What is told of a node of a cluster that could not start: why, and not what it warned of before.
+// The error that `gofka cluster start` prints when a node fails to start.
 
 import { strict as assert } from "node:assert";
 import { createServer } from "node:net";
@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 
-it("a node that cannot start is told of by its complaint alone", async (t) => {
+it("reports a failed node's error without its earlier warnings", async (t) => {
   const taken = createServer();
   await new Promise<void>((listening) => taken.listen(0, "127.0.0.1", listening));
   t.after(() => taken.close());

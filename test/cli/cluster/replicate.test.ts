@@ -1,5 +1,4 @@
-// `gofka cluster replicate`: topics that were made with one replica get more, and status tells of those that
-// lack one.
+// `gofka cluster replicate`, and how `gofka cluster status` reports missing replicas.
 
 import { strict as assert } from "node:assert";
 import { it } from "node:test";
@@ -14,7 +13,7 @@ import { isWhole, partitionsAt } from "../../support/failover/leader-view.ts";
 import { until } from "../../support/kafka-client.ts";
 import { gofkaAt } from "../verbs/stage.ts";
 
-it("gives every partition more replicas, and waits until they are in sync", async (t) => {
+it("adds replicas to every partition and waits until they are in sync", async (t) => {
   await using cluster = await Gofka.startCluster({});
   const plan = readPlan(cluster.directory)!;
   const [{ port }] = plan.nodes as [(typeof plan.nodes)[number]];
@@ -40,7 +39,7 @@ it("gives every partition more replicas, and waits until they are in sync", asyn
     assert.ok(isWhole(partitions) && partitions.every(({ replicas }) => replicas.length === 3));
   }
 
-  // Nothing is taken away, and nothing is done twice.
+  // A lower count removes nothing.
   said.length = 0;
   assert.equal(await replicate(plan.nodes, 2, say), 0);
   assert.deepEqual(said, ["all 8 partitions have 2 replicas in sync"]);
@@ -59,7 +58,7 @@ it("gives every partition more replicas, and waits until they are in sync", asyn
   assert.match(shown, /^a-0 +[12] +([12]),([12]) +3$/m);
 });
 
-it("status isn't well while a topic has fewer replicas than the default", async (t) => {
+it("status exits with 3 while a topic has fewer replicas than the default", async (t) => {
   const config = { "default.replication.factor": 3, "min.insync.replicas": 2 };
   await using cluster = await Gofka.startCluster({ config });
   const plan = readPlan(cluster.directory)!;

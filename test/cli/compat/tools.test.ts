@@ -1,4 +1,4 @@
-// `gofka compat`: flags and output of Kafka's own tools.
+// `gofka compat` matches the flags and output of Kafka's tools.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -77,7 +77,7 @@ describe("gofka compat", () => {
     assert.deepEqual([bad.code, bad.err], [1, "No key separator found on line number 1: 'x'\n"]);
   });
 
-  it("shows how far groups are, and lets them go on elsewhere", async () => {
+  it("describes, resets and deletes groups", async () => {
     await run("kafka-console-producer --topic read", "1\n2\n3\n");
     const reader = "kafka-console-consumer --topic read --group readers --from-beginning";
     assert.equal((await run(`${reader} --max-messages 2`)).out, "1\n2\n");
@@ -112,7 +112,7 @@ describe("gofka compat", () => {
     assert.match(missing, /GroupIdNotFoundException: Group readers not found\./);
   });
 
-  it("takes the consumer's own properties, and commits what it has shown when Ctrl-C comes", async (t) => {
+  it("uses consumer properties, and commits printed records on Ctrl-C", async (t) => {
     await run("kafka-console-producer --topic kept", "1\n2\n");
     const own = ["group.id=keepers", "auto.offset.reset=earliest"];
     const words = own.flatMap((property) => ["--consumer-property", property]);
@@ -131,7 +131,7 @@ describe("gofka compat", () => {
     assert.match((await run(`${next} --group others`)).err, /group\.id is keepers/);
   });
 
-  it("says which tools and flags there are", async () => {
+  it("rejects unknown tools and flags", async () => {
     assert.deepEqual((await run("kafka-storage --x")).code, 2);
     assert.match((await run("kafka-topics --lst")).out, /lst is not a recognized option/);
     assert.match(

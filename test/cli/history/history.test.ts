@@ -1,4 +1,4 @@
-// What people read of the history: rebalances as a story, moments as they are typed, and what held at a time.
+// The text of `gofka history` and `gofka groups explain`: episodes, lag, times and past states.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -43,8 +43,8 @@ function shared(
   };
 }
 
-describe("the story of a group", () => {
-  it("knows a rolling deploy, who held it up, and what helps", () => {
+describe("rebalance episodes", () => {
+  it("recognizes a rolling deploy, names the slow member and suggests fixes", () => {
     const events = Array.from({ length: 20 }, (_, at) => {
       const moves = [
         [at, "left"],
@@ -63,7 +63,7 @@ describe("the story of a group", () => {
     assert.match(deploy!.advice[1]!, /Let billing-7 .* max\.poll\.records/);
   });
 
-  it("blames no deploy when the group is too large to store", () => {
+  it("doesn't blame a deploy when the group is too large to store", () => {
     const reason = "the record is larger than max.message.bytes";
     const failed = (atMs: number) => ({ ...rebalance(atMs, 0, "assignment not stored"), reason });
     const moves = [1, 2].flatMap((at) => [[at, "joined"] as const, [at, "left"] as const]);
@@ -76,7 +76,7 @@ describe("the story of a group", () => {
     assert.doesNotMatch([...what, ...advice].join(" "), /deploy|group\.instance\.id/);
   });
 
-  it("says first that a process may have died, and blames no deploy or slow poll", () => {
+  it("reports a dead process first, without blaming a deploy or a slow poll", () => {
     const moves = [1, 2].flatMap((at) => [[at + 2, "joined"] as const, [at, "timed out"] as const]);
     const events = [
       rebalance(0, 3, "member joined"),
@@ -93,7 +93,7 @@ describe("the story of a group", () => {
     assert.doesNotMatch(all, /deploy|max\.poll\.records|billing-7/);
   });
 
-  it("says so while the rebalance that a lost member began isn't over", () => {
+  it("reports a dead process while its rebalance is still in progress", () => {
     const [{ what }] = episodesOf([rebalance(0, 1, "session expired")]) as [Episode];
     assert.match(what[0]!, /^billing-1 on .* may have died/);
   });
@@ -103,7 +103,7 @@ describe("the story of a group", () => {
     assert.deepEqual(episodesOf(events)[0]!.advice, []);
   });
 
-  it("names who is among the last again and again", () => {
+  it("names a member that is repeatedly among the last to rejoin", () => {
     const events = Array.from({ length: 10 }, (_, at) => {
       const over = shared(at * 20_000 + 5_000, [[at, "left"]], { took: 500 });
       const last = [at + 20, at % 5 === 0 ? 40 : 7].map((number) => ({
@@ -120,7 +120,7 @@ describe("the story of a group", () => {
     assert.match(episode!.advice.join(" "), /Let billing-7 on 10\.0\.0\.7 poll more often/);
   });
 
-  it("keeps apart what happened hours apart, and says why in one sentence", () => {
+  it("splits events hours apart into episodes, each with its cause", () => {
     const episodes = episodesOf([
       rebalance(0, 1, "session expired"),
       shared(1_000, [[1, "timed out"]], { members: 2 }),
@@ -139,7 +139,7 @@ describe("the story of a group", () => {
     assert.match(episodes[1]!.advice.join(" "), /Close consumers/);
   });
 
-  it("shows names as they are, and lets no terminal obey them", () => {
+  it("escapes control characters and wraps lines", () => {
     const lately = [{ from: "1", to: "2", rebalances: 1, what: ["\u001b[2J gone"], advice: [] }];
     const text = reportText(
       { group: "a\nb", state: "Stable", now: "x ".repeat(60), slowest: null, lately },
@@ -150,11 +150,11 @@ describe("the story of a group", () => {
   });
 });
 
-describe("the lag of an hour", () => {
+describe("lag over the last hour", () => {
   const curves = (lag: readonly (number | null)[]) =>
     ({ span: "hour", untilMs: 0, values: { lag, read: lag.map(() => 100) } }) as const;
 
-  it("is told as people would", () => {
+  it("describes whether the group keeps up, falls behind or catches up", () => {
     assert.deepEqual(lagSentences(undefined), []);
     assert.match(lagSentences(curves([null, 3, 8, 0]))[0]!, /has kept up/);
     assert.match(lagSentences(curves([0, 9_000, 10]))[0]!, /keeps up now.*9000 records behind/);
@@ -166,10 +166,10 @@ describe("the lag of an hour", () => {
   });
 });
 
-describe("moments", () => {
+describe("momentOf", () => {
   const noon = new Date(2027, 0, 31, 12, 0, 0).getTime();
 
-  it("are typed as a time of day, how long ago, or a date", () => {
+  it("parses a time of day, an age or a date", () => {
     assert.equal(momentOf("--at", "10:30", noon), noon - 5_400_000);
     assert.equal(momentOf("--at", "13:00", noon), noon - 23 * 3_600_000);
     assert.equal(momentOf("--at", "90m", noon), noon - 5_400_000);
@@ -192,7 +192,7 @@ describe("changes with one cause", () => {
     ],
   });
 
-  it("share a line that says which partitions have no leader", () => {
+  it("merges them into one line that names leaderless partitions", () => {
     const events = ["a", "b", "c", "d"].map((topic, at) => lost(at, topic, at === 0 ? -1 : 2));
     assert.deepEqual(byCause(events).map(summaryOf), [
       {
@@ -202,18 +202,18 @@ describe("changes with one cause", () => {
     ]);
   });
 
-  it("keep the order of each partition's changes", () => {
+  it("keeps the order of each partition's changes", () => {
     const events = [lost(0, "a", 2), { ...lost(1, "b", 3), because: "another" }, lost(2, "b", 2)];
     assert.deepEqual(byCause(events).flat(), events);
   });
 
-  it("get a new line when they happen again, or much later", () => {
+  it("starts a new line for a repeated or much later change", () => {
     assert.equal(byCause([lost(0, "a", 2), lost(1, "b", 2), lost(2, "a", 2)]).length, 2);
     assert.equal(byCause([lost(0, "a", 2), lost(3_600_000, "b", 2)]).length, 2);
   });
 });
 
-describe("what held at a time", () => {
+describe("the state at a past time", () => {
   const change = (
     atMs: number,
     from: number | null,
@@ -230,7 +230,7 @@ describe("what held at a time", () => {
     return partitionsAt(events, atMs, now).map(({ leader, by }) => [leader, by?.atMs]);
   };
 
-  it("follows from the change before it, else from the next one, else from today", () => {
+  it("uses the previous change, then the next one, then the current state", () => {
     const events = [change(10, null, 1), change(20, 1, 2), change(30, 1, 3, "1")];
     assert.deepEqual(leadersAt(25, events), [
       [2, 20],
@@ -247,7 +247,7 @@ describe("what held at a time", () => {
     assert.deepEqual(leadersAt(15, []), [[9, undefined]]);
   });
 
-  it("is said in sentences", () => {
+  it("describes a lost leader and a deletion", () => {
     assert.equal(sentenceOf(change(1, 1, -1)).split(":")[0], "nobody leads (node 1 did)");
     assert.equal(sentenceOf(change(1, 2, null)), "deleted");
   });

@@ -1,4 +1,4 @@
-// The forms of input that `gofka produce` takes: JSON in lines and arrays, and CSV as spreadsheets save it.
+// Input formats of `gofka produce`: JSON lines and arrays, and CSV from spreadsheets.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -7,7 +7,7 @@ import { inputOpenerFor } from "../../../src/cli/records/record-input.ts";
 import { command } from "../../../src/cli/verbs/produce.ts";
 
 type Read = {
-  /** Key and value of each record, or what is wrong with it. */
+  /** Each record's key and value, or its error message. */
   readonly records: (string | readonly [key: string | null, value: string | null])[];
   readonly numbers: number[];
   readonly said: string[];
@@ -43,10 +43,10 @@ async function readInput(
 const valuesOf = ({ records }: Read) =>
   records.map((each) => (typeof each === "string" ? each : each[1]));
 
-describe("JSON as input", () => {
+describe("JSON input", () => {
   const objects = ['{"id":9007199254740993,"name":"a,]\\"}"}', '{"id":2,"list":[1.10,{}]}'];
 
-  it("may be an array, however it is laid out and cut into chunks", async () => {
+  it("parses an array in any layout and any chunk size", async () => {
     const pretty = JSON.stringify([{ id: 1, name: "ö" }, { id: 2 }], null, 2);
     const texts: readonly (readonly [string, readonly string[]])[] = [
       [`[${objects.join()}]`, objects],
@@ -69,7 +69,7 @@ describe("JSON as input", () => {
     assert.deepEqual(valuesOf(await readInput("--format json", wide)), objects);
   });
 
-  it("may have records or values, with a field for the key", async () => {
+  it("accepts records or values, and takes the key from a field", async () => {
     const records = '[{"key":"k","value":{"id":1}},{"value":"x","headers":[]}]';
     const read = await readInput("--format json", records);
     assert.deepEqual(read.records, [
@@ -89,7 +89,7 @@ describe("JSON as input", () => {
     assert.deepEqual(whole.records, [["a", sensor]]);
   });
 
-  it("is refused where an array is broken or cut off", async () => {
+  it("rejects a malformed or incomplete array", async () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
       ['[{"a":1}\n{"a":2}]', /^a comma is missing before it \(line 2\)$/],
       ['[{"a":1},', /^the input ends before the JSON does/],
@@ -104,7 +104,7 @@ describe("JSON as input", () => {
     }
   });
 
-  it("isn't written line by line by accident", async () => {
+  it("doesn't silently write multi-line JSON line by line", async () => {
     await assert.rejects(readInput("--partition 0", '[\n  {"id": 1}\n]\n'), /--format json writes/);
     assert.equal((await readInput("--format text", "[\n1\n]")).records.length, 3);
     const { said } = await readInput("--partition 0", '[{"id":1},{"id":2}]\n');
@@ -112,7 +112,7 @@ describe("JSON as input", () => {
   });
 });
 
-describe("CSV as input", () => {
+describe("CSV input", () => {
   const table = 'id,name,price\n1,cup,1.50\n2,"Tisch, ""groß""",120.00\n';
   const wanted = [
     ["1", '{"id":1,"name":"cup","price":1.50}'],
@@ -120,7 +120,7 @@ describe("CSV as input", () => {
   ];
   const options = "--format csv --key id --number id --number price";
 
-  it("makes an object of each row, however a spreadsheet has saved it", async () => {
+  it("converts each row to an object, in any spreadsheet dialect", async () => {
     const semicolons = table.replaceAll(",", ";").replace("Tisch;", "Tisch,");
     const forms: Readonly<Record<string, string | Uint8Array>> = {
       "as it is": table,
@@ -146,7 +146,7 @@ describe("CSV as input", () => {
     }
   });
 
-  it("reads other encodings, and says when it has guessed one", async () => {
+  it("reads other encodings, and warns when it guesses one", async () => {
     const legacy = Buffer.from(table, "latin1");
     const guessed = await readInput(options, legacy);
     assert.deepEqual(guessed.records, wanted);
@@ -163,7 +163,7 @@ describe("CSV as input", () => {
     await assert.rejects(readInput(`${options} --charset nope`, table), /--charset takes a name/);
   });
 
-  it("leaves cells as text unless told, and keeps the order of columns", async () => {
+  it("keeps cells as strings by default, and preserves column order", async () => {
     const { records } = await readInput("--format csv", '2027,zip,"a b"\n1,01234,"x\ny"\n');
     assert.deepEqual(records, [[null, '{"2027":"1","zip":"01234","a b":"x\\ny"}']]);
     const empty = await readInput("--format csv --empty-as-null --number b", "a,b,c\n,,x\n1,2\n");
@@ -171,7 +171,7 @@ describe("CSV as input", () => {
     assert.deepEqual(valuesOf(empty), values);
   });
 
-  it("stops at what could be misread, before it writes a part of it", async () => {
+  it("stops at ambiguous input before writing any of it", async () => {
     const title = /line 1 names 1 column; remove lines/;
     const wrong: readonly (readonly [string, RegExp])[] = [
       [`Orders 2027\n\n${table}`, title],
@@ -192,7 +192,7 @@ describe("CSV as input", () => {
     }
   });
 
-  it("names columns that are missing or there twice", async () => {
+  it("reports missing and duplicate columns", async () => {
     const key = readInput("--format csv --key nmae", table);
     await assert.rejects(key, /--key: line 1 has no column "nmae"; did you mean "name"/);
     await assert.rejects(readInput("--format csv", "a,b,a\n1,2,3\n"), /two columns "a"/);

@@ -1,4 +1,4 @@
-// What `gofka produce` and `gofka consume` make of lines, formats, filters and times.
+// Line splitting, record formats, filters and positions of `gofka produce` and `gofka consume`.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -37,7 +37,7 @@ const order: ShownRecord = {
 };
 
 describe("lines", () => {
-  it("come out whole, however the bytes are cut, and with any line ends", async () => {
+  it("splits input in any chunk size, encoding and line ending", async () => {
     const text = "one\r\ntwo\n\nfour\r\nö";
     const wanted = [
       [1, "one"],
@@ -59,7 +59,7 @@ describe("lines", () => {
     }
   });
 
-  it("keep bytes that are no text", async () => {
+  it("preserves bytes that aren't UTF-8", async () => {
     const [line] = [Uint8Array.from([0xff, 0x00, 0x80, 0x0a])];
     for await (const lines of linesOf(asUtf8(Readable(line!)))) {
       assert.deepEqual([...lines[0]!.bytes], [0xff, 0x00, 0x80]);
@@ -70,8 +70,8 @@ describe("lines", () => {
   });
 });
 
-describe("a record as a line of JSON", () => {
-  it("is read as it was written, whatever bytes it has", () => {
+describe("records as JSON", () => {
+  it("round-trips arbitrary bytes", () => {
     const some = fc.option(fc.uint8Array({ maxLength: 20 }), { nil: null });
     const header = fc.record({ key: fc.string(), value: some });
     const record = fc.record({ key: some, value: some, headers: fc.array(header) });
@@ -90,7 +90,7 @@ describe("a record as a line of JSON", () => {
     );
   });
 
-  it("may have a value that is JSON itself, and headers by their names", () => {
+  it("accepts a JSON value and headers as an object", () => {
     const read = fromJson('{"value":{"id":7},"headers":{"a":"b"},"timestamp":"2027-01-31T12:00Z"}');
     assert.ok(typeof read !== "string");
     assert.equal(Buffer.from(read.value!).toString(), '{"id":7}');
@@ -98,7 +98,7 @@ describe("a record as a line of JSON", () => {
     assert.equal(read.timestampMs, Date.parse("2027-01-31T12:00:00Z"));
   });
 
-  it("keeps the digits of numbers", () => {
+  it("preserves the digits of numbers", () => {
     const value = '{"id":9007199254740993,"price":1.10,"list":[1e2,-0]}';
     const read = fromJson(`{"value":${value},"key":9007199254740993,"headers":{"n":1.0}}`);
     assert.ok(typeof read !== "string");
@@ -108,13 +108,13 @@ describe("a record as a line of JSON", () => {
     assert.deepEqual(texts, [value, "9007199254740993", "1.0"]);
   });
 
-  it("takes whole numbers in any notation for partition and time", () => {
+  it("accepts integers in any notation for partition and timestamp", () => {
     const read = fromJson('{"value":"x","partition":2.0,"timestamp":1.7e12}');
     assert.ok(typeof read !== "string");
     assert.deepEqual([read.partition, read.timestampMs], [2, 1.7e12]);
   });
 
-  it("is refused with what is wrong", () => {
+  it("explains why a record is invalid", () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
       ["", /no JSON/],
       ['{"payload":"x"}', /no field "payload"; did you mean "value"/],
@@ -134,7 +134,7 @@ describe("a record as a line of JSON", () => {
 });
 
 describe("kcat's format strings", () => {
-  it("mean what they mean there", () => {
+  it("formats records like kcat", () => {
     const format = String.raw`%t/%p/%o %T %k:%K %S %h 100%%\x21\t\n`;
     const size = order.value!.length;
     const wanted = `orders/3/42 1767225600000 k:1 ${size} source=shop,empty=NULL 100%!\t\n`;
@@ -144,14 +144,14 @@ describe("kcat's format strings", () => {
     assert.deepEqual([...compileFormat("%R")(none)], [255, 255, 255, 255]);
   });
 
-  it("are refused where a letter means nothing", () => {
+  it("rejects an unknown specifier", () => {
     assert.throws(() => compileFormat("%x"), /%x means nothing/);
     assert.throws(() => compileFormat("100%"), /% means nothing/);
   });
 });
 
-describe("records are chosen", () => {
-  it("by key, by header and by what stands in the value", () => {
+describe("record filters", () => {
+  it("matches by key, header and JSON field", () => {
     const is = (filter: (record: ShownRecord) => boolean): boolean => filter(order);
     assert.deepEqual([is(keyFilter("k")), is(keyFilter("K"))], [true, false]);
     for (const text of ["source", "source=shop", "empty"]) assert.ok(is(headerFilter(text)), text);
@@ -166,7 +166,7 @@ describe("records are chosen", () => {
     assert.ok(!valueFilter("a")({ ...order, value: bytes("no json") }));
   });
 
-  it("by all digits of a number, in any notation", () => {
+  it("compares numbers exactly, in any notation", () => {
     const value = bytes('{"id":9007199254740993,"price":1.10}');
     const fits = (text: string): boolean => valueFilter(text)({ ...order, value });
     for (const text of ["id=9007199254740993", "price=1.1", "price=1.10"]) assert.ok(fits(text));
@@ -176,8 +176,8 @@ describe("records are chosen", () => {
   });
 });
 
-describe("where to begin", () => {
-  it("is a time in UTC where it names no zone, as for all commands", (t) => {
+describe("--from", () => {
+  it("treats a time without a zone as UTC", (t) => {
     const { TZ: zone = "" } = process.env;
     t.after(() => (process.env["TZ"] = zone));
     process.env["TZ"] = "Asia/Tokyo";
@@ -188,7 +188,7 @@ describe("where to begin", () => {
     assert.deepEqual(positionOf("--from", "2027-01-31", 0), { timeMs: timeMs - 11 * 3_600_000 });
   });
 
-  it("is an offset, a time, or how long ago", () => {
+  it("accepts an offset, a time or an age", () => {
     const nowMs = Date.parse("2027-01-31T12:00:00Z");
     const at = (text: string) => positionOf("--from", text, nowMs);
     assert.deepEqual(at("beginning"), { at: "earliest" });

@@ -9,7 +9,7 @@ const tooLarge = new ClientError("refused", "MESSAGE_TOO_LARGE", "t");
 const late = new ClientError("unknown", "REQUEST_TIMED_OUT", "t");
 
 describe("Tally", () => {
-  it("has no complaint when everything is written, in any order", () => {
+  it("reports no error when all lines are written, in any order", () => {
     const tally = new Tally();
     const callbacks = [3, 4, 7].map((line) => tally.begin(line));
     for (const callback of callbacks.toReversed()) callback(undefined);
@@ -17,7 +17,7 @@ describe("Tally", () => {
     assert.equal(tally.errorReport(), undefined);
   });
 
-  it("continues with the first line that isn't written, and counts later ones", () => {
+  it("resumes at the first unwritten line, and counts the duplicates", () => {
     const tally = new Tally();
     const callbacks = [1, 2, 3, 4, 5].map((line) => tally.begin(line));
     callbacks[4]!(undefined);
@@ -41,7 +41,7 @@ describe("Tally", () => {
     assert.equal(tally.errorReport(), sentence);
   });
 
-  it("asks for no --skip before anything is written, or beyond the one that was given", () => {
+  it("doesn't suggest --skip if nothing new was written", () => {
     const fresh = new Tally();
     fresh.stop(3, "it has a title");
     assert.match(fresh.errorReport()!, /\n0 records written; run the command again$/);
@@ -50,7 +50,7 @@ describe("Tally", () => {
     assert.match(resumed.errorReport()!, /; run the command again$/);
   });
 
-  it("doesn't call a record lost that may have been written", () => {
+  it("doesn't report a record as unwritten if its outcome is unknown", () => {
     const tally = new Tally();
     tally.begin(1)(late);
     assert.match(tally.errorReport()!, /^line 1 may be missing: REQUEST_TIMED_OUT.*\n.*may pass/);

@@ -1,4 +1,4 @@
-// Topics into files and back, and from one cluster into another.
+// `gofka topics export`, `import` and `copy`.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofkaAt } from "./stage.ts";
 
-describe("topics that move", () => {
+describe("gofka topics export, import and copy", () => {
   let node: Gofka;
   let run: ReturnType<typeof gofkaAt>;
   before(async () => {
@@ -26,7 +26,7 @@ describe("topics that move", () => {
   });
   after(async () => await node.stop());
 
-  /** Without what is new in a copy. */
+  /** Returns a topic's records without the topic name, which differs in a copy. */
   const contentOf = async (topic: string, at = run): Promise<string[]> => {
     const { out } = await at(`consume ${topic} --until end --format json`);
     return out
@@ -36,7 +36,7 @@ describe("topics that move", () => {
       .sort();
   };
 
-  it("come back from files as they were", async (t) => {
+  it("restores an exported topic", async (t) => {
     const folder = scratchDirectory(t);
     const exported = await run(`topics export orders ${folder} --format json`);
     assert.equal(exported.code, 0, exported.err);
@@ -54,7 +54,7 @@ describe("topics that move", () => {
     assert.match(again.err, /TOPIC_ALREADY_EXISTS/);
   });
 
-  it("keep records that are older than the new topic's retention", async (t) => {
+  it("keeps records that are older than the new topic's retention", async (t) => {
     await using other = await Gofka.start();
     const there = gofkaAt(other.bootstrapServers);
     const day = 86_400_000;
@@ -77,7 +77,7 @@ describe("topics that move", () => {
     );
   });
 
-  it("are not exported into a folder that has them, or a part of them, already", async (t) => {
+  it("refuses to export over a complete or partial export", async (t) => {
     const folder = scratchDirectory(t);
     assert.equal((await run(`topics export orders ${folder}`)).code, 0);
     const again = await run(`topics export orders ${folder}`);
@@ -92,7 +92,7 @@ describe("topics that move", () => {
     assert.match(half.err, /has the beginning of an export/);
   });
 
-  it("are refused where a file is damaged, before anything is written", async (t) => {
+  it("rejects a damaged file before writing anything", async (t) => {
     const folder = scratchDirectory(t);
     await run(`topics export orders ${folder}`);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
@@ -111,7 +111,7 @@ describe("topics that move", () => {
     assert.match((await run(`topics import ${scratchDirectory(t)}`)).err, /has no exported topic/);
   });
 
-  it("say what is missing when Ctrl-C comes in between", async (t) => {
+  it("reports an incomplete copy after Ctrl-C", async (t) => {
     await run("produce long", { stdin: `${"long ".repeat(200)}\n`.repeat(50_000) });
     const server = `--bootstrap-server=${node.bootstrapServers}`;
     const copying = runGofka(t, ["topics", "copy", "long", "half", server]);
@@ -124,7 +124,7 @@ describe("topics that move", () => {
     assert.match(copying.stderr, /half is not complete.*interrupted; gofka topics delete half/);
   });
 
-  it("are copied within a cluster, and into another", async () => {
+  it("copies a topic within a cluster and to another one", async () => {
     const copied = await run("topics copy orders copied --format json");
     assert.deepEqual(JSON.parse(copied.out), { topic: "copied", partitions: 3, records: 50 });
     assert.deepEqual(await contentOf("copied"), await contentOf("orders"));

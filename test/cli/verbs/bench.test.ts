@@ -1,4 +1,4 @@
-// `gofka bench` prints what scripts read of Kafka's own tools.
+// `gofka bench` prints the same lines as Kafka's performance tools.
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
@@ -17,7 +17,7 @@ describe("gofka bench", () => {
   });
   after(async () => await node.stop());
 
-  it("writes, and reads what was written", async () => {
+  it("produces records and consumes them again", async () => {
     const produced = await run("bench produce load --records 1000 --record-size 50");
     assert.equal(produced.code, 0, produced.err);
     assert.match(
@@ -32,13 +32,13 @@ describe("gofka bench", () => {
     assert.equal(row.size, 10);
   });
 
-  it("keeps to the rate that was asked for", async () => {
+  it("respects --throughput", async () => {
     const { out } = await run("bench produce load --records 300 --throughput 1000");
     const rate = Number(/, ([\d.]+) records\/sec/.exec(out)![1]);
     assert.ok(rate <= 1_500, `${rate}`);
   });
 
-  it("tells how long a record takes to be read", async () => {
+  it("measures end-to-end latency", async () => {
     const { out, err } = await run("bench e2e load --records 20");
     assert.match(
       out,

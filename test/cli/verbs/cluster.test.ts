@@ -13,7 +13,7 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
   });
   after(async () => await node.stop());
 
-  it("shows the brokers and says that all is well", async () => {
+  it("shows the brokers and reports a healthy cluster", async () => {
     const [info] = await rowsOf(run, "cluster info");
     assert.deepEqual([info!["software"], info!["topics"], info!["partitions"]], ["Gofka", 1, 2]);
     const [broker] = info!["brokers"] as readonly Readonly<Record<string, unknown>>[];
@@ -22,14 +22,14 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.deepEqual(health, { code: 0, out: "all is well: 1 broker, 2 partitions\n", err: "" });
   });
 
-  it("waits for what is there already, and not for ever", async () => {
+  it("wait returns at once if ready, and times out otherwise", async () => {
     assert.equal((await run("cluster wait --topic orders --healthy")).code, 0);
     const late = await run("cluster wait --brokers 2 --timeout 1");
     assert.deepEqual([late.code, late.out], [3, ""]);
     assert.match(late.err, /^gofka: 1 of 2 brokers are there\n$/m);
   });
 
-  it("waits for a cluster that is still to come", async () => {
+  it("waits for a cluster that hasn't started yet", async () => {
     const later = await Gofka.start();
     await later.stop();
     const waiting = gofkaAt(later.bootstrapServers)("cluster wait --timeout 60");
@@ -46,7 +46,7 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.equal((await run("cluster features --downgrade safe")).code, 2);
   });
 
-  it("shows where a value comes from, before and after a change", async () => {
+  it("shows a setting's source before and after a change", async () => {
     const sources = async () =>
       (await rowsOf(run, "cluster configs log.retention.ms")).map(({ value, source }) => [
         value,
@@ -59,7 +59,7 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.deepEqual(await sources(), [[null, "default"]]);
   });
 
-  it("shows leaders, and elects or moves nothing that is right already", async () => {
+  it("shows leaders, and skips elections and moves that aren't needed", async () => {
     const leaders = await rowsOf(run, "partitions leaders orders");
     assert.deepEqual(
       leaders.map(({ leader }) => leader),
@@ -74,27 +74,27 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.deepEqual(await rowsOf(run, "partitions moves"), []);
   });
 
-  it("names a setting that does not exist", async () => {
+  it("suggests a correction for an unknown setting", async () => {
     assert.match((await run("cluster configs log.retention.m")).err, /no setting .*did you mean/);
     assert.equal((await rowsOf(run, "cluster configs log.retention.ms")).length, 1);
     assert.deepEqual(await rowsOf(run, "cluster configs 'nothing*'"), []);
   });
 
-  it("does not choose between two that are named", async () => {
+  it("rejects more than one resource option", async () => {
     for (const line of ["cluster configs --broker 1", "cluster alter --set a=b --group g"]) {
       const { code, err } = await run(`${line} --topic orders`);
       assert.deepEqual([code, err], [2, "gofka: give one of --broker, --topic and --group\n"]);
     }
   });
 
-  it("says that a broker does not exist", async () => {
+  it("reports an unknown broker", async () => {
     for (const line of ["cluster configs", "cluster alter --set a=b", "log-dirs"]) {
       const { code, err } = await run(`${line} --broker 7`);
       assert.deepEqual([code, err.split(";")[0]], [1, "gofka: there is no broker 7"], line);
     }
   });
 
-  it("shows directories with the replicas in them", async () => {
+  it("shows log directories and their replicas", async () => {
     const [directory] = await rowsOf(run, "log-dirs orders");
     assert.equal((directory!["replicas"] as readonly unknown[]).length, 2);
     const [same] = await rowsOf(run, "log-dirs 'ord*'");
@@ -102,7 +102,7 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.match((await run("log-dirs ordres")).err, /no topic "ordres"; did you mean "orders"/);
   });
 
-  it("knows no transactions where there are none", async () => {
+  it("handles a cluster without transactions", async () => {
     assert.deepEqual(await rowsOf(run, "transactions list"), []);
     assert.deepEqual(await rowsOf(run, "transactions find-hanging"), []);
     assert.match(

@@ -8,7 +8,7 @@ import { gofka } from "./stage.ts";
 
 const module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-it("a file of Kafka's client properties lets a command log in", async (t) => {
+it("logs in with a Kafka client properties file", async (t) => {
   await using node = await Gofka.start({
     config: {
       listeners: "SASL_PLAINTEXT://127.0.0.1:0",
@@ -36,7 +36,7 @@ it("a file of Kafka's client properties lets a command log in", async (t) => {
   });
   assert.equal((await gofka("topics list", { set: { GOFKA_COMMAND_CONFIG: right } })).code, 0);
 
-  // A variable from somebody's profile must not send a command, and its login, to another cluster.
+  // A variable in a shell profile must not send the command and its credentials to another cluster.
   const gone = await Gofka.start();
   await gone.stop();
   const elsewhere = { GOFKA_BOOTSTRAP_SERVER: gone.bootstrapServers };

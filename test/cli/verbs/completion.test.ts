@@ -25,7 +25,7 @@ describe("gofka completion", () => {
   });
   after(async () => await node.stop());
 
-  it("offers commands, options, their values and what is in the cluster", async () => {
+  it("completes commands, options, values and topic names", async () => {
     assert.deepEqual(await offered("top"), ["topics"]);
     assert.deepEqual(await offered("topics de"), ["describe", "delete"]);
     assert.deepEqual(await offered("cluster st"), ["start", "stop", "status"]);
@@ -35,7 +35,7 @@ describe("gofka completion", () => {
     assert.deepEqual(await offered("topics list --command-config x"), [":files"]);
   });
 
-  it("knows the options of commands that run nodes", async () => {
+  it("completes the options of start, secure and cluster", async () => {
     assert.deepEqual(await offered("start --da"), ["--data-dir"]);
     assert.deepEqual(await offered("start --log-level w"), ["warn"]);
     assert.deepEqual(await offered("start --data-dir x"), [":files"]);
@@ -45,24 +45,24 @@ describe("gofka completion", () => {
     assert.deepEqual(await offered("cluster stop --"), ["--dir", "--help"]);
   });
 
-  it("offers no name that a shell would run", async () => {
+  it("omits names that a shell would execute", async () => {
     assert.equal(JSON.parse((await run("groups list --format json")).out).length, 2);
     assert.deepEqual(await offered("groups describe ''"), ["billing"]);
   });
 
-  it("offers no names where no cluster is", async () => {
+  it("offers no names if the cluster is unreachable", async () => {
     await using gone = await Gofka.start();
     await gone.stop();
     assert.deepEqual(await offered(`topics describe -b ${gone.bootstrapServers} o`), []);
   });
 
-  it("knows options that are written with their value", async () => {
+  it("completes values after an equals sign", async () => {
     assert.deepEqual(await offered("topics list --format=j"), ["--format=json"]);
     assert.deepEqual(await offered("topics list --command-config=x"), [":files"]);
     assert.deepEqual(await offered("topics list --internal=x"), []);
   });
 
-  /** What the shell itself answers to a script that has `gofka`. */
+  /** Runs a script in a real shell with `gofka` on its PATH, and returns the output. */
   const shellSays = async (t: TestContext, shell: string, script: string): Promise<string> => {
     const folder = scratchDirectory(t);
     const command = join(folder, "gofka");
@@ -81,7 +81,7 @@ describe("gofka completion", () => {
   const lacks = (shell: string) =>
     spawnSync(shell, ["-c", "true"]).status !== 0 && `${shell} is not installed`;
 
-  it("works in bash, which cuts words at colons", { skip: lacks("bash") }, async (t) => {
+  it("works in bash, which splits words at colons", { skip: lacks("bash") }, async (t) => {
     const script = `source <(gofka completion bash)
       tab() {
         COMP_LINE="$1"; COMP_POINT=\${#1}; shift
@@ -95,7 +95,7 @@ describe("gofka completion", () => {
     assert.equal(await shellSays(t, "bash", script), said);
   });
 
-  it("works in zsh, typed on a terminal", { skip: lacks("zsh") }, async (t) => {
+  it("works in an interactive zsh", { skip: lacks("zsh") }, async (t) => {
     const script = String.raw`zmodload zsh/zpty
       zpty shell "zsh -f -i"
       zpty -w shell 'PS1=; autoload -Uz compinit; compinit -u; source <(gofka completion zsh)'
@@ -133,7 +133,7 @@ describe("gofka completion", () => {
     ]);
   });
 
-  it("knows three shells", async () => {
+  it("supports bash, zsh and fish only", async () => {
     for (const shell of ["bash", "zsh", "fish"]) {
       assert.match((await run(`completion ${shell}`)).out, /gofka __complete/);
     }

@@ -1,4 +1,4 @@
-// `gofka dev`, as it is typed.
+// `gofka dev` as a process.
 
 import assert from "node:assert/strict";
 import { createServer } from "node:net";
@@ -11,7 +11,9 @@ import { gofka } from "./stage.ts";
 
 const ready = /ready at (\S+?),? data.*Ctrl-C ends it\.\n$/s;
 
-/** The first of the ports for two nodes and their controllers. They lie below those that outgoing connections get. */
+/**
+ * Finds ports for two nodes and their controllers, below the range used by outgoing connections.
+ */
 async function freeRange(): Promise<number> {
   const isFree = (port: number): Promise<boolean> =>
     new Promise((resolve) => {
@@ -26,7 +28,7 @@ async function freeRange(): Promise<number> {
 }
 
 describe("gofka dev", () => {
-  it("has the topics that were asked for, and its clients need no settings", async (t) => {
+  it("creates the requested topics and advertises a reachable address", async (t) => {
     const node = runGofka(t, ["dev", "--topic", "orders:6", "--topic", "a.b"]);
     const [, address = ""] = await node.heard(ready);
     using client = new TestClient(address);
@@ -41,7 +43,7 @@ describe("gofka dev", () => {
     assert.equal((await node.ended()).code, 0);
   });
 
-  it("takes the next port where one is in use, and says so", async (t) => {
+  it("uses the next port if 9092 is taken, and says so", async (t) => {
     const first = runGofka(t, ["dev"]);
     const [, one = ""] = await first.heard(ready);
     const second = runGofka(t, ["dev"]);
@@ -49,7 +51,7 @@ describe("gofka dev", () => {
     const [lower, higher] = [one, other].map((address) => Number(address.split(":").at(-1)));
     assert.ok(higher! > lower!);
     await second.heard(/port 9092 is in use/);
-    // The lines to copy say where this one is.
+    // The suggested commands include the actual port.
     await second.heard(new RegExp(`gofka consume greetings -b ${other}\\n`));
     const port = String(lower);
     const third = runGofka(t, ["dev", "--port", port]);
@@ -57,7 +59,7 @@ describe("gofka dev", () => {
     assert.equal((await third.ended()).code, 1);
   });
 
-  it("keeps several nodes' data, and starts them again with it", async (t) => {
+  it("restarts several nodes from their data directory", async (t) => {
     const port = await freeRange();
     const words = ["dev", "--nodes", "2", "--topic", "kept", "--data-dir"];
     const folder = join(scratchDirectory(t), "data");
@@ -79,7 +81,7 @@ describe("gofka dev", () => {
     assert.match(other.err, new RegExp(`have ports from ${port} on: leave --port out`));
   });
 
-  it("takes any free ports for several nodes, too", async (t) => {
+  it("picks free ports for several nodes with --port 0", async (t) => {
     const nodes = runGofka(t, ["dev", "--nodes", "2", "--port", "0"]);
     const [, addresses = ""] = await nodes.heard(ready);
     const ports = addresses.split(",").map((address) => Number(address.split(":").at(-1)));
@@ -89,7 +91,7 @@ describe("gofka dev", () => {
     assert.equal((await nodes.ended()).code, 0);
   });
 
-  it("tells clients the address that was given for them", async (t) => {
+  it("advertises the address from --advertise", async (t) => {
     const node = runGofka(t, ["dev", "--advertise", "kafka.test:19092"]);
     const [, address = ""] = await node.heard(ready);
     using client = new TestClient(address);
@@ -97,7 +99,7 @@ describe("gofka dev", () => {
     assert.deepEqual([broker!.host, broker!.port], ["kafka.test", 19_092]);
   });
 
-  it("refuses what it cannot do", async () => {
+  it("rejects invalid options", async () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
       ["dev --nodes 9", /--nodes must be an integer from 1 to 5/],
       ["dev --topic orders:many", /--topic orders: must be an integer/],

@@ -1,4 +1,4 @@
-// `gofka doctor` where all is well, and where clients are sent to the wrong place.
+// `gofka doctor` with correct and wrong advertised addresses.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,7 +12,7 @@ const asJson = async (server: string) => {
 };
 
 describe("gofka doctor", () => {
-  it("says that all is well", async () => {
+  it("reports that every address is reachable", async () => {
     await using node = await Gofka.start();
     const { code, rows } = await asJson(node.bootstrapServers);
     assert.equal(code, 0);
@@ -25,7 +25,7 @@ describe("gofka doctor", () => {
     );
   });
 
-  it("names the line to change where the advertised address leads nowhere", async () => {
+  it("suggests advertised.listeners if the advertised address is unreachable", async () => {
     const [port, nowhere] = await freePorts(2);
     const config = {
       listeners: `PLAINTEXT://127.0.0.1:${port}`,
@@ -41,7 +41,7 @@ describe("gofka doctor", () => {
     assert.equal(told!["next"], line);
   });
 
-  it("notices that another cluster answers there", async () => {
+  it("detects an advertised address that belongs to another cluster", async () => {
     await using other = await Gofka.start();
     const config = {
       listeners: "PLAINTEXT://127.0.0.1:0",
@@ -53,7 +53,7 @@ describe("gofka doctor", () => {
     assert.match(String(rows[1]!["found"]), /another cluster answers/);
   });
 
-  it("says why nobody can be reached", async () => {
+  it("explains why the bootstrap address is unreachable", async () => {
     const [port] = await freePorts(1);
     const { code, rows } = await asJson(`127.0.0.1:${port}`);
     assert.equal(code, 4);

@@ -1,4 +1,4 @@
-// `gofka dump` on the files of a node that has run.
+// `gofka dump` on the files of a stopped node.
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -53,7 +53,7 @@ describe("gofka dump", () => {
     assert.deepEqual(values, ["one", "two"]);
   });
 
-  it("heads its columns once, however many files there are", async () => {
+  it("prints the CSV header once for several files", async () => {
     const [segment = ""] = filesOf("words-0", ".log");
     const { out } = await gofka(`dump records ${segment} ${segment} --format csv`);
     const lines = out.trim().split("\r\n");
@@ -61,7 +61,7 @@ describe("gofka dump", () => {
     assert.equal(lines.filter((line) => line === lines[0]).length, 1);
   });
 
-  it("reads what the cluster keeps for itself", async () => {
+  it("decodes internal topics", async () => {
     const metadata = (await dump(`records ${filesOf("gofka-metadata-0", ".log").join(" ")}`)).rows;
     const topic = metadata.find(({ type, value }) => {
       return type === "TopicRecord" && (value as Row)["name"] === "words";
@@ -86,7 +86,7 @@ describe("gofka dump", () => {
     );
   });
 
-  it("names the byte at which a file is damaged", async (t) => {
+  it("reports the byte position of damage", async (t) => {
     const [segment = ""] = filesOf("words-0", ".log");
     const bytes = readFileSync(segment);
     const damaged = join(scratchDirectory(t), "damaged.log");

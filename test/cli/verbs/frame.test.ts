@@ -22,8 +22,8 @@ type How = Parameters<typeof formOf>[1];
 const shown = (rows: readonly Row[], how: Partial<How>, of: Fields = fields): string =>
   formOf(rows, { fields: of, format: "text", isOne: false, columns: Infinity, ...how });
 
-describe("the formats of gofka's answers", () => {
-  it("a table, with more in wide, and line by line where it is too narrow", () => {
+describe("output formats", () => {
+  it("prints a table, extra columns in wide, and one field per line if too narrow", () => {
     assert.equal(shown([row], {}), "NAME    COUNT\norders     12\n");
     assert.equal(shown([row], { format: "wide" }), "NAME    COUNT  MORE\norders     12  x,y\n");
     assert.equal(
@@ -32,7 +32,7 @@ describe("the formats of gofka's answers", () => {
     );
   });
 
-  it("JSON and YAML with all fields, which read back as they were", () => {
+  it("prints all fields in JSON and YAML", () => {
     assert.deepEqual(JSON.parse(shown([row], { format: "json" })), [row]);
     assert.deepEqual(JSON.parse(shown([row], { format: "json", isOne: true })), row);
     const tricky = { name: "yes", count: -1, note: "a: b\n- c", more: [[1], { a: [] }] };
@@ -42,7 +42,7 @@ describe("the formats of gofka's answers", () => {
     );
   });
 
-  it("CSV that a spreadsheet does not compute, with a line for each inner row", () => {
+  it("escapes formulas in CSV and prints a line per nested row", () => {
     const cells = { name: '=HYPERLINK("x")', count: -1, note: "-1", more: ["+a"] };
     assert.equal(
       shown([cells], { format: "csv" }),
@@ -59,7 +59,7 @@ describe("the formats of gofka's answers", () => {
     assert.equal(shown(rows, { format: "csv" }, nested), "group,parts.at\r\ng,1\r\ng,2\r\nh,\r\n");
   });
 
-  it("no control character of a name reaches the terminal", () => {
+  it("escapes control characters in every format", () => {
     const evil = { ...row, name: "\u001b]0;x\u0007\u009b2J\u202e\r\nb" };
     for (const format of ["text", "wide", "json", "yaml", "csv"] as const) {
       const text = shown([evil], { format });
@@ -68,13 +68,13 @@ describe("the formats of gofka's answers", () => {
     }
   });
 
-  it("digits that a number cannot hold stay digits", () => {
+  it("prints integers beyond 2^53 as strings", () => {
     const [read] = JSON.parse(shown([{ name: 2n ** 60n }], { format: "json" })) as [Row];
     assert.equal(read["name"], "1152921504606846976");
   });
 });
 
-describe("what was typed wrongly", () => {
+describe("usage errors", () => {
   const cases: readonly (readonly [line: string, message: string])[] = [
     ["topcis list", 'there is no command "topcis"; did you mean gofka topics?'],
     ["topics lst", 'there is no command "gofka topics lst"; did you mean gofka topics list?'],
@@ -102,19 +102,19 @@ describe("what was typed wrongly", () => {
     ],
   ];
   for (const [line, message] of cases) {
-    it(`gofka ${line}`, async () => {
+    it(`rejects: gofka ${line}`, async () => {
       assert.deepEqual(await gofka(line), { code: 2, out: "", err: `gofka: ${message}\n` });
     });
   }
 
-  it("a variable is as good as an option, and as wrong", async () => {
+  it("validates environment variables like options", async () => {
     const wrong = await gofka("topics list", { set: { GOFKA_FORMAT: "xml" } });
     assert.match(wrong.err, /^gofka: GOFKA_FORMAT must be one of text/);
     const late = await gofka("topics list", { set: { GOFKA_TIMEOUT: "soon" } });
     assert.match(late.err, /^gofka: GOFKA_TIMEOUT takes seconds/);
   });
 
-  it("every command has a page", async () => {
+  it("prints help pages", async () => {
     const { out } = await gofka("--help");
     const nouns = [...out.matchAll(/^ {2}([a-z-]+) {2,}/gm)].map(([, noun]) => noun!);
     assert.ok(nouns.includes("topics") && nouns.includes("start"));
@@ -124,8 +124,8 @@ describe("what was typed wrongly", () => {
   });
 });
 
-describe("no cluster there", () => {
-  /** The address of a server of this test, which answers each connection so. */
+describe("connection errors", () => {
+  /** Runs a local server that replies to each connection with `answer`. */
   async function serving(answer: string | undefined, use: (address: string) => Promise<void>) {
     const server = createServer((socket) => {
       socket.on("error", () => {});
@@ -141,12 +141,12 @@ describe("no cluster there", () => {
     }
   }
 
-  it("adds its advice to a broker's sentence without the full stop", () => {
+  it("appends a hint to a broker's message without its period", () => {
     const error = new ClientError("refused", "TOPIC_ALREADY_EXISTS", "Topic 'a' already exists.");
     assert.match(explainError(error).message, /already exists; gofka topics describe/);
   });
 
-  it("says so when nothing listens", async () => {
+  it("reports that nothing is listening", async () => {
     let closed = "";
     await serving("", async (address) => void (closed = address));
     const { code, err } = await gofka(`topics list -b ${closed}`);
@@ -157,7 +157,7 @@ describe("no cluster there", () => {
     );
   });
 
-  it("knows a web server and a port that wants TLS", async () => {
+  it("recognizes an HTTP server and a TLS port", async () => {
     await serving("HTTP/1.1 400 Bad Request\r\n\r\n", async (address) => {
       const { code, err } = await gofka(`topics list -b ${address}`);
       assert.equal(code, 4);
@@ -168,7 +168,7 @@ describe("no cluster there", () => {
     });
   });
 
-  it("sends for the doctor where brokers give an address that leads nowhere", async () => {
+  it("suggests gofka doctor if an advertised address is unreachable", async () => {
     const gone = await Gofka.start();
     await gone.stop();
     const config = { "advertised.listeners": `PLAINTEXT://${gone.bootstrapServers}` };

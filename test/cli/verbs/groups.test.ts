@@ -30,7 +30,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await node.stop();
     });
 
-    it("tells who reads, how far, and why it rebalanced", async () => {
+    it("shows members, lag and the cause of a rebalance", async () => {
       const consumer = await reading(client, "orders", 4, { groupId: "billing", protocol });
       await producing(node, "orders", ["e", "f"], 1);
       const [group] = await rowsOf(run, "groups describe billing");
@@ -54,7 +54,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       await consumer.close();
     });
 
-    it("resets in each of Kafka's ways, and shows it first", async () => {
+    it("resets offsets with each of Kafka's options", async () => {
       assert.deepEqual(await offsets("groups reset billing --to-earliest --dry-run"), [
         [0, 3, 0],
         [1, 1, 0],
@@ -97,14 +97,14 @@ for (const protocol of ["classic", "consumer"] as const) {
       assert.equal(group!["lag"], 3);
     });
 
-    it("counts no deleted records as lag", async () => {
+    it("doesn't count deleted records as lag", async () => {
       assert.equal(await client.deleteRecords("orders", 1, 2), 2);
       const [group] = await rowsOf(run, "groups describe billing");
       assert.equal(group!["lag"], 1);
       assert.equal((await node.group("billing"))!.lag, 1);
     });
 
-    it("takes the file that it has written, as a spreadsheet saves it", async () => {
+    it("resets from its own CSV output after a spreadsheet saved it", async () => {
       const { out } = await run("groups reset billing --to-latest --dry-run --format csv");
       const saved = `\ufeff${out.replaceAll(",", ";")}`;
       const done = await run("groups reset billing --from-file - --yes", { stdin: saved });
@@ -122,7 +122,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       assert.match(gone.err, /no broker leads Total-0, or it doesn't exist/);
     });
 
-    it("begins a group that never was, where it is told to", async () => {
+    it("sets the first offsets of a new group with --topic", async () => {
       assert.match(
         (await run("groups reset fresh --to-latest --yes")).err,
         /name topics with --topic/,
@@ -133,7 +133,7 @@ for (const protocol of ["classic", "consumer"] as const) {
       ]);
     });
 
-    it("deletes offsets of a topic, then groups", async () => {
+    it("deletes a topic's offsets, then whole groups", async () => {
       assert.equal((await run("groups delete billing --offsets orders:0 --yes")).code, 0);
       const [group] = await rowsOf(run, "groups describe billing");
       assert.equal((group!["partitions"] as readonly unknown[]).length, 1);
@@ -143,7 +143,7 @@ for (const protocol of ["classic", "consumer"] as const) {
   });
 }
 
-it("a group is watched line by line", async () => {
+it("groups watch prints one line per sample", async () => {
   await using node = await Gofka.start();
   const run = gofkaAt(node.bootstrapServers);
   await run("topics create orders");
@@ -162,7 +162,7 @@ it("a group is watched line by line", async () => {
   assert.match((await run("groups watch nix --count 1")).err, /there is no group "nix"/);
 });
 
-it("a history is told without the topics that one must not see", async () => {
+it("history hides topics that the client may not describe", async () => {
   await using node = await Gofka.start({
     config: {
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",

@@ -29,7 +29,7 @@ describe("gofka history after a rolling restart", () => {
   });
   after(async () => await cluster.stop());
 
-  it("has one line for all partitions that a stop changed, without internal topics", async () => {
+  it("merges the partitions that a stop changed, and hides internal topics", async () => {
     const { out, err } = await run("history");
     assert.doesNotMatch(out, /__consumer_offsets/);
     assert.match(err, /internal topics are left out: --internal/);
@@ -45,13 +45,13 @@ describe("gofka history after a rolling restart", () => {
     assert.match((await run("history --topic __consumer_offsets")).out, /__consumer_offsets:0-49/);
   });
 
-  it("counts lines for --limit", async () => {
+  it("applies --limit to lines", async () => {
     const shown = await linesOf("--topic orders --limit 4");
     assert.equal(shown.length, 4);
     assert.match(shown.join("\n"), /node 3 is not in sync/);
   });
 
-  it("gives programs every change", async () => {
+  it("lists every change in JSON", async () => {
     const rows = await rowsOf(run, "history --limit 10000");
     assert.ok(rows.length > 2 * (await linesOf()).length);
     assert.ok(rows.some(({ about }) => String(about).startsWith("__consumer_offsets:")));

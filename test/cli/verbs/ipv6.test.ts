@@ -10,7 +10,7 @@ import { gofka, gofkaAt, rowsOf } from "./stage.ts";
 
 describe("IPv6 addresses", () => {
   it(
-    "cluster info shows an address that --bootstrap-server takes",
+    "cluster info shows an address that --bootstrap-server accepts",
     { skip: !hasIpv6 },
     async () => {
       await using node = await Gofka.start({ config: { listeners: "PLAINTEXT://[::1]:0" } });
@@ -44,13 +44,13 @@ describe("IPv6 addresses", () => {
     });
   }
 
-  it("settings take an address with the name of an interface", async () => {
+  it("settings accept an address with a zone ID", async () => {
     const config = { "advertised.listeners": "PLAINTEXT://[::1%lo]:9092" };
     await using node = await Gofka.start({ config });
     assert.ok(node.port > 0);
   });
 
-  it("a host alone may be in brackets", { skip: !hasIpv6 }, async () => {
+  it("a host without a port may be in brackets", { skip: !hasIpv6 }, async () => {
     const [port] = await freePorts(1);
     const config = { "gofka.http.host": "[::1]", "gofka.http.port": port! };
     await using _node = await Gofka.start({ config });
@@ -65,7 +65,7 @@ describe("IPv6 addresses", () => {
     { "controller.quorum.voters": "1@::1:9092" },
     { "controller.quorum.bootstrap.servers": "::1:9092" },
   ]) {
-    it(`${Object.keys(config).join()} asks for brackets`, async () => {
+    it(`${Object.keys(config).join()} requires brackets`, async () => {
       await assert.rejects(Gofka.start({ config }), /put an IPv6 address in brackets/);
     });
   }

@@ -1,4 +1,4 @@
-// What somebody is told who may not do what he types.
+// Errors for a user without the required ACLs.
 
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { gofka } from "./stage.ts";
 const module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const users = `username="admin" password="b" user_admin="b" user_alice="secret"`;
 
-it("a command ends, and names what is not allowed", async (t) => {
+it("fails with the authorization error instead of waiting", async (t) => {
   await using node = await Gofka.start({
     config: {
       listeners: "SASL_PLAINTEXT://127.0.0.1:0",

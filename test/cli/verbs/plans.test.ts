@@ -15,21 +15,21 @@ const partitions = (count: number, replicas: readonly number[]) =>
 const counts = (ids: readonly number[]) =>
   [1, 2, 3].map((nodeId) => ids.filter((id) => id === nodeId).length);
 
-describe("where replicas are to be", () => {
-  it("each broker gets its share, and no more moves than must", () => {
+describe("replica placement", () => {
+  it("balances brokers with the fewest moves", () => {
     const plan = spread(partitions(6, [1]), brokers(null, null, null));
     assert.deepEqual(counts(plan.flatMap(({ replicas }) => replicas)), [2, 2, 2]);
     assert.deepEqual(spread(plan, brokers(null, null, null)), plan);
   });
 
-  it("leaders are shared out as well, and replicas stand in different racks", () => {
+  it("balances leaders and spreads replicas across racks", () => {
     const plan = spread(partitions(6, [1, 2]), brokers("a", "a", "b"), 2);
     assert.deepEqual(counts(plan.map(({ replicas }) => replicas[0]!)), [2, 2, 2]);
     const grown = spread(partitions(4, [1]), brokers("a", "a", "b"), 2);
     assert.ok(grown.every(({ replicas }) => replicas.includes(3)));
   });
 
-  it("a plan of Kafka's tool is read, and the wrong part of one is named", () => {
+  it("reads a plan from Kafka's tool, and points to an invalid entry", () => {
     const right = { version: 1, partitions: [{ topic: "a", partition: 0, replicas: [2, 1] }] };
     assert.deepEqual(planIn("plan.json", JSON.stringify(right)), right.partitions);
     const wrong = { partitions: [...right.partitions, { topic: "a", partition: 1 }] };
@@ -38,8 +38,8 @@ describe("where replicas are to be", () => {
   });
 });
 
-describe("what people write", () => {
-  it("times in UTC unless they say otherwise, as Kafka's tools take them", () => {
+describe("input parsing", () => {
+  it("parses times as UTC unless they have a zone", () => {
     assert.equal(timeOf("--at", "2026-01-31T08:00:00"), Date.UTC(2026, 0, 31, 8));
     assert.equal(
       timeOf("--at", "2026-01-31T08:00:00.500+01:00"),
@@ -49,7 +49,7 @@ describe("what people write", () => {
     assert.throws(() => timeOf("--at", "2026-13-31T08:00:00"), /--at takes a time like/);
   });
 
-  it("durations, short or as ISO 8601 has them", () => {
+  it("parses short and ISO 8601 durations", () => {
     assert.equal(durationOf("--for", "90m"), 5_400_000);
     assert.equal(durationOf("--for", "P1DT2H3M4.5S"), 93_784_500);
     assert.throws(() => durationOf("--for", "P"), /like 90m/);
@@ -59,7 +59,7 @@ describe("what people write", () => {
     );
   });
 
-  it("names with stars, and nothing else that a regular expression would read", () => {
+  it("treats only * and ? as wildcards", () => {
     const fits = patternOf(["a.b*", "c?", "exact"]);
     assert.deepEqual(["a.b", "a.bcd", "axb", "c1", "c", "exact"].filter(fits), [
       "a.b",
@@ -69,7 +69,7 @@ describe("what people write", () => {
     ]);
   });
 
-  it("CSV with any separator, quotes and comments", () => {
+  it("parses CSV with any separator, quotes and comments", () => {
     const text = '# saved\r\na;"b;""c"""\r\n\r\nd;e';
     assert.deepEqual(csvLines("x.csv", text), [
       { number: 2, cells: ["a", 'b;"c"'] },
@@ -78,7 +78,7 @@ describe("what people write", () => {
     assert.throws(() => csvLines("x.csv", 'a,b\n"c,d'), /x\.csv, line 2: a quote is not closed/);
   });
 
-  it("offsets as a spreadsheet saves what gofka has written", () => {
+  it("parses exported offsets that a spreadsheet has saved", () => {
     const rows = "group;topic;partition;offset\r\n'=sum;'-orders;3.0;7\r\n;;;\r\n";
     const wanted = [{ group: "=sum", topic: "-orders", partition: 3, offset: 7 }];
     assert.deepEqual(offsetsInFile("x.csv", `sep=;\r\n${rows}`, ["=sum"]), wanted);
@@ -88,7 +88,7 @@ describe("what people write", () => {
   });
 });
 
-it("a question is cut into as many as it needs", () => {
+it("splits a large request into parts", () => {
   const parts = inParts([0.5, 0.5, 0.5, 3, 0.1], (weight) => weight);
   assert.deepEqual(parts, [[0.5, 0.5], [0.5], [3], [0.1]]);
   assert.equal(inParts(Array.from({ length: 2_000 }), () => 1 / 1_000).length, 2);

@@ -11,7 +11,7 @@ import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka, gofkaAt } from "./stage.ts";
 
-describe("records by command", () => {
+describe("gofka produce and consume", () => {
   let node: Gofka;
   let client: TestClient;
   const run = (line: string, typed = {}) =>
@@ -25,7 +25,7 @@ describe("records by command", () => {
     await node.stop();
   });
 
-  it("are lines, in and out", async () => {
+  it("writes and reads lines", async () => {
     await client.createTopic("lines", 1);
     const sent = await run("produce lines", { stdin: "one\r\ntwo\n\nthree" });
     assert.deepEqual(sent, { code: 0, out: "", err: "4 records written to lines\n" });
@@ -33,12 +33,12 @@ describe("records by command", () => {
     assert.deepEqual(read, { code: 0, out: "one\ntwo\n\nthree\n", err: "" });
   });
 
-  it("make the topic that they go to, where the broker lets them", async () => {
+  it("auto-creates the topic if the broker allows it", async () => {
     assert.equal((await run("produce made", { stdin: "one\n" })).code, 0);
     assert.equal((await run("consume made --until end")).out, "one\n");
   });
 
-  it("keep all they have as JSON, whatever it is", async () => {
+  it("round-trips every field of a record as JSON", async () => {
     await client.createTopic("first", 3);
     await client.createTopic("second", 3);
     const lines = [
@@ -54,7 +54,7 @@ describe("records by command", () => {
     assert.match(first.out, /"partition":2,"offset":0,"timestamp":17,"key":"k","value":"v"/);
   });
 
-  it("are cut at the delimiter, keyed, partitioned and null as asked", async () => {
+  it("applies --key-delimiter, --empty-as-null, --partition and --header", async () => {
     await client.createTopic("parts", 2);
     const words = "produce parts --key-delimiter : --empty-as-null --partition 1 --header a=b";
     assert.equal((await run(words, { stdin: "x:1\ny:\nz:a:b\n" })).code, 0);
@@ -63,7 +63,7 @@ describe("records by command", () => {
     assert.equal(read.out, "1 x=1 1 a=b\n1 y= -1 a=b\n1 z=a:b 3 a=b\n");
   });
 
-  it("are found by offset, time, count and content", async () => {
+  it("selects records by offset, time, count and content", async () => {
     await client.createTopic("found", 1);
     const lines = Array.from({ length: 10 }, (_, at) => {
       return JSON.stringify({ key: `k${at % 2}`, value: { n: at }, timestamp: 1000 + at * 1000 });
@@ -84,7 +84,7 @@ describe("records by command", () => {
     assert.equal(out.trim().split("\n").length, 2);
   });
 
-  it("come from all topics that fit a pattern", async () => {
+  it("reads all topics that match a pattern", async () => {
     for (const topic of ["shop-a", "shop-b"]) {
       await run(`produce ${topic} --file -`, { stdin: `${topic}\n` });
     }
@@ -93,7 +93,7 @@ describe("records by command", () => {
     assert.match((await run("consume 'none-*' --until end")).err, /no topic fits "none-\*"/);
   });
 
-  it("are asked for and sent only as it was meant", async () => {
+  it("rejects an unknown format and conflicting key options", async () => {
     const format = await run("consume shop-a --until end --format yaml");
     assert.deepEqual([format.code, format.out], [2, ""]);
     assert.match(format.err, /--format takes text, json, or a format string such as .* not "yaml"/);
@@ -101,7 +101,7 @@ describe("records by command", () => {
     assert.match(keys.err, /give --key for all lines, or --key-delimiter/);
   });
 
-  it("come from a JSON array and from CSV in files", async (t) => {
+  it("reads a JSON array and CSV from files", async (t) => {
     const folder = scratchDirectory(t);
     writeFileSync(join(folder, "export.json"), '[\n  {"id": 1},\n  {"id": 2}\n]\n');
     writeFileSync(join(folder, "sheet.csv"), "\ufeffid;name\r\n3;caf\u00e9\r\n");
@@ -115,7 +115,7 @@ describe("records by command", () => {
     assert.equal(out, '1 {"id":1}\n2 {"id":2}\n3 {"id":3,"name":"café"}\n');
   });
 
-  it("are split at a delimiter that is typed with escapes", async () => {
+  it("resolves escapes in the delimiter", async () => {
     await client.createTopic("escaped", 1);
     await run(String.raw`produce escaped --key-delimiter '\t'`, { stdin: "a\t1\n" });
     await run(String.raw`produce escaped --key-delimiter '\u001f'`, { stdin: "b\u001f2\n" });
@@ -124,26 +124,26 @@ describe("records by command", () => {
     assert.equal(out, "aé1\nbé2\ncé3\n");
   });
 
-  it("keep their order when only some name a partition", async () => {
+  it("keeps the order when only some records name a partition", async () => {
     const stdin = '{"key":"a","value":"1"}\n{"value":"2","partition":0}\n{"value":"3"}\n';
     await run("produce mixed --format json", { stdin });
     assert.equal((await run("consume mixed --until end")).out, "1\n2\n3\n");
   });
 
-  it("aren't made of blank lines where each line has a key", async () => {
+  it("skips blank lines with --key-delimiter", async () => {
     const stdin = "a:1\n  \nb:2\n\n";
     const { code, err } = await run("produce gaps --key-delimiter :", { stdin });
     assert.deepEqual([code, err], [0, "2 records written to gaps\n"]);
   });
 
-  it("are split at a byte that isn't ASCII", async (t) => {
+  it("accepts a delimiter byte that isn't ASCII", async (t) => {
     const file = join(scratchDirectory(t), "bytes");
     writeFileSync(file, Buffer.from("k\xfev\n", "latin1"));
     await run(String.raw`produce thorn --key-delimiter '\xfe' --file ${file}`);
     assert.equal((await run("consume thorn --until end --format %k=%s")).out, "k=v");
   });
 
-  it("warn when the topic's retention will delete them", async () => {
+  it("warns when the topic's retention will delete the records", async () => {
     const stdin = '{"value":"old","timestamp":"2020-01-31T12:00Z"}\n';
     const { code, err } = await run("produce bygone --format json", { stdin });
     assert.equal(code, 0);
@@ -153,13 +153,13 @@ describe("records by command", () => {
     );
   });
 
-  it("are not made of empty lines between and behind JSON", async () => {
+  it("skips empty lines in JSON input", async () => {
     const stdin = '{"value":"1"}\r\n\r\n{"value":"2"}\n\n';
     const { code, err } = await run("produce spaced --format json", { stdin });
     assert.deepEqual([code, err], [0, "2 records written to spaced\n"]);
   });
 
-  it("name the line that is wrong, keep what stands before it, and say how to go on", async () => {
+  it("stops at an invalid line, keeps earlier ones, and says how to resume", async () => {
     await client.createTopic("broken", 1);
     const stdin = '{"value":"1"}\n{"value":"2"}\n{"value":\n{"value":"4"}\n';
     const refused = await run("produce broken --format json", { stdin });
@@ -170,14 +170,14 @@ describe("records by command", () => {
     assert.equal((await run("consume broken --until end")).out, "1\n2\n3\n4\n");
   });
 
-  it("that the broker refuses are named by their lines", async () => {
+  it("reports the lines that the broker rejects", async () => {
     await client.createTopic("small", 1, { "max.message.bytes": "1000" });
     const refused = await run("produce small", { stdin: `${"x".repeat(5_000)}\n` });
     assert.equal(refused.code, 1);
     assert.match(refused.err, /line 1 is not written: (MESSAGE|RECORD)_TOO_LARGE/);
   });
 
-  it("names the address that can't be reached, and gofka doctor", async () => {
+  it("names an unreachable address and suggests gofka doctor", async () => {
     const [nowhere] = await freePorts(1);
     const config = { "advertised.listeners": `PLAINTEXT://127.0.0.1:${nowhere}` };
     await using hidden = await Gofka.start({ config });
@@ -191,7 +191,7 @@ describe("records by command", () => {
     }
   });
 
-  it("are read on by a group", async () => {
+  it("resumes from a group's committed offsets", async () => {
     await client.createTopic("shared", 1);
     await run("produce shared", { stdin: "1\n2\n3\n" });
     assert.equal((await run("consume shared --group g --count 2")).out, "1\n2\n");
@@ -199,7 +199,7 @@ describe("records by command", () => {
     assert.equal((await run("consume shared --group g --count 2")).out, "3\n4\n");
   });
 
-  it("come from a file of Windows', and go on until Ctrl-C", async (t) => {
+  it("reads a UTF-16 file, and consumes until Ctrl-C", async (t) => {
     await client.createTopic("followed", 1);
     const file = join(scratchDirectory(t), "lines.txt");
     writeFileSync(file, Buffer.from("\ufeffeins\r\nzwei\r\n", "utf16le"));
@@ -213,7 +213,7 @@ describe("records by command", () => {
     assert.equal((await reader.ended()).code, 130);
   });
 
-  it("are whole when Ctrl-C comes in the middle of a line", async (t) => {
+  it("drops a partial line on Ctrl-C", async (t) => {
     await client.createTopic("halves", 1);
     const words = ["produce", "halves", "--tee", `--bootstrap-server=${node.bootstrapServers}`];
     const writer = runGofka(t, words, { isFed: true });
@@ -225,7 +225,7 @@ describe("records by command", () => {
     assert.equal((await run("consume halves --until end")).out, "whole\n");
   });
 
-  it("of topics and partitions that are not there are asked for in vain", async () => {
+  it("fails for an unknown topic or partition", async () => {
     const { code, err } = await run("consume nowhere");
     assert.equal(code, 1);
     assert.match(err, /UNKNOWN_TOPIC_OR_PARTITION.*gofka topics list/);

@@ -1,4 +1,4 @@
-// Records in a topic, and groups that have read some of them.
+// Test helpers that write records and read them in a group.
 
 import type { GroupConsumerOptions } from "../../../clients/node/src/group/group-consumer-options.ts";
 import type { PromisingGroupConsumer } from "../../../clients/node/src/group/promising-group-consumer.ts";
@@ -24,7 +24,7 @@ export async function producing(
   for (const value of values) await producer.send(topic, { value, partition });
 }
 
-/** Reads so many records, commits, and stays in the group until it is closed. */
+/** Reads `count` records, commits, and stays in the group until it is closed. */
 export async function reading(
   client: Client,
   topic: string,

@@ -19,7 +19,7 @@ describe("gofka acls, users, quotas", () => {
   });
   after(async () => await node.stop());
 
-  it("allows each operation where it means something", async () => {
+  it("creates ACLs only for operations that apply to each resource", async () => {
     const line =
       "acls create --allow User:alice --operation read --operation write --topic orders --group billing";
     assert.deepEqual(
@@ -39,7 +39,7 @@ describe("gofka acls, users, quotas", () => {
     );
   });
 
-  it("takes away what it has shown", async () => {
+  it("previews ACLs before deleting them", async () => {
     const asked = await run("acls delete --principal User:alice --topic orders", { says: [""] });
     assert.match(asked.err, /allow User:alice read on topic orders\n.*\nThis takes 2 ACLs away/);
     assert.equal((await rowsOf(run, "acls list")).length, 3);
@@ -51,7 +51,7 @@ describe("gofka acls, users, quotas", () => {
     assert.equal((await run("acls delete")).code, 2);
   });
 
-  it("takes * for all names, also beside --prefixed", async () => {
+  it("treats * as all names, even with --prefixed", async () => {
     const names = "--topic shop- --group '*' --prefixed";
     const made = await rowsOf(run, `acls create --allow User:carol --operation read ${names}`);
     assert.deepEqual(
@@ -65,7 +65,7 @@ describe("gofka acls, users, quotas", () => {
     assert.equal(deleted.length, 2);
   });
 
-  it("refuses a topic pattern, and warns of other ACLs that are likely to match nothing", async () => {
+  it("rejects a topic wildcard, and warns about other ACLs that are unlikely to match", async () => {
     const create = async (words: string) => await run(`acls create --operation read ${words}`);
     const topic = await create("--deny User:dan --topic 'shop-*'");
     assert.equal(topic.code, 2);
@@ -82,13 +82,13 @@ describe("gofka acls, users, quotas", () => {
     assert.equal((await create("--allow 'User:*' --group '*' --host 10.0.0.0/8")).err, "");
   });
 
-  it("takes an IPv6 host in brackets", async () => {
+  it("accepts an IPv6 host in brackets", async () => {
     const line = "acls create --allow User:eve --operation read --topic a --host [fd00::5]";
     assert.equal((await rowsOf(run, line))[0]!["host"], "fd00::5");
     assert.equal((await rowsOf(run, "acls list --host [fd00::5]")).length, 1);
   });
 
-  it("takes a password from who sits there or from a file, and never shows it", async () => {
+  it("reads a password from a prompt or a file, and never prints it", async () => {
     const typed = await run("users set alice", { says: ["secret", "secret"] });
     assert.equal(typed.code, 0);
     assert.doesNotMatch(typed.out + typed.err, /secret/);
@@ -110,7 +110,7 @@ describe("gofka acls, users, quotas", () => {
     );
   });
 
-  it("sets quotas and lifts them", async () => {
+  it("sets and removes quotas", async () => {
     assert.equal((await run("quotas set --user alice producer_byte_rate=1000")).code, 0);
     assert.equal((await run("quotas set --default client-id consumer_byte_rate=5")).code, 0);
     const quotas = (await rowsOf(run, "quotas list")).map(({ user, clientId, value }) => [

@@ -1,4 +1,4 @@
-// Commands that need several nodes: what moves between them, and what is told while some of them are away.
+// Commands against three nodes: reassignments, elections, and output while nodes are down.
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
@@ -23,7 +23,7 @@ describe("gofka against three nodes", () => {
   });
   after(async () => await cluster.stop());
 
-  it("moves replicas when somebody agrees, and shows the plan before", async () => {
+  it("shows a reassignment plan and runs it only after confirmation", async () => {
     await run("topics create orders --assignment 1:2,2:1");
     await run("produce orders", { stdin: "a\nb\nc\n" });
     const asked = await run("partitions reassign orders --brokers 2,3", { says: ["n"] });
@@ -46,7 +46,7 @@ describe("gofka against three nodes", () => {
     assert.match((await run("partitions reassign orders:7 --brokers 1")).err, /no partition 7/);
   });
 
-  it("names what a plan has wrong in a dry run", async () => {
+  it("reports the errors of a plan in a dry run", async () => {
     await run("topics create planned --assignment 1");
     const partitions = [
       { topic: "Planned", partition: 0, replicas: [2] },
@@ -58,13 +58,13 @@ describe("gofka against three nodes", () => {
     assert.match(out, /there is no partition 0 of "Planned"\n.*there is no broker 7\n$/);
   });
 
-  it("calls off a move to a node that does not come back", async () => {
+  it("cancels a move to an unresponsive node", async () => {
     await run("topics create stuck --assignment 1");
     node(3).pause();
     await run("partitions reassign stuck --brokers 3 --yes --no-wait");
     const [move] = await rowsOf(run, "partitions moves");
     assert.deepEqual([move!["topic"], move!["adding"]], ["stuck", [3]]);
-    // What others move is none of a command's business.
+    // A command doesn't wait for moves that it didn't start.
     const other = await run("partitions reassign orders --brokers 1,2 --yes");
     assert.equal(other.code, 0, other.err);
     assert.match((await run("partitions reassign orders --cancel")).err, /nothing is under way/);
@@ -79,7 +79,7 @@ describe("gofka against three nodes", () => {
     await wholeAgain();
   });
 
-  it("retries records while too few replicas are in sync, and says which lines are missing", async () => {
+  it("retries records while too few replicas are in sync, and reports unwritten lines", async () => {
     await run("topics create scarce --assignment 1:2 --config min.insync.replicas=2");
     await node(2).kill();
     await until("a replica is missing", async () => {
@@ -100,7 +100,7 @@ describe("gofka against three nodes", () => {
     await wholeAgain();
   });
 
-  it("lets a replica lead that lacks records, only when told so", async () => {
+  it("elects an out-of-sync replica only with --unclean --yes", async () => {
     await run("topics create precious --assignment 3:1");
     await node(1).kill();
     await until("only node 3 has all", async () => {
@@ -128,7 +128,7 @@ describe("gofka against three nodes", () => {
     assert.equal(again!["leader"], 3);
   });
 
-  it("moves a feature down only when told so, and up again", async () => {
+  it("lowers a feature level only with --downgrade, and raises it again", async () => {
     const levelOf = async () =>
       (await rowsOf(run, "cluster features")).find(({ feature }) => feature === "group.version")!;
     assert.equal((await levelOf())["level"], 1);
@@ -142,7 +142,7 @@ describe("gofka against three nodes", () => {
     assert.equal((await levelOf())["level"], 1);
   });
 
-  it("tells the truth when it hears one node alone", async () => {
+  it("reports incomplete results when only one node responds", async () => {
     await run("topics create lone --assignment 3:1:2,1:2:3");
     await node(1).kill();
     await node(2).kill();

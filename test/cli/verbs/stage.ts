@@ -1,22 +1,22 @@
-// Commands as people type them, run in this process, so that a test can ask a node that it has started.
+// Runs commands in the test's own process, with a fake terminal.
 
 import assert from "node:assert/strict";
 import { runTyped } from "../../../src/cli/frame/run.ts";
 import type { Terminal } from "../../../src/cli/frame/terminal.ts";
 
 export type TerminalSetup = {
-  /** Of the environment. */
+  /** Environment variables. */
   readonly set?: Readonly<Record<string, string>>;
-  /** What is typed when the command asks; without it nobody sits there. */
+  /** Answers to prompts. Without them, the terminal isn't interactive. */
   readonly says?: readonly string[];
   readonly columns?: number;
-  /** What a pipe would bring. */
+  /** Piped input. */
   readonly stdin?: string;
 };
 
 export type CommandResult = { readonly code: number; readonly out: string; readonly err: string };
 
-/** A terminal that remembers what was written to it. */
+/** A terminal that records its output. */
 export function testTerminal({
   set = {},
   says,
@@ -45,7 +45,7 @@ export function testTerminal({
   return { terminal, written: () => ({ out, err }) };
 }
 
-/** Runs a line as a shell would cut it: at spaces, but not within quotes. */
+/** Runs a command line, splitting it at spaces except inside single quotes. */
 export async function gofka(line: string, setup: TerminalSetup = {}): Promise<CommandResult> {
   const words = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare!);
   const { terminal, written } = testTerminal(setup);
@@ -53,7 +53,7 @@ export async function gofka(line: string, setup: TerminalSetup = {}): Promise<Co
   return { code, ...written() };
 }
 
-/** The same against one node. */
+/** Returns a runner for the given cluster. */
 export function gofkaAt(bootstrapServers: string) {
   return async (line: string, setup: TerminalSetup = {}): Promise<CommandResult> =>
     await gofka(line, {
@@ -62,7 +62,7 @@ export function gofkaAt(bootstrapServers: string) {
     });
 }
 
-/** What it gives as JSON; fails when the command does. */
+/** Runs a command with `--format json` and returns its rows. Fails if the command does. */
 export async function rowsOf(
   run: ReturnType<typeof gofkaAt>,
   line: string,

@@ -26,7 +26,7 @@ describe("gofka streams", () => {
     await node.stop();
   });
 
-  /** Counts until `a` has come to this. */
+  /** Runs the application until the count of `a` reaches `until`. */
   async function count(until: number): Promise<Streams> {
     const builder = new StreamsBuilder();
     builder
@@ -46,7 +46,7 @@ describe("gofka streams", () => {
     return app;
   }
 
-  it("shows an application, and lets it begin anew when it has stopped", async () => {
+  it("describes an application, and resets it once it has stopped", async () => {
     const app = await count(2);
     const [listed] = await rowsOf(run, "streams list");
     assert.deepEqual(
@@ -73,7 +73,7 @@ describe("gofka streams", () => {
     assert.equal(existsSync(nowhere), false);
     const reset = await run("streams reset counting --yes");
     assert.equal(reset.code, 0, reset.err);
-    // Three words are there already, and three come: counted from nothing.
+    // The three old words are counted again from zero, plus three new ones.
     const again = await count(4);
     await again.close();
   });

@@ -13,7 +13,7 @@ describe("a time of day", () => {
   const at = (text: string): number => Date.parse(`2027-01-${text}+01:00`);
   const nowMs = at("31T11:05");
 
-  it("ends a period today, also if it is still to come", () => {
+  it("in --to means today, even if it is in the future", () => {
     assert.deepEqual(periodOf(undefined, "12:00", nowMs), { toMs: at("31T12:00") });
     assert.deepEqual(periodOf("2d", "12:00", nowMs), {
       fromMs: at("29T11:05"),
@@ -21,7 +21,7 @@ describe("a time of day", () => {
     });
   });
 
-  it("ends a period when it next follows the time of day that begins it", () => {
+  it("in --to means its next occurrence after a time of day in --from", () => {
     for (const [from, to, fromAt, toAt] of [
       ["11:00", "12:00", "31T11:00", "31T12:00"],
       ["22:00", "23:00", "30T22:00", "30T23:00"],
@@ -31,11 +31,11 @@ describe("a time of day", () => {
     }
   });
 
-  it("is refused if the period ends before it begins", () => {
+  it("is rejected if --to is before --from", () => {
     assert.throws(() => periodOf("1h", "2h", nowMs), /--to 2h is earlier than --from 1h/);
   });
 
-  it("is on the calendar's yesterday when the clocks have changed", () => {
+  it("resolves to the previous calendar day across a daylight saving change", () => {
     for (const [now, meant] of [
       ["2027-03-28T09:00+02:00", "2027-03-27T22:00+01:00"],
       ["2027-10-31T09:00+01:00", "2027-10-30T22:00+02:00"],
@@ -44,7 +44,7 @@ describe("a time of day", () => {
     }
   });
 
-  it("can be typed as it is shown, with or without a date", () => {
+  it("can be parsed back as printed, with or without a date", () => {
     for (const atMs of [at("31T08:00"), at("29T08:00")]) {
       assert.equal(momentOf("--at", momentText(atMs, nowMs, true), nowMs), atMs);
     }
@@ -69,7 +69,7 @@ describe("a timestamp in JSON", () => {
   }
 
   for (const text of ["01/02/2027", "1.2.2027 12:00", "2027-02-31", "12", "order 7"]) {
-    it(`${text} is refused`, () => assert.match(String(read(text)), /its timestamp .* such as/));
+    it(`${text} is rejected`, () => assert.match(String(read(text)), /its timestamp .* such as/));
   }
 });
 
@@ -94,7 +94,7 @@ describe("times against a node", () => {
     assert.equal(period.out, "11\n12\n");
   });
 
-  it("--timeout takes seconds, or a duration with its unit", async () => {
+  it("--timeout accepts seconds or a duration", async () => {
     for (const GOFKA_TIMEOUT of ["20", "20s", "20000ms", "2m"]) {
       for (const line of ["topics list", "cluster wait"]) {
         const { code, err } = await run(line, { set: { GOFKA_TIMEOUT } });
@@ -105,7 +105,7 @@ describe("times against a node", () => {
     assert.match(err, /^gofka: GOFKA_TIMEOUT takes seconds, or a duration/);
   });
 
-  it("seconds since 1970 aren't taken for milliseconds", async () => {
+  it("rejects epoch seconds instead of reading them as milliseconds", async () => {
     const { code, err } = await gofka("groups reset g --to-datetime 1767225600");
     assert.equal(code, 2);
     assert.match(err, /1767225600 looks like seconds; .* 1767225600000/);

@@ -13,12 +13,12 @@ describe("gofka topics", () => {
   });
   after(async () => await node.stop());
 
-  it("lists none as none", async () => {
+  it("prints an empty list if there are no topics", async () => {
     assert.deepEqual(await run("topics list"), { code: 0, out: "", err: "" });
     assert.deepEqual(await run("topics list --format json"), { code: 0, out: "[]\n", err: "" });
   });
 
-  it("makes topics and says what became of each", async () => {
+  it("creates topics and reports the result of each", async () => {
     const made = await run(
       "topics create orders payments --partitions 3 --config retention.ms=5000",
     );
@@ -34,14 +34,14 @@ describe("gofka topics", () => {
     assert.equal((await run("topics create orders --if-not-exists")).code, 0);
   });
 
-  it("makes nothing with --dry-run, and lists what fits a pattern", async () => {
+  it("creates nothing with --dry-run, and lists topics by pattern", async () => {
     assert.match((await run("topics create late --dry-run")).err, /nothing has been made/);
     const names = (await rowsOf(run, "topics list '*s'")).map(({ topic }) => topic);
     assert.deepEqual(names, ["orders", "payments", "refunds"]);
     assert.deepEqual((await rowsOf(run, "topics list 'ref*'")).length, 1);
   });
 
-  it("describes partitions with where they begin and end", async () => {
+  it("describes partitions with their start and end offsets", async () => {
     await producing(node, "orders", ["a", "b"], 1);
     const [topic] = await rowsOf(run, "topics describe orders");
     assert.deepEqual(topic!["settings"], { "retention.ms": "5000" });
@@ -50,7 +50,7 @@ describe("gofka topics", () => {
     assert.deepEqual((topic!["partitions"] as readonly unknown[])[1], place);
   });
 
-  it("changes settings, and names the nearest topic for one that is not there", async () => {
+  it("changes settings, and suggests a correction for an unknown topic", async () => {
     assert.equal(
       (await run("topics alter orders --unset retention.ms --set max.message.bytes=999")).code,
       0,
@@ -66,14 +66,14 @@ describe("gofka topics", () => {
     assert.match((await run("topics alter orders --set retention.ms=x")).out, /INVALID_CONFIG/);
   });
 
-  it("adds partitions, to a number or by one", async () => {
+  it("adds partitions with --to or --by", async () => {
     assert.equal((await rowsOf(run, "topics add-partitions payments --to 5"))[0]!["partitions"], 5);
     assert.equal((await rowsOf(run, "topics add-partitions payments --by 1"))[0]!["partitions"], 6);
     assert.match((await run("topics add-partitions payments --to 2")).out, /INVALID_PARTITIONS/);
     assert.equal((await run("topics add-partitions payments")).code, 2);
   });
 
-  it("trims only after it was told to", async () => {
+  it("trims only after confirmation", async () => {
     const asked = await run("topics trim orders:1 --before-offset 1");
     assert.equal(asked.code, 2);
     assert.match(asked.err, /deletes 1 record of 1 partition: orders-1 before 1\n.*needs --yes/);
@@ -83,7 +83,7 @@ describe("gofka topics", () => {
     assert.deepEqual([rest!["trimmed"], rest!["newBegin"]], [1, 2]);
   });
 
-  it("deletes what somebody agrees to, and nothing else", async () => {
+  it("deletes only after confirmation", async () => {
     const refused = await run("topics delete 'pay*'", { says: ["n"] });
     assert.equal(refused.code, 1);
     assert.match(refused.err, /1 topic with 6 partitions and all their records: payments/);
@@ -97,7 +97,7 @@ describe("gofka topics", () => {
     assert.equal((await run("topics delete nix 'test-*' --if-exists --yes")).code, 0);
   });
 
-  it("takes a name behind -- that looks like an option", async () => {
+  it("accepts a name that looks like an option after --", async () => {
     assert.equal((await run("topics create --partitions 2 -- -x --yes")).code, 0);
     assert.equal((await run("topics delete --yes -- -x")).code, 0);
     assert.match((await run("topics list")).out, /^--yes +2 /m);

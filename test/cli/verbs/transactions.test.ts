@@ -4,7 +4,7 @@ import { Gofka } from "../../../src/library/index.ts";
 import { clientOf } from "./records.ts";
 import { gofkaAt, rowsOf } from "./stage.ts";
 
-it("gofka transactions shows an open one, and ends it in a partition", async () => {
+it("gofka transactions shows an open transaction and aborts it", async () => {
   await using node = await Gofka.start();
   const run = gofkaAt(node.bootstrapServers);
   await run("topics create orders");
@@ -27,7 +27,7 @@ it("gofka transactions shows an open one, and ends it in a partition", async () 
     assert.equal(described!["producer"], listed!["producer"]);
     const [fitting] = await rowsOf(run, "transactions describe 'till-*'");
     assert.equal(fitting!["id"], "till-1");
-    // Its coordinator knows of it, so it does not hang, however long it takes.
+    // Its coordinator knows about it, so it isn't hanging, however old it is.
     assert.deepEqual(await rowsOf(run, "transactions find-hanging --older-than 0s"), []);
 
     const abort = `transactions abort orders:0 --producer ${String(listed!["producer"])}`;

@@ -1,4 +1,4 @@
-// On a real terminal, which Python lends: Node has none to give.
+// Password prompts on a real pseudo-terminal. Node can't create one, so Python does.
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -9,7 +9,7 @@ import { runProgram } from "../../support/node-process.ts";
 
 const main = join(import.meta.dirname, "../../../src/main.ts");
 
-/** Types what it is given as soon as it is asked, and prints all that the terminal has shown. */
+/** Types the password at each prompt, then prints everything that the terminal displayed. */
 const typist = `
 import os, pty, sys
 pid, terminal = pty.fork()
@@ -29,7 +29,7 @@ sys.stdout.write(shown.decode())
 `;
 const hasPython = process.platform !== "win32" && spawnSync("python3", ["--version"]).status === 0;
 
-it("a password that is typed is not shown", { skip: !hasPython }, async (t) => {
+it("doesn't echo a typed password", { skip: !hasPython }, async (t) => {
   await using node = await Gofka.start();
   const env = { GOFKA_BOOTSTRAP_SERVER: node.bootstrapServers };
   const words = ["-c", typist, process.execPath, main, "users", "set", "alice"];

@@ -5,7 +5,7 @@ import { parseWireArguments } from "../../../src/cli/wire/arguments.ts";
 const parse = (line: string) => parseWireArguments(line.split(" ").filter((word) => word !== ""));
 
 describe("gofka wire", () => {
-  it("takes a message and a version", () => {
+  it("parses a message and a version", () => {
     const expected = {
       command: "decode",
       message: "FetchRequest",
@@ -25,7 +25,7 @@ describe("gofka wire", () => {
     });
   });
 
-  it("takes the API that a frame answers by its name or key", () => {
+  it("accepts a response's API by name or key", () => {
     const expected = {
       command: "frame",
       api: "Fetch",
@@ -42,7 +42,7 @@ describe("gofka wire", () => {
   });
 
   for (const line of ["", "--help", "decode --help", "verify -h"]) {
-    it(`explains itself: ${line}`, () => assert.deepEqual(parse(line), { command: "help" }));
+    it(`shows help for: ${line}`, () => assert.deepEqual(parse(line), { command: "help" }));
   }
 
   const invalid: readonly [line: string, problem: RegExp][] = [
@@ -59,7 +59,7 @@ describe("gofka wire", () => {
     ["frame --api Fetch", /--version is needed/],
   ];
   for (const [line, problem] of invalid) {
-    it(`complains: ${line}`, () => {
+    it(`rejects: ${line}`, () => {
       const parsed = parse(line);
       assert.ok(parsed.command === "invalid");
       assert.match(parsed.problem, problem);

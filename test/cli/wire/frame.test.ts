@@ -1,4 +1,4 @@
-// Frames as they are captured, put together by hand or by the codec.
+// Decoding of captured frames, built by hand or with the codec.
 
 import { strict as assert } from "node:assert";
 import { describe, it } from "node:test";
@@ -61,16 +61,16 @@ function fetched(records: Uint8Array): Uint8Array {
 }
 
 describe("a captured request", () => {
-  it("comes with its length in front or without", () => {
+  it("is decoded with or without a length prefix", () => {
     assert.deepEqual(framesToJson(bytesOf(whole), request), [shown]);
     assert.deepEqual(framesToJson(bytesOf(asked), request), [shown]);
   });
 
-  it("may be one of several", () => {
+  it("can be followed by more frames", () => {
     assert.deepEqual(framesToJson(bytesOf(whole + whole), request), [shown, shown]);
   });
 
-  it("shows in short what is produced, or in full", () => {
+  it("shows produced batches as summaries or in full", () => {
     const [short] = framesToJson(produce(), request);
     const path = ["body", "topicData", 0, "partitionData", 0, "records", 0] as const;
     assert.deepEqual(at(short, ...path), {
@@ -108,7 +108,7 @@ describe("a captured request", () => {
     ],
   ];
   for (const [hex, what] of refused) {
-    it(`is refused: ${hex}`, () => {
+    it(`is rejected if invalid: ${hex}`, () => {
       assert.throws(
         () => framesToJson(bytesOf(hex), request),
         (error) =>
@@ -119,7 +119,7 @@ describe("a captured request", () => {
 });
 
 describe("a captured response", () => {
-  it("is read as what it answers, by name or key", () => {
+  it("is decoded by API name or key", () => {
     const frame = fetched(batch);
     const byName = framesToJson(frame, answerTo("Fetch", 12));
     assert.deepEqual(at(byName[0], "header"), { correlationId: 6 });
@@ -129,7 +129,7 @@ describe("a captured response", () => {
     }
   });
 
-  it("may end in a part of a batch", () => {
+  it("may end with a partial batch", () => {
     const cut = Buffer.concat([batch, batch.subarray(0, 70)]);
     for (const records of [true, false]) {
       const [json] = framesToJson(fetched(cut), { ...answerTo("Fetch", 12), records });
@@ -143,7 +143,7 @@ describe("a captured response", () => {
     }
   });
 
-  it("of ApiVersions is of version 0 when the version was refused", () => {
+  it("is decoded as ApiVersions v0 after UNSUPPORTED_VERSION", () => {
     const writer = beginFrame();
     writeResponseHeader(writer, 18, 4, 1);
     const errorCode = ErrorCode.UNSUPPORTED_VERSION;
@@ -154,7 +154,7 @@ describe("a captured response", () => {
     assert.equal(at(json, "body", "errorCode"), 35);
   });
 
-  it("is refused when there is no such API or version", () => {
+  it("is rejected for an unknown API or version", () => {
     const frame = fetched(batch);
     assert.throws(() => framesToJson(frame, answerTo("Fetsch", 12)), /there is no API Fetsch/);
     assert.throws(() => framesToJson(frame, answerTo("4", 0)), /there is no API 4/);

@@ -6,7 +6,7 @@ const bytes = new Uint8Array(Buffer.from("0000001a001200030000000148656c6c6f2c20
 const hex = Buffer.from(bytes).toString("hex");
 const pairs = hex.match(/../g) ?? [];
 
-/** Lines of 16 bytes. */
+/** Formats the bytes as a dump with 16 per line. */
 function dump(line: (offset: number, pairs: readonly string[], text: string) => string): string {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += 16) {
@@ -46,23 +46,23 @@ const forms: Readonly<Record<string, string>> = {
   ).join("\n"),
 };
 
-describe("bytes as text", () => {
+describe("bytesFromText", () => {
   for (const [name, text] of Object.entries(forms)) {
-    it(`are read from ${name}`, () => assert.deepEqual(bytesFromText(text), bytes));
+    it(`parses ${name}`, () => assert.deepEqual(bytesFromText(text), bytes));
   }
 
-  it("are what the options say, where both could be meant", () => {
+  it("lets the option decide between hex and base64", () => {
     assert.deepEqual(bytesFromText("abcd"), Uint8Array.of(0xab, 0xcd));
     assert.deepEqual(bytesFromText("abcd", "base64"), Uint8Array.of(0x69, 0xb7, 0x1d));
   });
 
-  it("may come as they are", () => {
+  it("accepts raw bytes", () => {
     const raw = Uint8Array.of(0, 0, 0, 1, 255);
     assert.deepEqual(bytesFromInput(Buffer.from(raw), null), raw);
     assert.deepEqual(bytesFromInput(Buffer.from("00ff\n"), null), Uint8Array.of(0, 255));
   });
 
-  it("are read as PowerShell and Notepad save them", () => {
+  it("reads files saved by PowerShell and Notepad", () => {
     for (const form of ["hex", null] as const) {
       const text = `\uFEFF${forms["xxd"]}`;
       assert.deepEqual(bytesFromInput(Buffer.from(text, "utf16le"), form), bytes);
@@ -80,7 +80,7 @@ describe("bytes as text", () => {
     ["00000000: 0000 0000\nand so on", null, /not one of a hex dump: and so on/],
   ];
   for (const [text, form, what] of refused) {
-    it(`are refused: ${JSON.stringify(text)}`, () => {
+    it(`rejects ${JSON.stringify(text)}`, () => {
       assert.throws(
         () => bytesFromText(text, form),
         (error) => error instanceof InputError && what.test(error.message),

@@ -1,4 +1,4 @@
-// `gofka wire` as a process: what goes in, what comes out, and how it ends.
+// `gofka wire` as a process: its input, output and exit codes.
 
 import { strict as assert } from "node:assert";
 import { spawnSync } from "node:child_process";
@@ -38,7 +38,7 @@ describe("gofka wire", () => {
     assert.equal(wire(base64, "decode", ...asked).stdout, json);
   });
 
-  it("says when there is more than it shows", () => {
+  it("mentions hidden tagged fields", () => {
     const asked = ["decode", "--compact", "--message", "ResponseHeader", "--version", "1"];
     const hidden = wire("0000000301e80701ff", ...asked);
     assert.equal(hidden.stdout, '{"correlationId":3}\n');
@@ -50,7 +50,7 @@ describe("gofka wire", () => {
     });
   });
 
-  it("decodes record batches in a row, as they are in a file", () => {
+  it("decodes consecutive record batches, as in a segment file", () => {
     const [line = ""] = vectorsOf("record-batch/batches.jsonl.gz").toString().split("\n", 1);
     const { hex } = JSON.parse(line) as { hex: string };
     const raw = Buffer.from(hex + hex, "hex");
@@ -61,21 +61,21 @@ describe("gofka wire", () => {
     assert.ok(line.includes(one ?? "nothing"));
   });
 
-  it("explains a captured frame", () => {
+  it("decodes a captured frame", () => {
     const hex = "0012 0003 0000 0001 0002 6d65 00 056b636174 0231 00";
     const { status, stdout } = wire(hex, "frame", "--compact");
     assert.equal(status, 0);
     assert.match(stdout, /^\{"message":"ApiVersionsRequest v3","header":\{.*\},"body":\{.*\}\}\n$/);
   });
 
-  it("verifies everything that Kafka wrote", () => {
+  it("verifies all vectors that Kafka generated", () => {
     const lines = ["vectors.jsonl.gz", "record-batch/batches.jsonl.gz"].map(vectorsOf);
     const { status, stdout, stderr } = wire(Buffer.concat(lines), "verify");
     const count = Buffer.concat(lines).toString().trimEnd().split("\n").length;
     assert.deepEqual([status, stdout, stderr], [0, `verified ${count}, differ 0\n`, ""]);
   });
 
-  it("prints what differs, counts it, and ends with 1", () => {
+  it("prints and counts differences, and exits with 1", () => {
     const right = {
       message: "ResponseHeader",
       version: 0,
@@ -95,7 +95,7 @@ describe("gofka wire", () => {
     assert.deepEqual(wire("", "verify").stdout, "verified 0, differ 0\n");
   });
 
-  it("takes a line of many MiB", () => {
+  it("accepts a line of several MiB", () => {
     const records = Buffer.alloc(6 * 2 ** 20, 7);
     const json = {
       throttleTimeMs: 0,
@@ -123,7 +123,7 @@ describe("gofka wire", () => {
     assert.equal(wire(JSON.stringify(line), "verify").stdout, "verified 1, differ 0\n");
   });
 
-  it("complains of its input on stderr and ends with 1", () => {
+  it("reports invalid input on stderr and exits with 1", () => {
     const bad: readonly [input: string, words: string[], what: RegExp][] = [
       [
         "00",
@@ -163,14 +163,14 @@ describe("gofka wire", () => {
     }
   });
 
-  it("complains of how it was called and ends with 2", () => {
+  it("reports invalid usage and exits with 2", () => {
     const { status, stdout, stderr } = wire("", "dekode");
     assert.deepEqual([status, stdout], [2, ""]);
     assert.match(stderr, /^gofka: there is no command "gofka wire dekode"\n$/);
     assert.match(wire("", "--help").stdout, /^Usage: gofka wire COMMAND/);
   });
 
-  it("and the node do not load each other", () => {
+  it("doesn't load the node's code, and the node doesn't load its code", () => {
     const look = `import { registerHooks } from "node:module";
       registerHooks({ resolve(specifier, context, next) {
         const found = next(specifier, context);

@@ -18,8 +18,8 @@ const heartbeat = {
 const verify = (change: object, line: object = heartbeat) =>
   verifyLine(JSON.stringify({ ...line, ...change }));
 
-describe("a line of a message", () => {
-  it("is right, whatever else stands in it", () => {
+describe("verifying a message", () => {
+  it("ignores extra fields and the case of the hex", () => {
     assert.equal(verify({}), undefined);
     assert.equal(verify({ seed: 5, hex: heartbeat.hex.toUpperCase() }), undefined);
   });
@@ -51,14 +51,14 @@ describe("a line of a message", () => {
     [{ message: 7 }, '"message" has to be the name of a message, such as FetchRequest'],
   ];
   for (const [change, what] of differing) {
-    it(`differs: ${JSON.stringify(change)}`, () => {
+    it(`reports a difference: ${JSON.stringify(change)}`, () => {
       const said = verify(change);
       if (typeof what === "string") assert.equal(said, what);
       else assert.match(said ?? "nothing", what);
     });
   }
 
-  it("with a path through arrays", () => {
+  it("reports the path through arrays", () => {
     const bytes = "00000001" + "000174" + "00000002" + "00000000" + "00000002";
     const line = { message: "AddPartitionsToTxnRequest", version: 0 };
     const said = verifyLine(
@@ -79,7 +79,7 @@ describe("a line of a message", () => {
     );
   });
 
-  it("with tags that its JSON does not show has to say so", () => {
+  it("requires unknownTags if the JSON omits tagged fields", () => {
     const hex = `${heartbeat.hex.slice(0, -2)}01e80701ff`;
     assert.equal(verify({ hex, unknownTags: true }), undefined);
     assert.match(verify({ hex }) ?? "", /^HeartbeatRequest v4 unknownTags: /);
@@ -87,8 +87,8 @@ describe("a line of a message", () => {
     assert.equal(verify({ hex, json: { ...json, unknownTags } }), undefined);
   });
 
-  it("whose bytes could be fewer is not what we write", () => {
-    // A length in two bytes where one would do.
+  it("reports bytes that aren't minimally encoded", () => {
+    // The length takes two bytes where one would do.
     const hex = `8200${heartbeat.hex.slice(2)}`;
     const said = verify({ hex }) ?? "";
     assert.match(
@@ -98,11 +98,11 @@ describe("a line of a message", () => {
   });
 
   for (const text of ["", "[]", "7", "{", '{"message":"HeartbeatRequest"']) {
-    it(`is none: ${JSON.stringify(text)}`, () => assert.ok(verifyLine(text) !== undefined));
+    it(`rejects the malformed line ${JSON.stringify(text)}`, () => assert.ok(verifyLine(text) !== undefined));
   }
 });
 
-describe("a line of a record batch", () => {
+describe("verifying a record batch", () => {
   const records = [1, 2, 3].map((at) => ({
     timestampMs: at * 1000,
     key: null,
@@ -112,14 +112,14 @@ describe("a line of a record batch", () => {
   const lineOf = (batch: Uint8Array, keys: "text" | "bytes" = "text") =>
     printJson({ json: batchToJson(batch, keys), hex: hexOf(batch) });
 
-  it("is right in every codec", () => {
+  it("accepts every compression codec", () => {
     for (const compression of ["none", "gzip", "snappy", "lz4", "zstd"] as const) {
       assert.equal(verifyLine(lineOf(buildBatch(records, { compression }))), undefined);
       assert.equal(verifyLine(lineOf(buildBatch(records, { compression }), "bytes")), undefined);
     }
   });
 
-  it("differs by field", () => {
+  it("names the field that differs", () => {
     for (const compression of ["none", "zstd"] as const) {
       const line = lineOf(buildBatch(records, { compression }));
       assert.equal(
@@ -133,7 +133,7 @@ describe("a line of a record batch", () => {
     }
   });
 
-  it("has the right checksum", () => {
+  it("checks the checksum", () => {
     const batch = buildBatch(records);
     batch[20]! ^= 1;
     assert.match(
@@ -146,7 +146,7 @@ describe("a line of a record batch", () => {
 });
 
 describe("lines", () => {
-  it("are what newlines divide, however they are cut", async () => {
+  it("splits at newlines in any chunk size", async () => {
     const text = "ä\u2028b\r\n\n{}\nlast";
     const whole = Buffer.from(text);
     for (let size = 1; size <= whole.length; size++) {
@@ -156,7 +156,7 @@ describe("lines", () => {
     }
   });
 
-  it("may be in UTF-16, or begin with a byte order mark", async () => {
+  it("accepts UTF-16 and byte order marks", async () => {
     const text = "\uFEFF{}\r\nä";
     for (const whole of [Buffer.from(text, "utf16le"), Buffer.from(text)]) {
       for (let size = 1; size <= whole.length; size++) {

@@ -6,11 +6,11 @@ import { verb } from "../../frame/verb.ts";
 import { aclFields, aclRow, aclWarnings, entriesOf, resourceOptions } from "./entries.ts";
 
 export const command = verb({
-  description: "lets somebody do something, or forbids it",
+  description: "create ACLs that allow or deny access",
   options: {
-    "--allow": { description: "who may; User:*: everybody", value: "User:NAME", isMany: true },
+    "--allow": { description: "principal to allow; User:* means everyone", value: "User:NAME", isMany: true },
     "--deny": {
-      description: "who must not, whatever else allows it",
+      description: "principal to deny; overrides any allow",
       value: "User:NAME",
       isMany: true,
     },

@@ -9,11 +9,11 @@ import { aclFields, aclRow, filtersOf, resourceOptions, sentenceOf } from "./ent
 const SHOWN = 20;
 
 export const command = verb({
-  description: "takes ACLs away",
+  description: "delete ACLs",
   options: {
-    "--principal": { description: "those about this one", value: "User:NAME", isMany: true },
+    "--principal": { description: "only ACLs for this principal", value: "User:NAME", isMany: true },
     ...resourceOptions,
-    "--all": { description: "all there are" },
+    "--all": { description: "delete all ACLs" },
   },
   gives: aclFields,
   changes: true,
@@ -26,7 +26,7 @@ export const command = verb({
     );
     if (isNamed === args.has("--all")) {
       throw usageError(
-        `${args.called} needs to know which, by --principal, --topic and so on, or --all`,
+        `${args.called} requires either filters, such as --principal or --topic, or --all`,
       );
     }
     const requests = await connect();
@@ -34,10 +34,10 @@ export const command = verb({
       await Promise.all(filters.map((each) => describeAcls(requests, each)))
     ).flat();
     if (toDelete.length === 0)
-      throw new CommandError("there are no such ACLs; gofka acls list shows all");
+      throw new CommandError("no matching ACLs; run 'gofka acls list' to see all");
     const some = toDelete.slice(0, SHOWN).map((acl) => `${sentenceOf(acl)}\n`);
     const rest = toDelete.length > SHOWN ? `and ${toDelete.length - SHOWN} more\n` : "";
-    await confirm(`${some.join("")}${rest}This takes ${counted(toDelete.length, "ACL")} away.`);
+    await confirm(`${some.join("")}${rest}This deletes ${counted(toDelete.length, "ACL")}.`);
     const results = await deleteAcls(requests, filters);
     show(results.flatMap(({ deleted }) => deleted.map(aclRow)));
     for (const { error } of results) if (error !== null) throw error;

@@ -31,43 +31,43 @@ function nameOf(codes: Readonly<Record<string, number>>, code: number): string {
 
 export const resourceOptions = {
   "--topic": {
-    description: "on this topic; *: on all",
+    description: "topic resource; * means all topics",
     value: "NAME",
     isMany: true,
     names: "topics",
   },
   "--group": {
-    description: "on this group; *: on all",
+    description: "group resource; * means all groups",
     value: "NAME",
     isMany: true,
     names: "groups",
   },
-  "--transactional-id": { description: "on this transactional id", value: "NAME", isMany: true },
+  "--transactional-id": { description: "transactional ID resource", value: "NAME", isMany: true },
   "--user": {
-    description: "on this user: may handle his delegation tokens",
+    description: "user resource, for managing that user's delegation tokens",
     value: "NAME",
     isMany: true,
   },
-  "--token": { description: "on this delegation token", value: "ID", isMany: true },
-  "--cluster": { description: "on the cluster itself" },
-  "--prefixed": { description: "on all whose names begin so; * still means all" },
+  "--token": { description: "delegation token resource", value: "ID", isMany: true },
+  "--cluster": { description: "the cluster resource" },
+  "--prefixed": { description: "treat resource names as prefixes; * still means all" },
   "--operation": {
-    description: "what may be done",
+    description: "operation",
     value: "NAME",
     among: wordsOf(AclOperationTypes),
     isMany: true,
   },
-  "--host": { description: "from this address; left out: from anywhere", value: "ADDRESS" },
+  "--host": { description: "client IP address (default: any)", value: "ADDRESS" },
 } as const satisfies Options;
 
 export const aclFields = {
-  principal: "who",
+  principal: "principal, such as User:alice",
   permission: "allow or deny",
-  operation: "what may be done, or must not",
+  operation: "operation that is allowed or denied",
   resource: "topic, group, cluster, transactional-id, user or delegation-token",
-  name: "which one; *: all",
-  pattern: "literal, or prefixed: all whose names begin so",
-  host: "from where; *: from anywhere",
+  name: "resource name; * means all",
+  pattern: "literal or prefixed",
+  host: "client address; * means any",
 } as const satisfies Fields;
 
 export function aclRow(acl: AclEntry) {
@@ -117,7 +117,7 @@ function operationsIn(args: Args): readonly number[] {
 
 export function principalIn(name: string, text: string): string {
   if (/^[^:\s]+:./.test(text)) return text;
-  throw usageError(`${name} takes a principal like User:${text || "alice"}, not "${text}"`);
+  throw usageError(`${name} must be a principal like User:${text || "alice"}, got "${text}"`);
 }
 
 const { READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE } = AclOperationTypes;
@@ -150,16 +150,16 @@ export function entriesOf(args: Args): readonly AclEntry[] {
   ];
   const resources = resourcesIn(args);
   const operations = operationsIn(args);
-  if (principals.length === 0) throw usageError("name who with --allow or --deny User:NAME");
+  if (principals.length === 0) throw usageError("a principal is required: use --allow or --deny User:NAME");
   if (resources.length === 0) {
-    throw usageError("name what it is on: --topic, --group, --transactional-id or --cluster");
+    throw usageError("a resource is required: use --topic, --group, --transactional-id or --cluster");
   }
-  if (operations.length === 0) throw usageError("name what may be done with --operation");
+  if (operations.length === 0) throw usageError("--operation is required");
   const pattern = args.all("--topic").find(looksLikePattern);
   if (pattern !== undefined) {
     const prefix = pattern.replace(/[*?].*/, "") || "PREFIX";
     throw usageError(
-      `"${pattern}" matches no topic, because ACLs have no patterns; use --topic ${prefix} --prefixed`,
+      `"${pattern}" matches no topic, because ACLs don't support wildcards; use --topic ${prefix} --prefixed`,
     );
   }
   const useless = operations.find((operation) => !resources.some((each) => fits(each, operation)));
@@ -169,7 +169,7 @@ export function entriesOf(args: Args): readonly AclEntry[] {
       ...new Set(resources.flatMap(({ resourceType }) => supported[resourceType] ?? [])),
     ];
     const known = all.map((each) => nameOf(AclOperationTypes, each)).join(", ");
-    throw usageError(`--operation ${operation} means nothing there; there are all, ${known}`);
+    throw usageError(`--operation ${operation} doesn't apply to these resources; use one of all, ${known}`);
   }
   return principals.flatMap(([principal, permission]) =>
     resources.flatMap((resource) =>
@@ -211,7 +211,7 @@ export function aclWarnings(entries: readonly AclEntry[]): ReadonlySet<string> {
   return new Set([
     ...names
       .filter(looksLikePattern)
-      .map((name) => `"${name}" is no pattern in an ACL: its * or ? matches only itself`),
+      .map((name) => `"${name}" is not a wildcard in an ACL; * and ? match only themselves`),
     ...hosts
       .filter((host) => host !== "*" && isIP(host.replace(/\/\d+$/, "")) === 0)
       .map((host) => `"${host}" isn't an IP address, so no client matches it`),

@@ -5,9 +5,9 @@ import { verb } from "../../frame/verb.ts";
 import { aclFields, aclRow, filtersOf, resourceOptions } from "./entries.ts";
 
 export const command = verb({
-  description: "shows who may do what",
+  description: "list ACLs",
   options: {
-    "--principal": { description: "only what is about this one", value: "User:NAME", isMany: true },
+    "--principal": { description: "only ACLs for this principal", value: "User:NAME", isMany: true },
     ...resourceOptions,
   },
   gives: aclFields,

@@ -9,13 +9,13 @@ import { assignmentsFor } from "../../records/read-range.ts";
 const MEBIBYTE = 1024 * 1024;
 
 export const command = verb({
-  description: "reads a topic from the beginning as fast as it goes",
+  description: "measure how fast a topic can be read from the beginning",
   takes: "TOPIC",
   names: "topics",
   options: {
-    "--records": { description: "ends after so many (default all that are there)", value: "N" },
+    "--records": { description: "number of records to read (default: all)", value: "N" },
   },
-  details: "The lines are those of kafka-consumer-perf-test.sh.",
+  details: "The output matches kafka-consumer-perf-test.sh.",
   examples: ["bench consume orders"],
   async run({ args, terminal, requests, progress }) {
     const wanted = args.number("--records", { min: 1 }) ?? Infinity;

@@ -12,15 +12,15 @@ const RECORD_BYTES_MAX = 64 * 1024 * 1024;
 const MARK_BYTES = 8;
 
 export const command = verb({
-  description: "sends one record after another, and tells how long each takes to be read",
+  description: "measure end-to-end latency, one record at a time",
   takes: "TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--records": { description: "how many (default 1000)", value: "N" },
-    "--record-size": { description: "of each, in bytes (default 100)", value: "BYTES" },
+    "--records": { description: "number of records (default 1000)", value: "N" },
+    "--record-size": { description: "record size in bytes (default 100)", value: "BYTES" },
   },
-  details: "The last two lines are those of kafka-e2e-latency.sh.",
+  details: "The last two lines match kafka-e2e-latency.sh.",
   examples: ["bench e2e orders"],
   async run({ args, terminal, requests, progress }) {
     const [topic = ""] = args.words;

@@ -15,23 +15,23 @@ const RECORD_BYTES_MAX = 64 * MEBIBYTE;
 const AT_ONCE = 100;
 
 export const command = verb({
-  description: "writes records as fast as it goes, or at a steady rate",
+  description: "measure producer throughput and latency",
   takes: "TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--records": { description: "how many (default 100000)", value: "N" },
-    "--record-size": { description: "of each, in bytes (default 100)", value: "BYTES" },
-    "--throughput": { description: "records a second at most", value: "N" },
-    "--compression": { description: "of what is sent", value: "NAME", among: codecNames },
+    "--records": { description: "number of records (default 100000)", value: "N" },
+    "--record-size": { description: "record size in bytes (default 100)", value: "BYTES" },
+    "--throughput": { description: "maximum records per second (default: unlimited)", value: "N" },
+    "--compression": { description: "compression codec", value: "NAME", among: codecNames },
     "--acks": {
-      description: "who has to have a record (default all)",
-      value: "WHO",
+      description: "acknowledgements to wait for (default all)",
+      value: "ACKS",
       among: ["all", "1", "0"],
     },
   },
   details:
-    "The last line is that of kafka-producer-perf-test.sh, so scripts that read one read the other.",
+    "The last line matches kafka-producer-perf-test.sh, so existing scripts can parse it.",
   examples: ["bench produce orders --records 1000000 --record-size 1024"],
   async run({ args, terminal, requests, progress }) {
     const [topic = ""] = args.words;

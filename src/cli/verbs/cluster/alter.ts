@@ -7,13 +7,13 @@ import { settingChanges, settingOptions } from "../setting-changes.ts";
 import { resourceOf, resourceOptions } from "./configs.ts";
 
 export const command = verb({
-  description: "changes settings of all brokers, or of one, while they run",
+  description: "change the settings of running brokers, a topic or a group",
   options: {
     ...settingOptions,
     ...resourceOptions,
-    "--dry-run": { description: "checks all and changes nothing" },
+    "--dry-run": { description: "validate without making changes" },
   },
-  gives: { resource: "whose settings; all brokers, or a name", ...errorField },
+  gives: { resource: "resource name, or \"all brokers\"", ...errorField },
   changes: true,
   examples: ["cluster alter --set log.retention.ms=86400000"],
   async run(call) {
@@ -24,7 +24,7 @@ export const command = verb({
     const changed = await alterConfigs(await call.requests(), [{ ...resource, configs }], {
       validateOnly,
     });
-    if (validateOnly) say("nothing has been changed: this was --dry-run");
+    if (validateOnly) say("dry run: nothing was changed");
     return showChanges(
       call,
       changed.map(({ name, error }) => ({ resource: name || "all brokers", error })),

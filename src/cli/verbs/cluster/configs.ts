@@ -14,15 +14,15 @@ const BROKER_MAX = 0x7fff_ffff;
 
 /** Options that select the resource whose settings are shown or changed. */
 export const resourceOptions = {
-  "--broker": { description: "the settings of this broker", value: "ID" },
-  "--topic": { description: "those of a topic", value: "TOPIC", names: "topics" },
-  "--group": { description: "those of a group", value: "GROUP", names: "groups" },
+  "--broker": { description: "use the settings of this broker", value: "ID" },
+  "--topic": { description: "use the settings of this topic", value: "TOPIC", names: "topics" },
+  "--group": { description: "use the settings of this group", value: "GROUP", names: "groups" },
 } as const satisfies Options;
 
 export function resourceOf(args: Args): ConfigResource | undefined {
   const names = Object.keys(resourceOptions) as (keyof typeof resourceOptions)[];
   if (names.filter((name) => args.has(name)).length > 1) {
-    throw usageError("give one of --broker, --topic and --group");
+    throw usageError("use only one of --broker, --topic and --group");
   }
   const topic = args.text("--topic");
   if (topic !== undefined) return { type: "topic", name: topic };
@@ -33,21 +33,21 @@ export function resourceOf(args: Args): ConfigResource | undefined {
 }
 
 export const command = verb({
-  description: "shows settings, and where each value comes from",
+  description: "show settings and the source of each value",
   takes: "[KEY...]",
   options: {
     ...resourceOptions,
-    "--all": { description: "also those that have their default" },
+    "--all": { description: "include settings that have their default value" },
   },
   gives: {
-    name: "its key",
-    value: "null: it is secret, or not set",
+    name: "setting name",
+    value: "current value; null if secret or unset",
     source: "topic, broker, all brokers, file, default, group or client metrics",
-    readOnly: { description: "only a restart changes it", isWide: true },
-    secret: { description: "its value is never told", isWide: true },
-    others: { description: "weaker places that have a value, too", isWide: true },
+    readOnly: { description: "whether changing it requires a restart", isWide: true },
+    secret: { description: "whether the value is hidden", isWide: true },
+    others: { description: "overridden values from other sources", isWide: true },
   },
-  details: "Without --broker, --topic or --group it is the broker that answers first.",
+  details: "Without --broker, --topic or --group, shows the settings of the first broker.",
   examples: ["cluster configs", "cluster configs 'log.retention.*' --all --broker 2"],
   async run({ args, show, requests: connect }) {
     const requests = await connect();
@@ -57,15 +57,15 @@ export const command = verb({
     };
     const options = { includeSynonyms: true };
     const [found] = await describeConfigs(requests, [wanted], options);
-    if (found === undefined) throw new CommandError(`the broker tells nothing of ${wanted.name}`);
+    if (found === undefined) throw new CommandError(`the broker returned no settings for ${wanted.name}`);
     if (found.error !== null) throw found.error;
     const keys = found.configs.map(({ name }) => name);
     const unknown = args.words.find((word) => !isPattern(word) && !keys.includes(word));
     if (unknown !== undefined) {
       const nearest = nearestName(unknown, keys);
       const hint =
-        nearest === undefined ? "--all shows which there are" : `did you mean ${nearest}?`;
-      throw new CommandError(`there is no setting "${unknown}" of this ${wanted.type}; ${hint}`);
+        nearest === undefined ? "use --all to see all settings" : `did you mean ${nearest}?`;
+      throw new CommandError(`unknown ${wanted.type} setting "${unknown}"; ${hint}`);
     }
     const isWanted = patternOf(args.words);
     const isAll = args.has("--all") || args.words.length > 0;

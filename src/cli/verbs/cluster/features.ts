@@ -20,25 +20,25 @@ const types: Readonly<Record<string, NonNullable<FeatureUpdate["type"]>>> = {
 };
 
 export const command = verb({
-  description: "shows the levels on which a cluster has settled, or moves it to others",
+  description: "show or change feature levels",
   options: {
-    "--set": { description: "moves a feature to this level", value: "NAME=LEVEL", isMany: true },
+    "--set": { description: "set a feature to this level", value: "NAME=LEVEL", isMany: true },
     "--downgrade": {
-      description: "lets --set go down; unsafe: also where something is lost",
+      description: "allow --set to lower a level; unsafe also allows losing metadata",
       value: "HOW",
       among: ["safe", "unsafe"],
     },
-    "--dry-run": { description: "with --set: checks all and changes nothing" },
+    "--dry-run": { description: "with --set, validate without making changes" },
   },
   gives: {
-    feature: "its name",
-    level: "the level in force; 0: none",
-    min: "the lowest that the broker can do",
-    max: "the highest that it can do",
+    feature: "feature name",
+    level: "finalized level; 0 if disabled",
+    min: "lowest level that the broker supports",
+    max: "highest level that the broker supports",
   },
   changes: true,
   confirms: "--set",
-  details: "Most levels cannot be taken back: nodes of older releases cannot join any more.",
+  details: "Most upgrades can't be undone, and prevent nodes of older releases from joining.",
   async run({ args, show, say, confirm, requests: connect }) {
     const requests = await connect();
     const how = args.text("--downgrade");
@@ -52,12 +52,12 @@ export const command = verb({
     if (updates.length > 0) {
       const validateOnly = args.has("--dry-run");
       const names = updates.map(({ feature, level }) => `${feature} to ${level}`).join(", ");
-      if (!validateOnly) await confirm(`This moves the cluster: ${names}`);
+      if (!validateOnly) await confirm(`This changes feature levels: ${names}`);
       for (const { error } of await updateFeatures(requests, updates, { validateOnly })) {
         if (error !== null) throw new CommandError(error.message);
       }
-      if (validateOnly) say("nothing has been changed: this was --dry-run");
-    } else if (how !== undefined) throw usageError("--downgrade goes with --set NAME=LEVEL");
+      if (validateOnly) say("dry run: nothing was changed");
+    } else if (how !== undefined) throw usageError("--downgrade requires --set NAME=LEVEL");
     const features = updates.length === 0 ? before : await describeFeatures(requests);
     show(
       features.map(({ feature, level, supportedMin: min, supportedMax: max }) => ({
@@ -74,12 +74,12 @@ function check({ feature, level, type }: FeatureUpdate, known: readonly Describe
   if (found === undefined) {
     const nearest = nearestName(feature, names);
     const hint =
-      nearest === undefined ? `there are ${names.join(", ")}` : `did you mean ${nearest}?`;
-    throw new CommandError(`there is no feature "${feature}"; ${hint}`);
+      nearest === undefined ? `available features: ${names.join(", ")}` : `did you mean ${nearest}?`;
+    throw new CommandError(`unknown feature "${feature}"; ${hint}`);
   }
   if (level < found.level && type === "upgrade") {
     throw new CommandError(
-      `${feature} is on level ${found.level}: it goes down to ${level} only with --downgrade safe`,
+      `${feature} is at level ${found.level}; lowering it to ${level} requires --downgrade safe`,
     );
   }
 }

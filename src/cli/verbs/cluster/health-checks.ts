@@ -73,9 +73,9 @@ export async function checkClusterHealth(requests: AdminRequests): Promise<Clust
   const { problems: ofPartitions, ...names } = aboutPartitions(partitions, serving);
   const problems = [
     ...quorum,
-    ...silent.map(({ nodeId, why }) => `broker ${nodeId} does not answer: ${why}`),
+    ...silent.map(({ nodeId, why }) => `broker ${nodeId} is not responding: ${why}`),
     ...fenced.map(({ nodeId }) => `broker ${nodeId} is fenced: it is down, or not ready yet`),
-    ...[...gone].sort((a, b) => a - b).map((nodeId) => `broker ${nodeId} is down and has replicas`),
+    ...[...gone].sort((a, b) => a - b).map((nodeId) => `broker ${nodeId} is down but still has replicas`),
     ...disks,
     ...ofPartitions,
     ...short.problems,
@@ -111,16 +111,16 @@ function aboutPartitions(partitions: readonly Partition[], serving: readonly num
       sentence(
         namesOf(({ offlineReplicas }) => offlineReplicas.includes(nodeId)),
         `with an offline replica on broker ${nodeId}`,
-        "; a disk there has failed, isn't mounted or isn't in log.dirs",
+        "; a disk on that broker has failed, isn't mounted or isn't in log.dirs",
       ),
     ),
     ...sentence(leaderless, "without a leader"),
     ...sentence(
       unreadable,
       "that can't be read or written",
-      "; mount the disk, or if it is lost, delete the topic",
+      "; mount the disk, or delete the topic if the disk is lost",
     ),
-    ...sentence(lacking, "with replicas behind"),
+    ...sentence(lacking, "with out-of-sync replicas"),
   ];
   return { offline: [...leaderless, ...unreadable], lacking, problems };
 }
@@ -145,7 +145,7 @@ const unanswered =
   (what: string) =>
   (error: unknown): readonly string[] => {
     if (!(error instanceof ClientError)) throw error;
-    return isRefusal(error) ? [] : [`the brokers don't report their ${what}: ${error.message}`];
+    return isRefusal(error) ? [] : [`cannot check the brokers' ${what}: ${error.message}`];
   };
 
 // ---------------------------------------------------------------- unresponsive brokers
@@ -154,7 +154,7 @@ const unanswered =
 
 const versionsApi = { request: ApiVersionsRequest, response: ApiVersionsResponse };
 const body = { clientSoftwareName: "gofka", clientSoftwareVersion: "0" };
-const STUCK = "it is paused or cut off, or waits for a disk that hangs";
+const STUCK = "it is paused, unreachable, or stuck on a disk";
 
 type SilentBroker = { readonly nodeId: number; readonly why: string };
 
@@ -206,15 +206,15 @@ function problemOf(directory: LogDirectory, isGofka: boolean): string | undefine
   if (error !== null && path === "") {
     // Other errors, such as a missing permission, don't indicate a disk problem.
     const isStuck = error.code === "timeout" || error.code === "KAFKA_STORAGE_ERROR";
-    return isStuck ? `broker ${nodeId} does not report its disks: one may hang` : undefined;
+    return isStuck ? `broker ${nodeId} did not report its disks; one may be hanging` : undefined;
   }
   const name = `the data directory ${path} of broker ${nodeId}`;
   if (error !== null) return `${name} is offline; repair or replace its disk and restart the node`;
   if (usableBytes !== null && usableBytes < reserveBytesOf(totalBytes ?? 0) + BATCH_BYTES) {
-    return `${name} is full; gofka log-dirs --broker ${nodeId} shows what takes the room`;
+    return `${name} is full; run 'gofka log-dirs --broker ${nodeId}' to see what uses the space`;
   }
   return isCordoned && isGofka
-    ? `${name} takes no records: its disk hangs, or was full and has too little room yet`
+    ? `${name} is not accepting records: its disk is hanging, or was full and is still low on space`
     : undefined;
 }
 
@@ -278,7 +278,7 @@ function aboutShortTopics(topics: readonly ShortTopic[], brokers: number) {
   };
   const growable = topics.filter(({ has }) => has < brokers);
   const grow = ({ name, wanted }: ShortTopic): string =>
-    `run gofka partitions reassign ${name} --replicas ${Math.min(wanted, brokers)}, or accept it with gofka topics alter ${name} --set min.insync.replicas=1`;
+    `run 'gofka partitions reassign ${name} --replicas ${Math.min(wanted, brokers)}', or accept the risk with 'gofka topics alter ${name} --set min.insync.replicas=1'`;
   return {
     problems: sentence(
       growable.filter(({ isFragile }) => isFragile),

@@ -6,20 +6,20 @@ import { counted } from "../../frame/text.ts";
 import { checkClusterHealth } from "./health-checks.ts";
 
 export const command = verb({
-  description: "says whether all is well with a cluster, and what is not",
+  description: "check the health of a cluster",
   gives: {
-    healthy: "whether all is well; the exit code is 3 if not",
-    brokers: "how many serve clients",
-    partitions: "how many there are",
-    offline: "how many of them have no leader, or only a replica in an offline directory",
-    lacking: "how many have replicas that are behind",
+    healthy: "whether the cluster is healthy; if not, the exit code is 3",
+    brokers: "number of brokers serving clients",
+    partitions: "number of partitions",
+    offline: "number of partitions without a leader, or whose only replica is offline",
+    lacking: "number of partitions with out-of-sync replicas",
     notPreferred: {
-      description: "how many another than the first replica leads; gofka partitions elect mends it",
+      description: "number of partitions not led by their preferred replica; see gofka partitions elect",
       isRare: true,
     },
-    problems: "what is not well, a sentence each",
+    problems: "one sentence per problem",
     warnings: {
-      description: "risks that don't change the exit code, a sentence each",
+      description: "one sentence per risk that doesn't affect the exit code",
       isRare: true,
     },
   },
@@ -31,7 +31,7 @@ export const command = verb({
     const counts = { offline: offline.length, lacking: lacking.length };
     if (format === "text") {
       const few = `${counted(brokers, "broker")}, ${counted(partitions, "partition")}`;
-      const lines = healthy ? [`all is well: ${few}`] : problems;
+      const lines = healthy ? [`healthy: ${few}`] : problems;
       const notes = warnings.map((each) => `warning: ${each}`);
       terminal.write([...lines, ...notes].map((each) => `${each}\n`).join(""));
     } else show([{ healthy, brokers, partitions, ...counts, notPreferred, problems, warnings }]);

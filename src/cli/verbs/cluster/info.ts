@@ -9,21 +9,21 @@ import { describeTopics } from "../../../../clients/node/src/admin/topics.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
-  description: "shows the brokers of a cluster, and how much it has",
+  description: "show a cluster's brokers and size",
   gives: {
-    cluster: "its id",
-    software: "Gofka or Kafka, as far as its features tell",
-    topics: "how many there are, without those that the cluster keeps for itself",
-    partitions: "how many those have",
+    cluster: "cluster ID",
+    software: "Gofka or Kafka, inferred from the cluster's features",
+    topics: "number of topics, excluding internal ones",
+    partitions: "number of partitions in those topics",
     brokers: {
-      description: "those that are there",
+      description: "registered brokers",
       of: {
-        broker: "its id",
-        address: "where clients find it",
-        leads: "of how many partitions it is the leader",
-        replicas: "of how many it keeps one",
-        rack: { description: "where it stands", isRare: true },
-        fenced: { description: "clients are not sent to it", isRare: true },
+        broker: "broker ID",
+        address: "advertised address",
+        leads: "number of partitions that it leads",
+        replicas: "number of replicas that it hosts",
+        rack: { description: "rack ID", isRare: true },
+        fenced: { description: "whether the broker is fenced", isRare: true },
       },
     },
   },

@@ -21,64 +21,64 @@ import {
 } from "./voters.ts";
 
 export const command = verb({
-  description: "gives a running controller a vote in the metadata quorum",
+  description: "add a running controller to the voters of the metadata quorum",
   takes: "ID",
   options: {
     "--address": {
-      description: "where the other controllers reach it; not needed for a voter with a new disk",
+      description: "the node's controller address; not needed for a voter with a new disk",
       value: "HOST:PORT",
     },
     "--directory-id": {
       description:
-        "directory.id in its meta.properties; needed only while an earlier release of Gofka leads",
+        "directory.id from its meta.properties; only needed if an earlier Gofka release is the leader",
       value: "ID",
     },
-    "--listener": { description: "the name of that listener (default CONTROLLER)", value: "NAME" },
+    "--listener": { description: "name of the controller listener (default CONTROLLER)", value: "NAME" },
   },
   changes: true,
-  details: `A voter whose disk was replaced gets its vote back by itself, unless an earlier release of Gofka or Apache Kafka
-leads the quorum. There this command moves the vote from the lost disk to the new one.`,
+  details: `A voter whose disk was replaced regains its vote automatically, unless the quorum's leader runs
+Apache Kafka or an earlier Gofka release. In that case, this command moves the vote to the new disk.`,
   examples: ["cluster quorum add 4 --address 10.0.0.4:9093"],
   async run({ args, say, requests: connect }) {
     const nodeId = nodeIdOf(args.words[0]!);
     const named = listenerIn(args);
     const disk = args.text("--directory-id");
     if (disk !== undefined && !writeUuid(new Uint8Array(16), 0, disk)) {
-      throw usageError(`--directory-id takes the 22 characters of an id, not "${disk}"`);
+      throw usageError(`--directory-id must be a 22-character ID, got "${disk}"`);
     }
     const requests = await connect();
     const quorum = await quorumOf(requests);
     const voter = voterWith(quorum, nodeId);
     if (voter !== undefined && isFollowing(quorum, voter)) {
       if (voter.directoryId === null || disk === voter.directoryId) {
-        return say(`node ${nodeId} votes already`);
+        return say(`node ${nodeId} is already a voter`);
       }
       if (disk === undefined) {
         return say(
-          `node ${nodeId} votes already, with directory ${voter.directoryId}; if its meta.properties has another directory.id, add --directory-id`,
+          `node ${nodeId} is already a voter, with directory ${voter.directoryId}; if its meta.properties has a different directory.id, add --directory-id`,
         );
       }
     }
     const directoryId = disk ?? observerWith(quorum, nodeId)?.directoryId;
     if (directoryId === undefined) {
-      throw new CommandError(`node ${nodeId} does not follow the quorum; start it first`);
+      throw new CommandError(`node ${nodeId} is not following the quorum; start it first`);
     }
     if (directoryId === null) throw new CommandError("the voters of this cluster can't be changed");
     await checkIsController(requests, nodeId);
     const listeners = named === undefined ? (voter?.listeners ?? []) : [named];
     if (listeners.length === 0) {
-      throw usageError(`--address is needed: where node ${nodeId} listens for other controllers`);
+      throw usageError(`--address is required: the controller address of node ${nodeId}`);
     }
     if (voter !== undefined && voter.directoryId !== null && !isVacant(voter)) {
       checkMajorityWithout(quorum, nodeId);
       await removeVoter(requests, { nodeId, directoryId: voter.directoryId });
       const address = bootstrapAddress(listeners[0]!);
       say(
-        `the old disk is no longer a voter; if the next step fails, run gofka cluster quorum add ${nodeId} --address ${address}`,
+        `the old disk is no longer a voter; if the next step fails, run 'gofka cluster quorum add ${nodeId} --address ${address}'`,
       );
     }
     await addVoter(requests, { nodeId, directoryId }, listeners);
-    say(`node ${nodeId} votes now`);
+    say(`node ${nodeId} is now a voter`);
   },
 });
 
@@ -98,6 +98,6 @@ async function checkIsController(requests: AdminRequests, nodeId: number): Promi
   const [described] = await describeConfigs(requests, [resource]);
   if (described?.configs[0]?.value?.trim() !== "broker") return;
   throw new CommandError(
-    `node ${nodeId} is no controller; add controller to its process.roles first`,
+    `node ${nodeId} is not a controller; add controller to its process.roles first`,
   );
 }

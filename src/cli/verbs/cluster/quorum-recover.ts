@@ -14,29 +14,30 @@ import { brokersOf } from "../choose.ts";
 import { withStoppedNode } from "./stopped-node.ts";
 
 export const command = verb({
-  description: "makes a stopped node the only voter, after most voters have lost their disks",
+  description: "make a stopped node the only voter after a majority of voters lost their disks",
   takes: "DATA-DIR",
   names: "files",
   options: {
-    "--lost": { description: "the nodes whose data is gone for good", value: "ID,..." },
+    "--lost": { description: "IDs of the nodes whose data is permanently lost", value: "ID,..." },
     "--metadata-log-dir": {
-      description: "metadata.log.dir, if it is set",
+      description: "the node's metadata.log.dir, if set",
       value: "DIR",
       names: "files",
     },
-    "--dry-run": { description: "shows what may be lost and changes nothing" },
+    "--dry-run": { description: "show what may be lost without making changes" },
   },
   changes: true,
   confirms: true,
   isLocal: true,
-  details: `DATA-DIR is the first directory of the node's log.dirs. Run this on one node only. If several voters survive, stop
-them and choose the one for which --dry-run shows the highest term, and then the highest offset.
+  details: `DATA-DIR is the first directory in the node's log.dirs. Run this on one node only. If several voters
+survived, stop them and pick the one for which --dry-run shows the highest term, then the highest
+offset.
 
-Start this node first, then the others. Each gets its vote back once it has caught up.`,
+Start this node first, then the others. Each regains its vote once it has caught up.`,
   examples: ["cluster quorum recover /var/lib/gofka --lost 2,3"],
   async run({ args, say, confirm }) {
     const named = args.text("--lost");
-    if (named === undefined) throw usageError("--lost is needed: the ids of the lost nodes");
+    if (named === undefined) throw usageError("--lost is required: the IDs of the lost nodes");
     const lost = brokersOf("--lost", named);
     const dataDirectory = resolve(args.words[0]!);
     const metadataLogDirectory = resolve(args.text("--metadata-log-dir") ?? dataDirectory);
@@ -44,11 +45,11 @@ Start this node first, then the others. Each gets its vote back once it has caug
       const survivor = { dataDirectory, metadataLogDirectory, lost };
       const plan = await run(planRecovery(survivor, realClock.wallMs()));
       say(consequences(plan, lost));
-      if (args.has("--dry-run")) return say("nothing has been changed: this was --dry-run");
+      if (args.has("--dry-run")) return say("dry run: nothing was changed");
       await confirm("This can't be undone.");
       await checkAreDown(plan, lost);
       await run(plan.carryOut(realClock.wallMs()));
-      say(`node ${plan.nodeId} is the only voter now; start it, then the others`);
+      say(`node ${plan.nodeId} is now the only voter; start it, then the others`);
     });
   },
 });
@@ -59,11 +60,11 @@ function consequences(plan: RecoveryPlan, lost: readonly number[]): string {
     names.length === 0 ? [] : [`- ${what}: ${namesInLine(names)}`];
   return [
     `Node ${nodeId} becomes the only voter. Its metadata ends in term ${term} at offset ${logEnd}.`,
-    `- Changes of topics, settings, users and ACLs that only nodes ${lost.join(", ")} had are lost.`,
-    `- If the cluster ran on without node ${nodeId}, the records of that time are lost.`,
-    `- In sync, and keeping their records: ${counted(partitions.whole.length, "partition")}`,
-    ...line(partitions.behind, "Not in sync, and may lack their latest records"),
-    ...line(partitions.gone, "Without a remaining replica, and lost"),
+    `- Changes to topics, settings, users and ACLs that only nodes ${lost.join(", ")} had are lost.`,
+    `- If the cluster kept running without node ${nodeId}, records from that period are lost.`,
+    `- In sync, with all records kept: ${counted(partitions.whole.length, "partition")}`,
+    ...line(partitions.behind, "Out of sync, and may be missing their latest records"),
+    ...line(partitions.gone, "Lost, with no remaining replica"),
   ].join("\n");
 }
 
@@ -79,6 +80,6 @@ async function checkAreDown({ voters }: RecoveryPlan, lost: readonly number[]): 
   const running = (await Promise.all(probes)).flat();
   if (running.length === 0) return;
   throw new CommandError(
-    `still running: ${running.join(", ")}; stop the lost nodes first. Nothing has been changed`,
+    `still running: ${running.join(", ")}; stop the lost nodes first. Nothing was changed`,
   );
 }

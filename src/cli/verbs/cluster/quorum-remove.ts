@@ -7,11 +7,11 @@ import { verb } from "../../frame/verb.ts";
 import { checkMajorityWithout, nodeIdOf, quorumOf, voterWith } from "./voters.ts";
 
 export const command = verb({
-  description: "takes a controller's vote in the metadata quorum away",
+  description: "remove a controller from the voters of the metadata quorum",
   takes: "ID",
   changes: true,
   confirms: true,
-  details: `A node that still runs stays a broker. With controller.quorum.auto.join.enable it gets its vote back at once.`,
+  details: "A running node stays a broker. With controller.quorum.auto.join.enable, it rejoins immediately.",
   examples: ["cluster quorum remove 3"],
   async run({ args, say, confirm, requests: connect }) {
     const nodeId = nodeIdOf(args.words[0]!);
@@ -20,14 +20,14 @@ export const command = verb({
     const directoryId = voterWith(quorum, nodeId)?.directoryId;
     if (directoryId === undefined) {
       throw new CommandError(
-        `node ${nodeId} is not a voter; gofka cluster quorum shows the voters`,
+        `node ${nodeId} is not a voter; run 'gofka cluster quorum' to see the voters`,
       );
     }
     const others = quorum.members.filter((member) => member.votes && member.nodeId !== nodeId);
     if (others.length === 0) throw new CommandError(`node ${nodeId} is the only voter`);
     checkMajorityWithout(quorum, nodeId);
     const ids = others.map((member) => member.nodeId).join(", ");
-    await confirm(`Node ${nodeId} loses its vote. Voters afterwards: ${ids}.`);
+    await confirm(`This removes node ${nodeId} from the voters. Remaining voters: ${ids}.`);
     // A voter that has never started is known only by its node ID, so any directory ID matches.
     await removeVoter(requests, { nodeId, directoryId: directoryId ?? LOST_DIRECTORY });
     say(`node ${nodeId} is no longer a voter`);

@@ -5,24 +5,24 @@ import { isoTime } from "../../frame/times.ts";
 import { quorumOf, voterProblems } from "./voters.ts";
 
 export const command = verb({
-  description: "shows which controller leads the metadata, and how far the others are",
+  description: "show the leader of the metadata quorum and each member's lag",
   gives: {
-    leader: "its id; null: none leads",
-    term: "in which epoch it leads",
-    committed: "up to where the metadata is committed",
+    leader: "ID of the leader; null if there is none",
+    term: "current term (leader epoch)",
+    committed: "high watermark of the metadata log",
     members: {
-      description: "those that have the metadata",
+      description: "voters and observers",
       of: {
-        node: "its id",
+        node: "node ID",
         role: "leader, voter or observer",
-        lag: "how many entries it is behind the leader",
-        lastFetch: { description: "when it last asked the leader; null: not known", isWide: true },
-        lastCaughtUp: "when it last had all; null: not known",
+        lag: "number of entries behind the leader",
+        lastFetch: { description: "time of its last fetch; null if unknown", isWide: true },
+        lastCaughtUp: "last time it was fully caught up; null if unknown",
       },
     },
   },
   isOne: true,
-  details: "gofka cluster quorum add, remove and recover change the voters.",
+  details: "To change the voters, use gofka cluster quorum add, remove or recover.",
   async run({ show, say, requests }) {
     const quorum = await quorumOf(await requests());
     const { leaderId, leaderEpoch, highWatermark, members } = quorum;

@@ -28,7 +28,7 @@ export async function withStoppedNode<T>(
     for (const directory of new Set(directories)) {
       // Check first, because taking the lock would create the directory.
       if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
-        throw new CommandError(`there is no directory ${directory}`);
+        throw new CommandError(`directory ${directory} not found`);
       }
       locks.set(directory, valueOf(await lockDirectory(directory)));
     }

@@ -11,7 +11,7 @@ import { namesInLine } from "../../frame/text.ts";
 import { nodeIdOf } from "./voters.ts";
 
 export const command = verb({
-  description: "makes the cluster forget a broker that is gone for good",
+  description: "unregister a broker that has been permanently shut down",
   takes: "ID",
   changes: true,
   details:
@@ -29,7 +29,7 @@ export const command = verb({
       .map(({ name }) => name);
     if (names.length > 0) {
       throw new CommandError(
-        `broker ${id} still has replicas of ${namesInLine(names, 5)}; move them with gofka partitions reassign`,
+        `broker ${id} still has replicas of ${namesInLine(names, 5)}; move them with 'gofka partitions reassign'`,
       );
     }
     await unregisterBroker(requests, id);

@@ -15,7 +15,7 @@ import { integerOf } from "../../frame/given.ts";
 const SILENT_MS = 10_000;
 
 export const NO_LEADER =
-  "no controller leads the metadata, so nothing can be created or changed; start most of the voters, or if their disks are lost see gofka cluster quorum recover --help";
+  "the metadata quorum has no leader, so nothing can be created or changed; start a " + "majority of the voters, or if their disks are lost, see 'gofka cluster quorum recover " + "--help'";
 
 /**
  * A broker without a controller either reports that or keeps looking until the request times out.
@@ -30,7 +30,7 @@ export async function quorumOf(requests: AdminRequests): Promise<DescribedQuorum
     return await describeQuorum(requests);
   } catch (error) {
     if (!isLeaderless(error)) throw error;
-    throw new CommandError(`${NO_LEADER}; gofka cluster health shows who is missing`);
+    throw new CommandError(`${NO_LEADER}; run 'gofka cluster health' to see which nodes are down`);
   }
 }
 
@@ -66,8 +66,8 @@ export function voterProblems(quorum: DescribedQuorum): readonly string[] {
     .filter((member) => member.votes && !isFollowing(quorum, member))
     .map(({ nodeId }) =>
       observerWith(quorum, nodeId) === undefined
-        ? `controller ${nodeId} does not follow the one that leads; start it, or if it is gone for good run gofka cluster quorum remove ${nodeId}`
-        : `controller ${nodeId} has a new disk and no vote yet; if it doesn't get one while all other voters run, run gofka cluster quorum add ${nodeId}`,
+        ? `controller ${nodeId} is not following the leader; start it, or if it is permanently gone, run 'gofka cluster quorum remove ${nodeId}'`
+        : `controller ${nodeId} has a new disk and no vote yet; if it doesn't get one while all other voters are up, run 'gofka cluster quorum add ${nodeId}'`,
     );
 }
 
@@ -80,6 +80,6 @@ export function checkMajorityWithout(quorum: DescribedQuorum, id: number): void 
   if (2 * away.length < remaining.length || away.length === 0) return;
   const ids = away.map(({ nodeId }) => nodeId).join(", ");
   throw new CommandError(
-    `without node ${id} no majority of the voters would be running; first start or remove node ${ids}`,
+    `removing node ${id} would leave no running majority of voters; first start or remove node ${ids}`,
   );
 }

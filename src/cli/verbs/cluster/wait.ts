@@ -11,18 +11,17 @@ const EVERY_MS = 200;
 const BROKERS_MAX = 10_000;
 
 export const command = verb({
-  description: "waits until a cluster serves clients",
+  description: "wait until a cluster is ready",
   options: {
-    "--brokers": { description: "until so many of them are there (default 1)", value: "N" },
+    "--brokers": { description: "number of brokers to wait for (default 1)", value: "N" },
     "--topic": {
-      description: "until it is there and all its partitions are led",
+      description: "wait until this topic exists and all its partitions have a leader",
       value: "TOPIC",
       isMany: true,
     },
-    "--healthy": { description: "until all is well, as gofka cluster health sees it" },
+    "--healthy": { description: "wait until gofka cluster health reports no problems" },
   },
-  details: `The exit code is 0 as soon as it does, and 3 when it does not within --timeout. For scripts that start a
-cluster, and for tests.`,
+  details: "Exits with 0 once the cluster is ready, or with 3 after --timeout. Use it in scripts and tests.",
   examples: ["cluster wait --brokers 3 --healthy --timeout 60"],
   async run({ args, progress, requests: connect }) {
     const untilMs = monotonicMs() + (args.durationMs("--timeout") ?? 30_000);
@@ -60,10 +59,10 @@ async function unmetCondition(
     if (isAway || error instanceof ClientError) return error.message;
     throw error;
   }
-  if (health.brokers < brokers) return `${health.brokers} of ${brokers} brokers are there`;
+  if (health.brokers < brokers) return `${health.brokers} of ${brokers} brokers are up`;
   const absent = topics.find((topic) => !health.topics.includes(topic));
-  if (absent !== undefined) return `there is no topic ${absent} yet`;
+  if (absent !== undefined) return `topic "${absent}" doesn't exist yet`;
   const leaderless = health.offline.find((name) => topics.includes(name.replace(/-\d+$/, "")));
-  if (leaderless !== undefined) return `no broker leads ${leaderless} yet`;
+  if (leaderless !== undefined) return `${leaderless} has no leader yet`;
   return isHealthy ? health.problems[0] : undefined;
 }

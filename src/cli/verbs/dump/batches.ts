@@ -21,28 +21,28 @@ import { verb } from "../../frame/verb.ts";
 const AT_ONCE = 1_000;
 
 export const command = verb({
-  description: "shows the batches in segments and snapshots",
+  description: "show the batches in segment and snapshot files",
   takes: "FILE...",
   names: "files",
   isLocal: true,
   gives: {
-    position: "the byte at which it begins",
-    first: "its first offset",
-    last: "its last offset",
-    records: "how many it has",
-    bytes: "how many it has",
-    compression: "of its records",
-    crc: "right, or wrong: the batch is damaged",
-    time: { description: "the latest of its records, in milliseconds", isWide: true },
-    leaderEpoch: { description: "of the leader that took it", isWide: true },
-    producerId: { description: "-1: its producer has none", isWide: true },
-    producerEpoch: { description: "-1: its producer has none", isWide: true },
-    sequence: { description: "of its first record, -1: none", isWide: true },
+    position: "byte position in the file",
+    first: "first offset",
+    last: "last offset",
+    records: "number of records",
+    bytes: "size in bytes",
+    compression: "compression codec",
+    crc: "right, or wrong if the batch is damaged",
+    time: { description: "maximum timestamp in milliseconds", isWide: true },
+    leaderEpoch: { description: "epoch of the leader that appended it", isWide: true },
+    producerId: { description: "producer ID; -1 if none", isWide: true },
+    producerEpoch: { description: "producer epoch; -1 if none", isWide: true },
+    sequence: { description: "sequence number of the first record; -1 if none", isWide: true },
     transactional: { description: "whether it is part of a transaction", isWide: true },
-    control: { description: "whether it was written by a broker, for brokers", isWide: true },
+    control: { description: "whether it is a control batch", isWide: true },
   },
   details:
-    "It reads data of Gofka and of Kafka, also while a node runs. The exit code is 3 where a checksum is wrong.",
+    "Reads Gofka and Kafka files, even while the node is running. Exits with 3 if a checksum is wrong.",
   examples: ["dump batches data/orders-0/00000000000000000000.log"],
   async run({ args, showNext }) {
     let isWhole = true;

@@ -12,27 +12,27 @@ const AT_ONCE = 1_000;
 
 export const command = verb({
   description:
-    "shows the records in segments and snapshots, also of the topics that a cluster keeps for itself",
+    "show the records in segment and snapshot files, decoding internal topics",
   takes: "FILE...",
   names: "files",
   isLocal: true,
   options: {
     "--as": {
-      description: "what is in them, where the name of their folder does not say it",
+      description: "how to decode the records (default: inferred from the directory name)",
       value: "KIND",
       among: storedKinds,
     },
   },
   gives: {
-    offset: "its own",
-    time: { description: "in milliseconds", isWide: true },
-    type: { description: "of records that the cluster keeps for itself", isRare: true },
-    key: { description: "as text or JSON; as base64 where it is neither", isRare: true },
-    value: "likewise",
-    headers: { description: "names and values", isRare: true },
+    offset: "record offset",
+    time: { description: "timestamp in milliseconds", isWide: true },
+    type: { description: "record type, for internal topics", isRare: true },
+    key: { description: "key as text, JSON or base64", isRare: true },
+    value: "value as text, JSON or base64",
+    headers: { description: "header names and values", isRare: true },
   },
   details:
-    "Salts and keys of users are hidden. The exit code is 3 where a batch is damaged; its records are left out.",
+    "SCRAM salts and keys are masked. Damaged batches are skipped, and the exit code is then 3.",
   examples: [
     "dump records data/__consumer_offsets-3/00000000000000000000.log --format json",
     "dump records data/gofka-metadata-0/*.log",
@@ -70,7 +70,7 @@ function rowsOf(batch: Uint8Array, kind: StoredKind) {
     if (done === true) return value.ok ? rows : undefined;
     const headers = value.headers.map((header) => ({
       name: header.key,
-      value: header.value === null ? null : (textOf(header.value) ?? "(no text)"),
+      value: header.value === null ? null : (textOf(header.value) ?? "(binary)"),
     }));
     const { offset, timestamp: time } = value;
     rows.push({ offset, time, ...readStored(value, kind, isControl(batch)), headers });

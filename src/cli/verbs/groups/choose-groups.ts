@@ -21,7 +21,7 @@ export async function chooseGroups(
   if (error === undefined || unknown === undefined) return chooseNames("group", words, existing);
   const { message, exitCode } = explainError(error);
   throw new CommandError(
-    `not all groups are known, so "${unknown}" may be missing: ${message}`,
+    `cannot list all groups, so "${unknown}" may exist: ${message}`,
     exitCode,
   );
 }

@@ -13,26 +13,26 @@ import { partitionsOf } from "../choose.ts";
 import { chooseGroups } from "./choose-groups.ts";
 
 export const command = verb({
-  description: "deletes groups, or what a group has committed for some topics",
+  description: "delete groups, or their committed offsets for some topics",
   takes: "GROUP...",
   names: "groups",
   options: {
     "--offsets": {
-      description: "deletes what the group has committed for this topic, and leaves the rest of it",
+      description: "delete only the committed offsets for this topic",
       value: "TOPIC[:PARTITION,...]",
       isMany: true,
       names: "topics",
     },
   },
   gives: {
-    group: "its id",
-    topic: { description: "with --offsets: whose offset is gone", isRare: true },
-    partition: { description: "with --offsets: its number", isRare: true },
+    group: "group ID",
+    topic: { description: "topic name, with --offsets", isRare: true },
+    partition: { description: "partition number, with --offsets", isRare: true },
     ...errorField,
   },
   changes: true,
   confirms: true,
-  details: "A group must have no members; --offsets only none that read the topic.",
+  details: "The group must be empty. With --offsets, it only must not be subscribed to the topic.",
   async run(call) {
     const { args, confirm } = call;
     const requests = await call.requests();
@@ -40,7 +40,7 @@ export const command = verb({
     const topics = args.all("--offsets").map(partitionsOf);
     if (topics.length === 0) {
       await confirm(
-        `This deletes ${counted(groupIds.length, "group")} with all that they have committed: ${namesInLine(groupIds)}`,
+        `This deletes ${counted(groupIds.length, "group")}, including all committed offsets: ${namesInLine(groupIds)}`,
       );
       const deleted = await deleteGroups(requests, groupIds);
       const nothing = { topic: null, partition: null };
@@ -50,7 +50,7 @@ export const command = verb({
       );
     }
     const [groupId = "", ...others] = groupIds;
-    if (others.length > 0) throw usageError("--offsets is for one group at a time");
+    if (others.length > 0) throw usageError("--offsets only works with one group at a time");
     const [stored] = await fetchGroupOffsets(requests, [groupId]);
     const chosen = (stored?.offsets ?? []).filter((offset) =>
       topics.some(
@@ -60,12 +60,11 @@ export const command = verb({
     );
     if (chosen.length === 0) {
       throw new CommandError(
-        `group ${groupId} has committed nothing there; gofka groups describe ${groupId} shows what it has`,
+        `group ${groupId} has no committed offsets for those partitions; run 'gofka groups describe ${groupId}' to see its offsets`,
       );
     }
     await confirm(
-      `This deletes what ${groupId} has committed for ${counted(chosen.length, "partition")}; ` +
-        "it begins there anew, as auto.offset.reset has it",
+      `This deletes the committed offsets of ${groupId} for ${counted(chosen.length, "partition")}; consumers will start from auto.offset.reset`,
     );
     const deleted = await deleteGroupOffsets(requests, groupId, chosen);
     return showChanges(

@@ -8,25 +8,25 @@ import { verb } from "../../frame/verb.ts";
 import { chooseGroups } from "./choose-groups.ts";
 
 const partitionFields = {
-  topic: "its topic",
-  partition: "its number",
-  committed: "the next offset that the group reads; null: none is committed",
-  end: "the next one to be written; null: not known",
-  lag: "how many records are left to read; null: not known",
-  member: "who reads it; null: nobody",
-  client: "the client id of that member",
-  host: { description: "from where it reads", isWide: true },
+  topic: "topic name",
+  partition: "partition number",
+  committed: "committed offset; null if none",
+  end: "log end offset; null if unknown",
+  lag: "number of unread records; null if unknown",
+  member: "ID of the assigned member; null if unassigned",
+  client: "client ID of the member",
+  host: { description: "address of the member", isWide: true },
 } as const satisfies Fields;
 
 const progressFields = {
-  group: "its id",
-  state: "Stable, Empty, PreparingRebalance and so on",
-  lag: "how many records are left to read, as far as it is known; null: nothing is",
-  members: "how many there are",
+  group: "group ID",
+  state: "group state, such as Stable, Empty or PreparingRebalance",
+  lag: "total lag of the partitions whose lag is known; null if there are none",
+  members: "number of members",
   type: "classic, consumer, share or streams",
-  assignor: { description: "how the partitions are shared out", isRare: true },
-  coordinator: "the broker that looks after it",
-  partitions: { description: "those that it reads or has read", of: partitionFields },
+  assignor: { description: "partition assignment strategy", isRare: true },
+  coordinator: "ID of the coordinating broker",
+  partitions: { description: "assigned partitions and partitions with committed offsets", of: partitionFields },
 } as const satisfies Fields;
 
 function progressRow(group: GroupProgress): RowOf<typeof progressFields> {
@@ -48,7 +48,7 @@ function progressRow(group: GroupProgress): RowOf<typeof progressFields> {
 }
 
 export const command = verb({
-  description: "shows how far groups are with each partition, and who reads it",
+  description: "show the offsets, lag and assigned member of each partition",
   takes: "GROUP...",
   names: "groups",
   gives: progressFields,

@@ -14,31 +14,31 @@ const EPISODES = 5;
 const DAY_MS = 86_400_000;
 
 export const command = verb({
-  description: "says in sentences why a group has rebalanced, who held it up, and what to do",
+  description: "explain why a group rebalanced, what delayed it, and how to fix it",
   takes: "GROUP",
   names: "groups",
   options: {
-    "--from": { description: "not what is older (default: a day ago)", value: "TIME" },
+    "--from": { description: "ignore earlier events (default: one day ago)", value: "TIME" },
   },
   gives: {
-    group: "its id",
-    state: "Stable, Empty, PreparingRebalance and so on",
-    now: "what can be said of its state, in sentences",
-    slowest: { description: "the partition with the most records left to read", isRare: true },
+    group: "group ID",
+    state: "group state, such as Stable, Empty or PreparingRebalance",
+    now: "summary of the current state",
+    slowest: { description: "partition with the highest lag", isRare: true },
     lately: {
-      description: `what happened, the newest first, at most ${EPISODES}; null: the brokers do not tell, as Kafka's do not`,
+      description: `up to ${EPISODES} recent episodes, newest first; null if the brokers keep no history`,
       of: {
-        from: "when it began",
-        to: "when it was over",
-        rebalances: "how often the group shared its partitions anew",
-        what: "what happened, and who held it up, in sentences",
-        advice: "what to do about it",
+        from: "start time",
+        to: "end time",
+        rebalances: "number of rebalances",
+        what: "what happened, and which members caused delays",
+        advice: "suggested fixes",
       },
     },
   },
   isOne: true,
-  details: `Rebalances that follow each other within three minutes are told as one. gofka history --group GROUP has each of them.
-Kafka's brokers keep no history: of their groups only the present is told.`,
+  details: `Rebalances within three minutes of each other form one episode. To see each of them, run
+gofka history --group GROUP. Apache Kafka keeps no history, so only the current state is shown for it.`,
   async run({ args, format, show, say, requests, terminal }) {
     const nowMs = wallMs();
     const [groupId = ""] = args.words;
@@ -54,8 +54,8 @@ Kafka's brokers keep no history: of their groups only the present is told.`,
     if (group === undefined || (group.error !== null && !isRemembered)) {
       throw new CommandError(
         isGone
-          ? `there is no group "${groupId}"; gofka groups list shows which there are`
-          : (group?.error?.message ?? "no answer"),
+          ? `group "${groupId}" not found; run 'gofka groups list' to see all groups`
+          : (group?.error?.message ?? "no response"),
       );
     }
     const slowest = group.partitions.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0))[0];
@@ -67,7 +67,7 @@ Kafka's brokers keep no history: of their groups only the present is told.`,
       group: groupId,
       state: isGone ? "Dead" : group.state,
       now: isGone
-        ? "It is not there any more."
+        ? "It no longer exists."
         : [presentOf(group), ...(isRead ? lagSentences(history?.curves) : [])].join(" "),
       slowest: isBehind ? `${slowest.topic}-${slowest.partition}` : null,
       lately:
@@ -77,8 +77,8 @@ Kafka's brokers keep no history: of their groups only the present is told.`,
     };
     if (format === "text") terminal.write(reportText(row, terminal.columns));
     else show([row]);
-    if (history === null) say("the brokers do not tell why groups have rebalanced; Gofka's do");
-    else if (episodes?.length === 0) say(`it has not rebalanced since ${timeText(fromMs)}`);
+    if (history === null) say("rebalance history is only available from Gofka brokers");
+    else if (episodes?.length === 0) say(`no rebalances since ${timeText(fromMs)}`);
   },
 });
 
@@ -87,23 +87,21 @@ function presentOf({ state, members, partitions, lag }: GroupProgress): string {
   const unread = partitions.filter(({ member }) => member === null);
   switch (state) {
     case "Empty":
-      return "It has no members: nobody reads.";
+      return "It has no members.";
     case "PreparingRebalance":
       return (
-        "It waits until all members have joined again. If the process of one has died, that takes until its " +
-        "session.timeout.ms is over. One that is busy with its records comes when it polls next, at the latest after its " +
-        "max.poll.interval.ms."
+        "It is waiting for all members to rejoin. A dead member delays this until its " + "session.timeout.ms expires. A busy member rejoins on its next poll, within " + "max.poll.interval.ms."
       );
     case "CompletingRebalance":
     case "Assigning":
     case "Reconciling":
-      return "Partitions are being shared out; members that must give some up have not all done so.";
+      return "Partitions are being reassigned, and some members haven't revoked theirs yet.";
     default: {
       const sentences = [
-        `${counted(members.length, "member")} ${members.length === 1 ? "reads" : "read"}` +
-          `${lag === null ? "" : `, ${counted(lag, "record")} behind`}.`,
-        idle.length === 0 ? "" : `${counted(idle.length, "member")} of them without a partition.`,
-        unread.length === 0 ? "" : `${counted(unread.length, "partition")} without a reader.`,
+        `It has ${counted(members.length, "member")}` +
+          `${lag === null ? "" : ` and is ${counted(lag, "record")} behind`}.`,
+        idle.length === 0 ? "" : `Members without a partition: ${idle.length}.`,
+        unread.length === 0 ? "" : `Unassigned partitions: ${unread.length}.`,
       ];
       return sentences.filter((sentence) => sentence !== "").join(" ");
     }

@@ -12,22 +12,22 @@ const known = [
 ];
 
 export const command = verb({
-  description: "shows the groups",
+  description: "list groups",
   takes: "[PATTERN...]",
   names: "groups",
   options: {
     "--state": {
-      description: "only those in this state, like stable or empty",
+      description: "only groups in this state, such as stable or empty",
       value: "STATE",
       isMany: true,
     },
   },
   gives: {
-    group: "its id",
-    type: "classic, consumer, share or streams; null: not told",
-    state: "Stable, Empty, PreparingRebalance and so on; null: not told",
-    coordinator: "the broker that looks after it",
-    protocol: { description: "what it is for; consumer: it reads topics", isWide: true },
+    group: "group ID",
+    type: "classic, consumer, share or streams; null if unknown",
+    state: "group state, such as Stable or Empty; null if unknown",
+    coordinator: "ID of the coordinating broker",
+    protocol: { description: "protocol type, such as consumer", isWide: true },
   },
   async run({ args, show, say, requests }) {
     const states = new Set(statesIn(args.all("--state"), known));
@@ -45,7 +45,7 @@ export const command = verb({
       }));
     show(rows);
     for (const error of errors.values())
-      say(`gofka: groups are missing: ${explainError(error).message}`);
+      say(`gofka: the list of groups is incomplete: ${explainError(error).message}`);
     return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });

@@ -12,19 +12,19 @@ import { csvLines } from "../input-file.ts";
 import { durationOf, timeOf } from "../../frame/times.ts";
 
 export const resetOptions = {
-  "--to-earliest": { description: "to the first record that is there" },
-  "--to-latest": { description: "behind the last record" },
-  "--to-offset": { description: "to this offset", value: "N" },
-  "--to-datetime": { description: "to the first record that is not older", value: "TIME" },
+  "--to-earliest": { description: "reset to the earliest offset" },
+  "--to-latest": { description: "reset to the end of the log" },
+  "--to-offset": { description: "reset to this offset", value: "N" },
+  "--to-datetime": { description: "reset to the first record at or after this time", value: "TIME" },
   "--by-duration": {
-    description: "to where it was so long ago, like 90m or PT1H",
+    description: "reset to this long ago, such as 90m or PT1H",
     value: "DURATION",
   },
-  "--shift-by": { description: "so many records on, or back if negative", value: "N" },
-  "--to-current": { description: "to where it is: commits it again" },
+  "--shift-by": { description: "move by N records; negative values move back", value: "N" },
+  "--to-current": { description: "commit the current offset again" },
   "--from-file": {
     description:
-      "to what a CSV file has: topic,partition,offset with or without the group before it; -: stdin",
+      "reset to the offsets in a CSV file of [group,]topic,partition,offset; - for stdin",
     value: "FILE",
     names: "files",
   },
@@ -41,7 +41,7 @@ export function resetTargetOf(args: Pick<Args, "called" | "has" | "text">): Rese
   const targets = names.filter((name) => args.has(name));
   const [target] = targets;
   if (target === undefined || targets.length > 1) {
-    throw usageError(`${args.called} needs one of ${names.join(", ")}`);
+    throw usageError(`${args.called} requires exactly one of ${names.join(", ")}`);
   }
   const value = args.text(target) ?? "";
   switch (target) {
@@ -93,8 +93,7 @@ export async function planReset(
       if (before !== null) return before + target.shift;
       if (target.shift === 0) return end;
       throw new CommandError(
-        `${stored.groupId} has committed nothing for ${each.topic}-${each.partition}, so there is nothing to shift; ` +
-          "take --to-earliest, --to-latest or --to-offset",
+        `${stored.groupId} has no committed offset to shift for ${each.topic}-${each.partition}; use --to-earliest, --to-latest or --to-offset`,
       );
     };
     const offset = Math.min(Math.max(wanted(), begin), end);
@@ -118,7 +117,7 @@ export async function boundsOf(
     const error = begins[i]!.error ?? ends[i]!.error;
     if (error?.code === "LEADER_NOT_AVAILABLE") {
       throw new CommandError(
-        `no broker leads ${topic}-${partition}, or it doesn't exist; gofka topics describe shows which there are`,
+        `${topic}-${partition} has no leader or doesn't exist; run 'gofka topics describe' to check`,
       );
     }
     if (error !== null) throw error;
@@ -156,11 +155,11 @@ export function offsetsInFile(
       const what =
         odd === undefined
           ? `"${cells.join().slice(0, 80)}"`
-          : `"${odd.slice(0, 80)}" isn't a whole number`;
+          : `"${odd.slice(0, 80)}" isn't an integer`;
       throw usageError(`${file}, line ${number} is not ${wanted}: ${what}`);
     }
     if (!groups.includes(group)) {
-      throw usageError(`${file}, line ${number} is for group "${group}", which was not named`);
+      throw usageError(`${file}, line ${number} is for group "${group}", which is not on the command line`);
     }
     return { group, topic, partition: Number(partition), offset: Number(offset) };
   });

@@ -22,33 +22,32 @@ import { boundsOf, offsetsInFile, planReset, resetTargetOf, resetOptions } from 
 const ROWS_SHOWN = 30;
 
 export const command = verb({
-  description: "lets groups go on somewhere else",
+  description: "reset the committed offsets of groups",
   takes: "GROUP...",
   names: "groups",
   options: {
     ...resetOptions,
     "--topic": {
-      description: "only there (default: all topics that the group has committed something for)",
+      description: "only reset this topic (default: all topics with committed offsets)",
       value: "TOPIC[:PARTITION,...]",
       isMany: true,
       names: "topics",
     },
-    "--dry-run": { description: "shows where they would go on, and changes nothing" },
+    "--dry-run": { description: "show the new offsets without committing them" },
   },
   gives: {
-    group: "its id",
-    topic: "its topic",
-    partition: "its number",
-    before: "where the group was; null: nowhere",
-    offset: "where it goes on",
-    lag: "how many records it has before it then",
+    group: "group ID",
+    topic: "topic name",
+    partition: "partition number",
+    before: "previous offset; null if none",
+    offset: "new offset",
+    lag: "lag after the reset",
     ...errorField,
   },
   changes: true,
   confirms: true,
-  details: `A group must have no members meanwhile: stop its consumers first. An offset that the partition does not
-have becomes the nearest one that it has. With --format csv and --dry-run --to-current the answer is a file
-for --from-file.`,
+  details: `Stop the group's consumers first. Offsets outside a partition's range are clamped to it. To save
+the current offsets for --from-file, use --to-current --dry-run --format csv.`,
   examples: [
     "groups reset billing --to-earliest --dry-run",
     "groups reset billing --topic orders:0,1 --to-datetime 2026-01-31T08:00:00Z",
@@ -57,7 +56,7 @@ for --from-file.`,
     const { args, terminal, say, confirm } = call;
     const target = resetTargetOf(args);
     if ("file" in target && args.has("--topic")) {
-      throw usageError("--from-file says for which topics: leave out --topic");
+      throw usageError("--from-file can't be used with --topic");
     }
     const requests = await call.requests();
     const groups = [...new Set(args.words)];
@@ -74,7 +73,7 @@ for --from-file.`,
         call,
         rows.map((row) => ({ ...row, error: null })),
       );
-      say("nothing has been changed: this was --dry-run");
+      say("dry run: nothing was changed");
       return code;
     }
     await refuseIfRead(requests, groups);
@@ -84,7 +83,7 @@ for --from-file.`,
       columns: terminal.columns,
     });
     const rest = rows.length > ROWS_SHOWN ? `and ${rows.length - ROWS_SHOWN} more\n` : "";
-    await confirm(`${some}${rest}This moves ${counted(groups.length, "group")} as shown.`);
+    await confirm(`${some}${rest}This resets the offsets of ${counted(groups.length, "group")} as shown.`);
     const errors = new Map<string, Awaited<ReturnType<typeof setGroupOffsets>>[number]["error"]>();
     for (const groupId of groups) {
       const own = plan.filter(({ group }) => group === groupId);
@@ -107,8 +106,7 @@ async function refuseIfRead(requests: AdminRequests, groups: readonly string[]):
   for (const { groupId, members, state } of await describeGroups(requests, groups)) {
     if (members.length === 0) continue;
     throw new CommandError(
-      `group ${groupId} is ${state} and has ${counted(members.length, "member")}: stop them first; ` +
-        `gofka groups describe ${groupId} shows them`,
+      `group ${groupId} is ${state} and has ${counted(members.length, "member")}; stop its consumers first ('gofka groups describe ${groupId}' lists them)`,
     );
   }
 }
@@ -132,7 +130,7 @@ export async function planFor(
 function ownPartitions({ groupId, offsets }: GroupOffsets): readonly TopicPartition[] {
   if (offsets.length === 0) {
     throw new CommandError(
-      `there is no group "${groupId}", or it has committed nothing; name topics with --topic to begin it there`,
+      `group "${groupId}" doesn't exist or has no committed offsets; use --topic to set its first offsets`,
     );
   }
   return offsets
@@ -160,7 +158,7 @@ async function namedPartitions(
         const missing = some?.find((partition) => !all.includes(partition));
         if (missing !== undefined) {
           throw new CommandError(
-            `${topic} has ${counted(all.length, "partition")}, and no ${missing}`,
+            `${topic} has no partition ${missing}; it has ${counted(all.length, "partition")}`,
           );
         }
         return (some ?? all).map((partition) => ({ topic, partition }));

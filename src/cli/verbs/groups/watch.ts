@@ -8,26 +8,26 @@ import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  description: "shows again and again how far a group is, and how fast it reads",
+  description: "watch a group's lag and throughput",
   takes: "GROUP",
   names: "groups",
   options: {
     "--every": {
-      description: "how long to wait in between: seconds, or with a unit as in 500ms (default 2)",
+      description: "refresh interval, in seconds or with a unit like 500ms (default 2)",
       value: "SECONDS",
     },
-    "--count": { description: "ends after so many times; else with Ctrl-C", value: "N" },
+    "--count": { description: "exit after N samples (default: run until Ctrl-C)", value: "N" },
   },
   gives: {
-    at: "when it was looked at",
-    state: "Stable, Empty, PreparingRebalance and so on",
-    members: "how many there are",
-    lag: "how many records are left to read; null: not known",
-    read: "records in a second since the last time; null at first",
-    written: "the same of what was written to its partitions",
+    at: "time of the sample",
+    state: "group state, such as Stable, Empty or PreparingRebalance",
+    members: "number of members",
+    lag: "number of unread records; null if unknown",
+    read: "records consumed per second; null in the first sample",
+    written: "records produced per second; null in the first sample",
   },
   isOne: true,
-  details: "In JSON each time is a line.",
+  details: "In JSON, each sample is one line.",
   async run({ args, format, terminal, showNext, requests: connect }) {
     const everyMs = args.durationMs("--every") ?? 2_000;
     const count = args.number("--count", { min: 1 }) ?? Infinity;
@@ -39,7 +39,7 @@ export const command = verb({
       const [group] = await describeProgress(requests, [groupId]);
       if (group === undefined || (before === undefined && isNowhere(group))) {
         throw new CommandError(
-          `there is no group "${groupId}"; gofka groups list shows which there are`,
+          `group "${groupId}" not found; run 'gofka groups list' to see all groups`,
         );
       }
       const atMs = wallMs();

@@ -8,16 +8,16 @@ import { counted } from "../../frame/text.ts";
 import { choosePartitions } from "../choose.ts";
 
 export const command = verb({
-  description: "lets the first replica of each partition lead again",
+  description: "elect the preferred leader of each partition",
   takes: "[TOPIC[:PARTITION,...]...]",
   names: "topics",
   options: {
     "--unclean": {
       description:
-        "for partitions without a leader: any replica that lives leads, and records that it lacks are lost",
+        "for leaderless partitions, elect any live replica; records that it doesn't have are lost",
     },
   },
-  gives: { topic: "its name", partition: "its number", ...errorField },
+  gives: { topic: "topic name", partition: "partition number", ...errorField },
   changes: true,
   confirms: "--unclean",
   async run(call) {
@@ -29,12 +29,12 @@ export const command = verb({
       .filter(({ leader, replicas }) => (isUnclean ? leader < 0 : leader !== replicas[0]))
       .map(({ topic, partition }) => ({ topic, partition }));
     if (chosen.length === 0) {
-      call.say(isUnclean ? "all of them have a leader" : "the first replica leads all of them");
+      call.say(isUnclean ? "all partitions already have a leader" : "all partitions already have their preferred leader");
       return showChanges(call, []);
     }
     if (isUnclean) {
       await confirm(
-        `This lets any replica lead ${counted(chosen.length, "partition")}; records that it lacks are lost for good`,
+        `This allows an out-of-sync replica to lead ${counted(chosen.length, "partition")}; records that it doesn't have are permanently lost`,
       );
     }
     return showChanges(

@@ -5,20 +5,20 @@ import { verb } from "../../frame/verb.ts";
 import { chooseNames } from "../choose.ts";
 
 export const command = verb({
-  description: "shows who leads each partition, and who would by preference",
+  description: "show the current and preferred leader of each partition",
   takes: "[TOPIC...]",
   names: "topics",
   options: {
-    "--not-preferred": { description: "only those that another than the first replica leads" },
-    "--broker": { description: "only those with a replica on this broker", value: "ID" },
+    "--not-preferred": { description: "only partitions not led by their preferred replica" },
+    "--broker": { description: "only partitions with a replica on this broker", value: "ID" },
   },
   gives: {
-    topic: "its name",
-    partition: "its number",
-    leader: "the broker that leads; null: none does",
-    preferred: "the first replica",
-    replicas: "the brokers that keep it",
-    inSync: "those of them that have all",
+    topic: "topic name",
+    partition: "partition number",
+    leader: "ID of the leader; null if there is none",
+    preferred: "preferred leader (the first replica)",
+    replicas: "brokers with a replica",
+    inSync: "in-sync replicas",
   },
   async run({ args, show, requests }) {
     const broker = args.number("--broker");

@@ -4,13 +4,13 @@ import { listPartitionReassignments } from "../../../../clients/node/src/admin/p
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
-  description: "shows which replicas are on their way to other brokers",
+  description: "list reassignments in progress",
   gives: {
-    topic: "its name",
-    partition: "its number",
-    replicas: "the brokers that keep it or will",
-    adding: "those that are still to come",
-    removing: "those that will go then",
+    topic: "topic name",
+    partition: "partition number",
+    replicas: "current and target replicas",
+    adding: "replicas being added",
+    removing: "replicas being removed",
   },
   async run({ show, requests }) {
     const moves = await listPartitionReassignments(await requests());

@@ -28,31 +28,31 @@ const ROWS_SHOWN = 30;
 const REPLICAS_MAX = 32_767;
 
 const moveFields = {
-  topic: "its name",
-  partition: "its number",
-  from: "the brokers that kept it; the first leads by preference",
-  to: "those that keep it from now on",
+  topic: "topic name",
+  partition: "partition number",
+  from: "previous replicas, preferred leader first",
+  to: "new replicas",
 } as const satisfies Fields;
 const fields = { ...moveFields, ...errorField };
 
 export const command = verb({
-  description: "moves replicas of topics to other brokers",
+  description: "move replicas to other brokers",
   takes: "[TOPIC[:PARTITION,...]...]",
   names: "topics",
   options: {
     "--brokers": {
-      description: "those that are to keep them; as few replicas move as can be",
+      description: "target brokers; moves as few replicas as possible",
       value: "ID,...",
     },
-    "--replicas": { description: "how many each partition is to have", value: "N" },
+    "--replicas": { description: "target replication factor", value: "N" },
     "--from-file": {
-      description: "a plan as JSON, as kafka-reassign-partitions.sh has it; -: stdin",
+      description: "JSON plan in the format of kafka-reassign-partitions.sh; - for stdin",
       value: "FILE",
       names: "files",
     },
-    "--cancel": { description: "calls off what is under way" },
-    "--dry-run": { description: "shows the plan and moves nothing" },
-    "--no-wait": { description: "does not wait until all have arrived" },
+    "--cancel": { description: "cancel reassignments in progress" },
+    "--dry-run": { description: "show the plan without making changes" },
+    "--no-wait": { description: "don't wait for the reassignment to finish" },
   },
   gives: fields,
   changes: true,
@@ -74,7 +74,7 @@ export const command = verb({
         return { topic, partition, from: known.get(keyOf(each)) ?? [], to };
       })
       .filter(({ from, to }) => from.join() !== to.join());
-    if (rows.length === 0) say("all replicas are where they should be");
+    if (rows.length === 0) say("no replicas need to move");
     if (args.has("--dry-run") || rows.length === 0) {
       const { brokers } = await describeCluster(requests);
       const nodeIds = brokers.map(({ nodeId }) => nodeId);
@@ -110,12 +110,12 @@ function foreseenError(
   nodeIds: readonly number[],
 ): ClientError | null {
   if (from.length === 0) {
-    const about = `there is no partition ${partition} of "${topic}"`;
+    const about = `partition ${partition} of "${topic}" not found`;
     return new ClientError("refused", "UNKNOWN_TOPIC_OR_PARTITION", about);
   }
   const missing = to.find((nodeId) => !nodeIds.includes(nodeId) && !from.includes(nodeId));
   if (missing === undefined) return null;
-  return new ClientError("refused", "INVALID_REPLICA_ASSIGNMENT", `there is no broker ${missing}`);
+  return new ClientError("refused", "INVALID_REPLICA_ASSIGNMENT", `broker ${missing} not found`);
 }
 
 async function planOf(
@@ -126,7 +126,7 @@ async function planOf(
   const file = args.text("--from-file");
   if (file !== undefined) {
     if (args.words.length > 0 || args.has("--brokers") || args.has("--replicas")) {
-      throw usageError("--from-file says all: leave out topics, --brokers and --replicas");
+      throw usageError("--from-file can't be used with topics, --brokers or --replicas");
     }
     return planIn(file, await readText(file, terminal));
   }
@@ -134,7 +134,7 @@ async function planOf(
   const count = args.number("--replicas", { min: 1, max: REPLICAS_MAX });
   if (args.words.length === 0 || (named === undefined && count === undefined)) {
     throw usageError(
-      `${args.called} needs TOPIC... with --brokers or --replicas, or --from-file FILE`,
+      `${args.called} requires TOPIC... with --brokers or --replicas, or --from-file FILE`,
     );
   }
   const { brokers } = await describeCluster(requests);
@@ -142,12 +142,12 @@ async function planOf(
   const missing = wanted?.find((id) => !brokers.some(({ nodeId }) => nodeId === id));
   if (missing !== undefined) {
     throw new CommandError(
-      `there is no broker ${missing}; gofka cluster info shows which there are`,
+      `broker ${missing} not found; run 'gofka cluster info' to see all brokers`,
     );
   }
   const there = brokers.filter(({ nodeId, isFenced }) => wanted?.includes(nodeId) ?? !isFenced);
   if (count !== undefined && count > there.length) {
-    throw new CommandError(`${count} replicas need as many brokers, and there are ${there.length}`);
+    throw new CommandError(`${count} replicas need as many brokers, but only ${there.length} are available`);
   }
   return spread(choosePartitions(args.words, topics), there, count);
 }
@@ -159,10 +159,10 @@ export function planIn(file: string, text: string): readonly PlacedPartition[] {
   try {
     plan = JSON.parse(text);
   } catch (error) {
-    throw usageError(`${file} is not JSON: ${(error as Error).message}`);
+    throw usageError(`${file} is not valid JSON: ${(error as Error).message}`);
   }
   const { partitions } = (plan ?? {}) as { readonly partitions?: unknown };
-  if (!Array.isArray(partitions)) throw usageError(`${file} has no list "partitions"`);
+  if (!Array.isArray(partitions)) throw usageError(`${file} has no "partitions" array`);
   return partitions.map((each: Partial<PlacedPartition> | null, at) => {
     const { topic, partition, replicas } = each ?? {};
     const isRight =
@@ -173,7 +173,7 @@ export function planIn(file: string, text: string): readonly PlacedPartition[] {
       replicas.every(isNumber);
     if (isRight) return { topic, partition, replicas };
     throw usageError(
-      `${file}: number ${at + 1} of its partitions is not {"topic": ..., "partition": N, "replicas": [N, ...]}`,
+      `${file}: entry ${at + 1} of "partitions" must be {"topic": ..., "partition": N, "replicas": [N, ...]}`,
     );
   });
 }
@@ -194,12 +194,12 @@ async function arrive(
       if (left.length === 0) return 0;
       if (interruption.exitCode > 0) {
         say(
-          `${counted(left.length, "partition")} still on the way; the brokers go on by themselves`,
+          `${counted(left.length, "partition")} still moving; the reassignment continues in the background`,
         );
-        say("gofka partitions moves shows them, gofka partitions reassign --cancel calls them off");
+        say("run 'gofka partitions moves' to follow it, or 'gofka partitions reassign --cancel' to cancel it");
         return interruption.exitCode;
       }
-      progress(`${own.size - left.length} of ${counted(own.size, "partition")} arrived`);
+      progress(`${own.size - left.length} of ${counted(own.size, "partition")} moved`);
       await pause(LOOK_EVERY_MS);
     }
   } finally {
@@ -217,16 +217,16 @@ async function cancel(
     chosen.has(keyOf(each)),
   );
   if (moves.length === 0) {
-    call.say("nothing is under way");
+    call.say("no reassignments in progress");
     return showChanges(call, []);
   }
   const isDry = call.args.has("--dry-run");
   if (!isDry) {
-    await call.confirm(`This calls off the moves of ${counted(moves.length, "partition")}`);
+    await call.confirm(`This cancels the reassignment of ${counted(moves.length, "partition")}`);
   }
   const ends = moves.map(({ topic, partition }) => ({ topic, partition, replicas: null }));
   const changed = isDry ? [] : await alterPartitionReassignments(requests, ends);
-  if (isDry) call.say("nothing has been called off: this was --dry-run");
+  if (isDry) call.say("dry run: nothing was changed");
   return showChanges(
     call,
     moves.map(({ topic, partition, replicas, addingReplicas }, at) => ({

@@ -6,21 +6,21 @@ import type { Args } from "../../frame/given.ts";
 import type { Fields, Options } from "../../frame/verb.ts";
 
 export const entityOptions = {
-  "--user": { description: "this user", value: "NAME" },
-  "--client-id": { description: "clients that call themselves so", value: "NAME" },
-  "--ip": { description: "whoever connects from this address", value: "ADDRESS" },
+  "--user": { description: "user name", value: "NAME" },
+  "--client-id": { description: "client ID", value: "NAME" },
+  "--ip": { description: "client IP address", value: "ADDRESS" },
   "--default": {
-    description: "whoever has no quota of his own",
-    value: "WHAT",
+    description: "use the default quota for this entity type",
+    value: "TYPE",
     among: ["user", "client-id", "ip"],
     isMany: true,
   },
 } as const satisfies Options;
 
 export const entityFields = {
-  user: { description: "the user; (default): those without a quota of their own", isRare: true },
-  clientId: { description: "the client id, or (default)", isRare: true },
-  ip: { description: "the address, or (default)", isRare: true },
+  user: { description: "user name, or (default)", isRare: true },
+  clientId: { description: "client ID, or (default)", isRare: true },
+  ip: { description: "IP address, or (default)", isRare: true },
 } as const satisfies Fields;
 
 const DEFAULT = "(default)";
@@ -32,7 +32,7 @@ export function entityOf(args: Args): QuotaEntity | undefined {
   const named = types.flatMap((type): readonly (readonly [string, string | null])[] => {
     const name = args.text(`--${type}`);
     if (name !== undefined && defaults.includes(type)) {
-      throw usageError(`--${type} ${name} and --default ${type} are two different quotas`);
+      throw usageError(`--${type} ${name} can't be used with --default ${type}`);
     }
     if (name !== undefined) return [[type, name]];
     return defaults.includes(type) ? [[type, null]] : [];

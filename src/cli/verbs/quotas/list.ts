@@ -5,12 +5,12 @@ import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";
 
 export const command = verb({
-  description: "shows the quotas of users, client ids and addresses",
+  description: "list the quotas of users, client IDs and IP addresses",
   options: entityOptions,
   gives: {
     ...entityFields,
     quota: "producer_byte_rate, consumer_byte_rate, request_percentage, ...",
-    value: "how much a second, for each broker",
+    value: "limit per second, per broker",
   },
   async run({ args, show, requests }) {
     const quotas = await describeQuotas(await requests(), entityOf(args));

@@ -6,17 +6,17 @@ import { verb } from "../../frame/verb.ts";
 import { entityFields, entityOf, entityOptions, entityRow } from "./entity.ts";
 
 export const command = verb({
-  description: "limits how much somebody may send, fetch or ask, or lifts a limit",
+  description: "set or remove quotas",
   takes: "QUOTA=VALUE...",
-  options: { ...entityOptions, "--dry-run": { description: "checks all and changes nothing" } },
+  options: { ...entityOptions, "--dry-run": { description: "validate without making changes" } },
   gives: {
     ...entityFields,
-    quota: "its name",
-    value: "how much a second, for each broker; null: there is no such limit any more",
+    quota: "quota name",
+    value: "limit per second, per broker; null if removed",
   },
   changes: true,
-  details: `Quotas are producer_byte_rate and consumer_byte_rate in bytes, request_percentage of a thread's time,
-controller_mutation_rate, and connection_creation_rate for addresses. An empty value lifts one.`,
+  details: `QUOTA is producer_byte_rate or consumer_byte_rate (bytes), request_percentage (of one thread's time),
+controller_mutation_rate, or connection_creation_rate (for --ip). An empty value removes the quota.`,
   examples: [
     "quotas set --user alice producer_byte_rate=1048576",
     "quotas set --default client-id consumer_byte_rate=",
@@ -24,13 +24,13 @@ controller_mutation_rate, and connection_creation_rate for addresses. An empty v
   async run({ args, show, say, requests }) {
     const entity = entityOf(args);
     if (entity === undefined) {
-      throw usageError(`${args.called} needs --user, --client-id, --ip or --default`);
+      throw usageError(`${args.called} requires --user, --client-id, --ip or --default`);
     }
     const values = args.words.map((word) => {
       const [, quota, text = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
       const value = text === "" ? null : Number(text);
       if (quota === undefined || Number.isNaN(value)) {
-        throw usageError(`"${word}" is not QUOTA=VALUE, like producer_byte_rate=1048576`);
+        throw usageError(`invalid quota "${word}"; expected QUOTA=VALUE, like producer_byte_rate=1048576`);
       }
       return [quota, value] as const;
     });
@@ -38,7 +38,7 @@ controller_mutation_rate, and connection_creation_rate for addresses. An empty v
     const validateOnly = args.has("--dry-run");
     const [error] = await alterQuotas(await requests(), [change], { validateOnly });
     if (error) throw error;
-    if (validateOnly) say("nothing has been changed: this was --dry-run");
+    if (validateOnly) say("dry run: nothing was changed");
     show(values.map(([quota, value]) => ({ ...entityRow(entity), quota, value })));
   },
 });

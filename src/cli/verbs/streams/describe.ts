@@ -9,19 +9,19 @@ import type { StreamsApplication } from "./applications.ts";
 import { findApplications, kindOf } from "./applications.ts";
 
 export const command = verb({
-  description: "shows what an application of streams reads and keeps, and how far it is",
+  description: "show the topics and lag of streams applications",
   takes: "APPLICATION...",
   names: "groups",
   gives: {
-    application: "its id",
-    topic: "what it reads, or keeps its state in",
-    kind: "input: made by others. repartition: made by it, to bring equal keys together. changelog: what a store is restored from",
-    partition: "its number",
-    committed: "the next offset that it reads; null: nothing is committed, or it is a changelog",
-    end: "behind the last record; null: not known",
-    lag: "how many records are between the two",
-    client: "who reads it now; null: nobody",
-    host: { description: "where that is", isWide: true },
+    application: "application ID",
+    topic: "topic name",
+    kind: "input, repartition or changelog",
+    partition: "partition number",
+    committed: "committed offset; null if none, and for changelogs",
+    end: "log end offset; null if unknown",
+    lag: "number of unread records",
+    client: "client ID of the assigned member; null if unassigned",
+    host: { description: "address of the member", isWide: true },
   },
   async run({ args, show, requests }) {
     const admin = await requests();

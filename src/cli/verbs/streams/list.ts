@@ -5,15 +5,15 @@ import { verb } from "../../frame/verb.ts";
 import { findApplications } from "./applications.ts";
 
 export const command = verb({
-  description: "shows the applications of streams",
+  description: "list streams applications",
   takes: "[PATTERN...]",
   names: "groups",
   gives: {
-    application: "its id, which is that of its group",
-    state: "Stable, Empty (nobody runs it), PreparingRebalance and so on",
-    members: "processes and threads that run it",
-    lag: "how many records it has before it; null: not known",
-    topics: "how many topics it has made for itself",
+    application: "application ID, which is also its group ID",
+    state: "group state, such as Stable, Empty (not running) or PreparingRebalance",
+    members: "number of processes and threads running it",
+    lag: "number of unread records; null if unknown",
+    topics: "number of internal topics",
   },
   examples: ["streams list", "streams list 'orders-*'"],
   async run({ args, show, requests }) {

@@ -33,30 +33,30 @@ type Step = {
 
 export const command = verb({
   description:
-    "lets an application of streams begin anew: its topics and its state go, its inputs are read again",
+    "reset a streams application: delete its internal topics and state, and reread its input",
   takes: "APPLICATION",
   names: "groups",
   options: {
     ...targets,
     "--state-dir": {
-      description: "deletes the state in this directory, too; each machine has one",
+      description: "also delete the local state in this directory; repeat on each machine",
       value: "DIRECTORY",
       names: "files",
     },
-    "--dry-run": { description: "shows what would be done, and changes nothing" },
+    "--dry-run": { description: "show the plan without making changes" },
   },
   gives: {
-    does: "read: an input is read from another offset. delete: a topic of the application goes. forget: the state of a task goes",
-    name: "of the topic or the task",
-    partition: "its number, for inputs",
-    before: "where the application was; null: nowhere",
-    offset: "where it goes on",
+    does: "read (reset an input offset), delete (an internal topic) or forget (a task's state)",
+    name: "topic or task name",
+    partition: "partition number, for input topics",
+    before: "previous offset; null if none",
+    offset: "new offset",
     ...errorField,
   },
   changes: true,
   confirms: true,
-  details: `Without one of the options that begin with --to, --by and --shift inputs are read from their first record.
-Stop the application everywhere before.`,
+  details: `Stop all instances of the application first. By default, input topics are reset to the earliest
+offset.`,
   examples: [
     "streams reset orders-per-shop --dry-run",
     "streams reset orders-per-shop --to-datetime 2026-01-31T08:00:00Z --state-dir /var/lib/orders",
@@ -64,7 +64,7 @@ Stop the application everywhere before.`,
   async run(call) {
     const { args, say, confirm } = call;
     const [word = "", ...others] = args.words;
-    if (others.length > 0) throw usageError("streams reset takes one application at a time");
+    if (others.length > 0) throw usageError("streams reset only works with one application at a time");
     const requests = await call.requests();
     const applications = await findApplications(requests);
     const names = applications.map(({ groupId }) => groupId);
@@ -74,7 +74,7 @@ Stop the application everywhere before.`,
       args.has(name),
     );
     const target = hasTarget ? resetTargetOf(args) : { at: "earliest" as const };
-    if ("file" in target) throw usageError("streams reset takes no file");
+    if ("file" in target) throw usageError("streams reset doesn't support --from-file");
     const inputs = application.partitions.filter(
       ({ topic }) => kindOf(topic, application) === "input",
     );
@@ -87,18 +87,16 @@ Stop the application everywhere before.`,
         call,
         steps.map((step) => ({ ...step, error: null })),
       );
-      say("nothing has been changed: this was --dry-run");
+      say("dry run: nothing was changed");
       return code;
     }
     if (application.members.length > 0) {
       throw new CommandError(
-        `${application.groupId} runs in ${counted(application.members.length, "place")}: stop it first; ` +
-          `gofka groups describe ${application.groupId} shows where`,
+        `${application.groupId} is still running with ${counted(application.members.length, "member")}; stop it first ('gofka groups describe ${application.groupId}' lists the members)`,
       );
     }
     await confirm(
-      `This deletes ${counted(application.ownTopics.length, "topic")} of ${application.groupId} with all state, ` +
-        `and reads ${counted(inputs.length, "partition")} again.`,
+      `This deletes ${counted(application.ownTopics.length, "topic")} and all state of ${application.groupId}, and resets the offsets of ${counted(inputs.length, "partition")}.`,
     );
     const errors = await carryOut(requests, application, offsets);
     if (directory !== undefined) forget(directory, application.groupId);
@@ -169,7 +167,7 @@ async function carryOut(
 /** Returns undefined if the directory holds no state. Opening it would create some. */
 function stateIn(directory: string | undefined, say: (text: string) => void): string | undefined {
   if (directory === undefined || isStateDirectory(directory)) return directory;
-  say(`there is no state of an application in ${directory}`);
+  say(`no application state found in ${directory}`);
   return undefined;
 }
 

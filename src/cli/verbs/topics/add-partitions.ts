@@ -9,30 +9,30 @@ import { chooseNames } from "../choose.ts";
 const PARTITIONS_MAX = 100_000;
 
 export const command = verb({
-  description: "gives topics more partitions",
+  description: "add partitions to topics",
   takes: "TOPIC...",
   names: "topics",
   options: {
-    "--to": { description: "how many there are to be", value: "N" },
-    "--by": { description: "how many are to come", value: "N" },
-    "--dry-run": { description: "checks all and changes nothing" },
+    "--to": { description: "new total number of partitions", value: "N" },
+    "--by": { description: "number of partitions to add", value: "N" },
+    "--dry-run": { description: "validate without making changes" },
   },
   gives: {
-    topic: "its name",
-    before: "how many partitions it had",
-    partitions: "how many it has now",
+    topic: "topic name",
+    before: "previous number of partitions",
+    partitions: "new number of partitions",
     ...errorField,
   },
   changes: true,
-  details: `Records with a key go to other partitions afterwards, so the order of those with the same key ends there.
-Partitions cannot be taken away again.`,
+  details: `Adding partitions changes which partition a key maps to, so per-key ordering isn't preserved across
+the change. Partitions can't be removed.`,
   examples: ["topics add-partitions orders --to 12"],
   async run(call) {
     const { args, say } = call;
     const to = args.number("--to", { min: 1, max: PARTITIONS_MAX });
     const by = args.number("--by", { min: 1, max: PARTITIONS_MAX });
     if ((to === undefined) === (by === undefined)) {
-      throw usageError(`${args.called} needs either --to N or --by N`);
+      throw usageError(`${args.called} requires either --to N or --by N`);
     }
     const requests = await call.requests();
     const topics = await describeTopics(requests, null);
@@ -52,7 +52,7 @@ Partitions cannot be taken away again.`,
     const validateOnly = args.has("--dry-run");
     const changed = await createPartitions(requests, plans, { validateOnly });
     const errors = new Map(changed.map(({ topic, error }) => [topic, error]));
-    if (validateOnly) say("nothing has been changed: this was --dry-run");
+    if (validateOnly) say("dry run: nothing was changed");
     return showChanges(
       call,
       plans.map(({ topic, before, count }) => {

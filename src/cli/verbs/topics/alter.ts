@@ -8,11 +8,11 @@ import { chooseNames } from "../choose.ts";
 import { settingChanges, settingOptions } from "../setting-changes.ts";
 
 export const command = verb({
-  description: "changes the settings of topics",
+  description: "change the settings of topics",
   takes: "TOPIC...",
   names: "topics",
-  options: { ...settingOptions, "--dry-run": { description: "checks all and changes nothing" } },
-  gives: { topic: "its name", ...errorField },
+  options: { ...settingOptions, "--dry-run": { description: "validate without making changes" } },
+  gives: { topic: "topic name", ...errorField },
   changes: true,
   examples: ["topics alter orders --set retention.ms=86400000 --unset cleanup.policy"],
   async run(call) {
@@ -25,7 +25,7 @@ export const command = verb({
     );
     const validateOnly = args.has("--dry-run");
     const changed = await alterConfigs(requests, changes, { validateOnly });
-    if (validateOnly) say("nothing has been changed: this was --dry-run");
+    if (validateOnly) say("dry run: nothing was changed");
     return showChanges(
       call,
       changed.map(({ name, error }) => ({ topic: name, error })),

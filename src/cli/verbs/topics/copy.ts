@@ -15,19 +15,20 @@ import {
 import { assignmentsFor } from "../../records/read-range.ts";
 
 export const command = verb({
-  description: "copies a topic, also into another cluster",
+  description: "copy a topic within a cluster or to another one",
   takes: "TOPIC NEW-TOPIC",
   names: "topics",
   changes: true,
   options: {
-    "--to-server": { description: "brokers of the other cluster", value: "HOST:PORT" },
+    "--to-server": { description: "brokers of the destination cluster", value: "HOST:PORT" },
     ...newTopicOptions,
   },
   gives: newTopicFields,
   isOne: true,
   details:
-    "The new topic must not exist yet. It gets the partitions and the settings of the old one. Records that are written after the " +
-    `copy has begun are left out, and so are those of open transactions. ${aboutRetention}`,
+    `The new topic must not exist. It gets the source's partition count and settings. Records written
+after the copy starts and records of open transactions are not copied.
+${aboutRetention}`,
   examples: ["topics copy orders orders-2027", "topics copy orders orders --to-server test:9092"],
   async run(call) {
     const { args, show } = call;

@@ -10,30 +10,30 @@ const PARTITIONS_MAX = 100_000;
 const REPLICAS_MAX = 32_767;
 
 export const command = verb({
-  description: "makes topics",
+  description: "create topics",
   takes: "TOPIC...",
   options: {
     "--partitions": {
-      description: "how many each is to have (default: as the brokers are set)",
+      description: "number of partitions (default: the broker's num.partitions)",
       value: "N",
     },
     "--replicas": {
-      description: "on how many brokers each partition is kept (default: as the brokers are set)",
+      description: "replication factor (default: the broker's default.replication.factor)",
       value: "N",
     },
     "--assignment": {
-      description: "the brokers of each partition, with commas between partitions: 1:2,2:3,3:1",
+      description: "brokers for each partition, such as 1:2,2:3,3:1",
       value: "BROKERS",
     },
-    "--config": { description: "a setting of the topics", value: "KEY=VALUE", isMany: true },
-    "--if-not-exists": { description: "leaves alone those that are there already" },
-    "--dry-run": { description: "checks all and makes nothing" },
+    "--config": { description: "topic setting", value: "KEY=VALUE", isMany: true },
+    "--if-not-exists": { description: "skip topics that already exist" },
+    "--dry-run": { description: "validate without making changes" },
   },
   gives: {
-    topic: "its name",
-    partitions: "how many it has; null: not told",
-    replicas: "how many of each partition; null: not told",
-    id: { description: "its id; null: not told", isWide: true },
+    topic: "topic name",
+    partitions: "number of partitions; null if unknown",
+    replicas: "replication factor; null if unknown",
+    id: { description: "topic ID; null if unknown", isWide: true },
     ...errorField,
   },
   changes: true,
@@ -52,7 +52,7 @@ export const command = verb({
     const partitions = args.number("--partitions", { min: 1, max: PARTITIONS_MAX });
     const replicationFactor = args.number("--replicas", { min: 1, max: REPLICAS_MAX });
     if (assignment !== undefined && (partitions ?? replicationFactor) !== undefined) {
-      throw usageError("--assignment says all: leave out --partitions and --replicas");
+      throw usageError("--assignment can't be used with --partitions or --replicas");
     }
     const configs = Object.fromEntries(args.pairs("--config"));
     const plans = [...new Set(args.words)].map((topic) => ({
@@ -75,7 +75,7 @@ export const command = verb({
         error: isThere && error?.code === "TOPIC_ALREADY_EXISTS" ? null : error,
       })),
     );
-    if (isDry) say("nothing has been made: this was --dry-run");
+    if (isDry) say("dry run: nothing was changed");
     return code;
   },
 });

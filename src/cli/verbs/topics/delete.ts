@@ -7,11 +7,11 @@ import { verb } from "../../frame/verb.ts";
 import { counted, namesInLine } from "../../frame/text.ts";
 
 export const command = verb({
-  description: "deletes topics with all their records",
+  description: "delete topics and all their records",
   takes: "TOPIC...",
   names: "topics",
-  options: { "--if-exists": { description: "passes over names that do not exist" } },
-  gives: { topic: "its name", ...errorField },
+  options: { "--if-exists": { description: "skip topics that don't exist" } },
+  gives: { topic: "topic name", ...errorField },
   changes: true,
   confirms: true,
   examples: ["topics delete orders", "topics delete 'test-*' --yes"],

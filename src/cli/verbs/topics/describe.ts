@@ -11,26 +11,26 @@ import { chooseNames } from "../choose.ts";
 
 export const command = verb({
   description:
-    "shows the partitions of topics, where they are, and the settings that differ from the default",
+    "show the partitions, replicas and settings of topics",
   takes: "[TOPIC...]",
   names: "topics",
   gives: {
-    topic: "its name",
-    id: "its id; null: the broker does not tell",
-    replicas: "how many of each partition",
-    settings: "those that somebody has set, by their names",
+    topic: "topic name",
+    id: "topic ID; null if unknown",
+    replicas: "replication factor",
+    settings: "settings that are set on the topic itself",
     records: {
-      description: "between the beginnings and the ends, those included that compaction has taken",
+      description: "number of offsets in all partitions, including compacted records",
     },
     partitions: {
-      description: "where each of them is",
+      description: "the topic's partitions",
       of: {
-        partition: "its number",
-        leader: "the broker that serves it; null: none does",
-        replicas: "the brokers that keep it; the first leads by preference",
-        inSync: "those of them that have all",
-        begin: "the first offset that is there; null: not known",
-        end: "the next one to be written; null: not known",
+        partition: "partition number",
+        leader: "ID of the leader; null if there is none",
+        replicas: "brokers with a replica, preferred leader first",
+        inSync: "in-sync replicas",
+        begin: "log start offset; null if unknown",
+        end: "log end offset; null if unknown",
       },
     },
   },
@@ -47,7 +47,7 @@ export const command = verb({
       ),
     );
     const topics = seen.filter(({ name }) => names.has(name));
-    progress(`asking about ${counted(topics.length, "topic")}`);
+    progress(`describing ${counted(topics.length, "topic")}`);
     const [settings, { ends, errors }] = await Promise.all([
       settingsOf(requests, topics),
       endsOf(requests, topics),
@@ -77,9 +77,9 @@ export const command = verb({
         .map(({ partition }) => `${topic}-${partition}`),
     );
     if (leaderless.length > 0) {
-      say(`gofka: no broker leads ${leaderless[0]}; gofka cluster health shows what is missing`);
+      say(`gofka: ${leaderless[0]} has no leader; run 'gofka cluster health' for details`);
     }
-    for (const error of errors) say(`gofka: offsets are missing: ${error}`);
+    for (const error of errors) say(`gofka: some offsets are unavailable: ${error}`);
     return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });

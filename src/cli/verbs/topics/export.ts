@@ -17,18 +17,19 @@ import { assignmentsFor } from "../../records/read-range.ts";
 import { knownTopic } from "../../records/new-topic.ts";
 
 export const command = verb({
-  description: "writes all of a topic into files, batches as they are",
+  description: "export a topic's record batches to files",
   takes: "TOPIC FOLDER",
   names: "topics",
   gives: {
-    partition: "its number",
-    begin: "the first offset that is exported",
-    end: "the offset behind the last one",
-    segments: "how many files with batches it has",
+    partition: "partition number",
+    begin: "first exported offset",
+    end: "offset after the last exported record",
+    segments: "number of segment files",
   },
   details:
-    "Each topic has a folder of its own there, and each file of batches one beside it that describes it and is written last. " +
-    "What is under way in transactions is left out. A topic goes into a folder only once. For people `gofka consume TOPIC --until end --format json` writes lines.",
+    `Each topic gets its own subdirectory, which must be empty. Every segment file has a metadata file
+that is written last. Records of open transactions are not exported. For readable output, use
+gofka consume TOPIC --until end --format json instead.`,
   examples: ["topics export orders ./backup"],
   async run({ args, requests: connect, show, progress }) {
     const [name = "", folder = ""] = args.words;
@@ -66,9 +67,9 @@ function makeEmpty(own: string): void {
     throw new CommandError(`cannot write to ${own}: ${(error as Error).message}`);
   }
   if (names.length === 0) return;
-  const found = names.includes("topic.json") ? "has an export" : "has the beginning of an export";
+  const found = names.includes("topic.json") ? "already contains an export" : "already contains an incomplete export";
   throw new CommandError(
-    `${own} ${found} of this topic already; take another folder, or remove it`,
+    `${own} ${found} of this topic; remove it, or use another directory`,
   );
 }
 

@@ -12,7 +12,7 @@ import {
 } from "../../records/new-topic.ts";
 
 export const command = verb({
-  description: "creates a topic from the files of topics export",
+  description: "create a topic from the files of gofka topics export",
   takes: "FOLDER [TOPIC]",
   names: "files",
   changes: true,
@@ -20,16 +20,17 @@ export const command = verb({
   gives: newTopicFields,
   isOne: true,
   details:
-    "The topic must not exist yet. It gets the partitions and the settings of the exported one, and its name unless you give " +
-    "another. Records keep keys, headers, times and partitions; offsets are new. All files are checked before anything is " +
-    `written. ${aboutRetention}`,
+    `The topic must not exist. It gets the exported topic's partition count and settings, and by default
+its name. Records keep their keys, headers, timestamps and partitions, but get new offsets. All
+files are verified before anything is written.
+${aboutRetention}`,
   examples: ["topics import ./backup orders-restored"],
   async run(call) {
     const { args, show, progress } = call;
     const [folder = "", name] = args.words;
     const { topic: exported, segments } = openArchive(folder);
     for (const [at, segment] of segments.entries()) {
-      progress(`checks file ${at + 1} of ${segments.length}`);
+      progress(`verifying file ${at + 1} of ${segments.length}`);
       checkSegment(segment);
     }
     const parts = () => recordsOf(segments);

@@ -5,23 +5,23 @@ import { verb } from "../../frame/verb.ts";
 import { patternOf } from "../choose.ts";
 
 export const command = verb({
-  description: "shows the topics",
+  description: "list topics",
   takes: "[PATTERN...]",
   names: "topics",
   options: {
-    "--internal": { description: "also those that the cluster keeps for itself" },
-    "--unhealthy": { description: "only those that lack a leader or a replica" },
+    "--internal": { description: "include internal topics" },
+    "--unhealthy": { description: "only topics with leaderless or under-replicated partitions" },
   },
   gives: {
-    topic: "its name",
-    partitions: "how many it has",
-    replicas: "how many of each partition",
+    topic: "topic name",
+    partitions: "number of partitions",
+    replicas: "replication factor",
     lacking: {
-      description: "partitions without a leader, or with a replica that is offline or out of sync",
+      description: "number of partitions without a leader, or with an offline or out-of-sync replica",
       isRare: true,
     },
-    internal: { description: "whether the cluster keeps it for itself", isWide: true },
-    id: { description: "its id; null: the broker does not tell", isWide: true },
+    internal: { description: "whether it is an internal topic", isWide: true },
+    id: { description: "topic ID; null if unknown", isWide: true },
   },
   examples: ["topics list", "topics list 'orders-*' --format json"],
   async run({ args, show, requests }) {

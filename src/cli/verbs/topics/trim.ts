@@ -11,20 +11,20 @@ import { choosePartitions } from "../choose.ts";
 import { timeOf } from "../../frame/times.ts";
 
 export const command = verb({
-  description: "deletes the oldest records of topics",
+  description: "delete the oldest records of topics",
   takes: "TOPIC[:PARTITION,...]...",
   names: "topics",
   options: {
-    "--before-offset": { description: "all before this one", value: "N" },
-    "--before-time": { description: "all that are older", value: "TIME" },
-    "--all": { description: "all that is there now" },
+    "--before-offset": { description: "delete records before this offset", value: "N" },
+    "--before-time": { description: "delete records older than this time", value: "TIME" },
+    "--all": { description: "delete all current records" },
   },
   gives: {
-    topic: "its name",
-    partition: "its number",
-    begin: "the first offset that was there",
-    trimmed: "how many offsets go",
-    newBegin: "the first offset that is there now",
+    topic: "topic name",
+    partition: "partition number",
+    begin: "previous log start offset",
+    trimmed: "number of offsets deleted",
+    newBegin: "new log start offset",
     ...errorField,
   },
   changes: true,
@@ -66,7 +66,7 @@ export const command = verb({
     const within = plans.filter(({ begin, offset }) => offset > begin);
     if (within.length > 0) {
       await confirm(
-        `This deletes ${counted(gone, "record")} of ${counted(within.length, "partition")}: ` +
+        `This deletes ${counted(gone, "record")} from ${counted(within.length, "partition")}: ` +
           within
             .map(({ topic, partition, offset }) => `${topic}-${partition} before ${offset}`)
             .join(", "),
@@ -97,7 +97,7 @@ function wantedOf(args: Args): { readonly offset: number } | { readonly time: nu
   const time = args.text("--before-time");
   const isAll = args.has("--all");
   if ([offset !== undefined, time !== undefined, isAll].filter(Boolean).length !== 1) {
-    throw usageError(`${args.called} needs one of --before-offset N, --before-time TIME and --all`);
+    throw usageError(`${args.called} requires exactly one of --before-offset N, --before-time TIME and --all`);
   }
   if (time !== undefined) return { time: timeOf("--before-time", time) };
   return { offset: offset ?? Infinity };

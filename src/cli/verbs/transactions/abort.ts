@@ -10,21 +10,21 @@ import { partitionsOf } from "../choose.ts";
 import { isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  description: "ends a transaction that hangs in a partition; its records count as aborted",
+  description: "abort a hanging transaction in a partition",
   takes: "TOPIC:PARTITION",
   names: "topics",
   options: {
     "--start": {
-      description: "the one that begins at this offset, as find-hanging shows it",
+      description: "start offset of the transaction, as shown by find-hanging",
       value: "OFFSET",
     },
-    "--producer": { description: "the one of this producer id", value: "ID" },
+    "--producer": { description: "producer ID of the transaction", value: "ID" },
   },
   gives: {
-    topic: "where it was open",
-    partition: "its number",
-    producer: "the producer id",
-    start: "where it began",
+    topic: "topic name",
+    partition: "partition number",
+    producer: "producer ID",
+    start: "start offset of the transaction",
   },
   isOne: true,
   changes: true,
@@ -33,12 +33,12 @@ export const command = verb({
     const { topic, partitions } = partitionsOf(args.words[0] ?? "");
     const [partition, ...others] = partitions ?? [];
     if (partition === undefined || others.length > 0) {
-      throw usageError(`${args.called} takes one partition, like ${topic}:0`);
+      throw usageError(`${args.called} requires exactly one partition, like ${topic}:0`);
     }
     const [start, producer] = [args.number("--start"), args.number("--producer")];
     if (start === undefined && producer === undefined) {
       throw usageError(
-        `${args.called} needs --start OFFSET or --producer ID; gofka transactions find-hanging shows both`,
+        `${args.called} requires --start OFFSET or --producer ID; run 'gofka transactions find-hanging' to find them`,
       );
     }
     const requests = await connect();
@@ -51,13 +51,12 @@ export const command = verb({
         (producer === undefined || producerId === producer),
     );
     if (found === undefined) {
-      throw new CommandError(`no such transaction is open in ${topic}-${partition}`);
+      throw new CommandError(`no matching open transaction in ${topic}-${partition}`);
     }
     const { producerId, producerEpoch, coordinatorEpoch, transactionStart, lastTimestampMs } =
       found;
     await confirm(
-      `This aborts the transaction of producer ${producerId} in ${topic}-${partition} that begins at ` +
-        `${transactionStart} and last wrote at ${isoTime(lastTimestampMs)}. If the producer lives, what it wrote is lost`,
+      `This aborts the transaction of producer ${producerId} in ${topic}-${partition}, which starts at offset ${transactionStart} and last wrote at ${isoTime(lastTimestampMs)}. If the producer is still running, its writes are lost`,
     );
     await abortTransaction(requests, {
       ...{ topic, partition, producerId, producerEpoch, coordinatorEpoch },

@@ -13,18 +13,18 @@ import { verb } from "../../frame/verb.ts";
 import { isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  description: "shows what a transactional id is at, and where",
+  description: "show the state and partitions of transactions",
   takes: "ID...",
   gives: {
-    id: "the transactional id",
-    state: "Ongoing, CompleteCommit and so on",
-    producer: "the producer id",
-    epoch: "its epoch",
-    coordinator: "the broker that looks after it",
-    started: "when its open transaction began; null: none is open",
-    runsMs: { description: "for how many ms it has run; null: none is open", isRare: true },
-    timeoutMs: "after how many ms the cluster ends it",
-    partitions: "where it has written, as topic-partition",
+    id: "transactional ID",
+    state: "transaction state, such as Ongoing or CompleteCommit",
+    producer: "producer ID",
+    epoch: "producer epoch",
+    coordinator: "ID of the coordinating broker",
+    started: "start time of the open transaction; null if none",
+    runsMs: { description: "age of the open transaction in milliseconds; null if none", isRare: true },
+    timeoutMs: "transaction timeout in milliseconds",
+    partitions: "partitions in the transaction, as topic-partition",
     ...errorField,
   },
   async run(call) {

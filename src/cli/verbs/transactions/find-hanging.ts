@@ -8,23 +8,23 @@ import { durationOf, isoTime } from "../../frame/times.ts";
 
 export const command = verb({
   description:
-    "finds transactions that nobody will end; readers of committed records wait behind them",
+    "find hanging transactions, which block read_committed consumers",
   takes: "[TOPIC...]",
   names: "topics",
   options: {
     "--older-than": {
       description:
-        "at least the brokers' transaction.max.timeout.ms, or slow ones are taken for hanging (default 15m)",
+        "minimum age; use at least the brokers' transaction.max.timeout.ms (default 15m)",
       value: "DURATION",
     },
   },
   gives: {
-    topic: "where it is open",
-    partition: "its number",
-    producer: "the producer id",
-    start: "where it begins",
-    last: "when it last wrote",
-    id: "the transactional id; null: no coordinator knows the producer",
+    topic: "topic name",
+    partition: "partition number",
+    producer: "producer ID",
+    start: "start offset of the transaction",
+    last: "time of its last write",
+    id: "transactional ID; null if no coordinator knows the producer",
   },
   examples: ["transactions find-hanging", "transactions abort orders:0 --start 4711"],
   async run({ args, show, progress, requests: connect }) {
@@ -43,7 +43,7 @@ export const command = verb({
       .flatMap(({ name: topic, partitions: some }) =>
         some.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition })),
       );
-    progress(`looking at ${partitions.length} partitions`);
+    progress(`checking ${partitions.length} partitions`);
     const hanging = await findHangingTransactions(requests, partitions, olderThanMs);
     show(
       hanging.map(({ topic, partition, producerId, start, lastTimestampMs, transactionalId }) => ({

@@ -13,27 +13,27 @@ const states = [
 ];
 
 export const command = verb({
-  description: "shows the transactional ids and what they are at",
+  description: "list transactional IDs and their states",
   options: {
     "--state": {
-      description: "only those in this state, like Ongoing",
+      description: "only transactions in this state, such as Ongoing",
       value: "STATE",
       isMany: true,
     },
     "--longer-than": {
-      description: "only those that have run for longer, like 10m",
+      description: "only transactions open for longer than this, such as 10m",
       value: "DURATION",
     },
     "--matching": {
-      description: "only ids that a regular expression (RE2) fits",
+      description: "only IDs that match this regular expression (RE2)",
       value: "PATTERN",
     },
   },
   gives: {
-    id: "the transactional id",
-    state: "Ongoing, CompleteCommit and so on",
-    producer: "the producer id",
-    coordinator: "the broker that looks after it",
+    id: "transactional ID",
+    state: "transaction state, such as Ongoing or CompleteCommit",
+    producer: "producer ID",
+    coordinator: "ID of the coordinating broker",
   },
   async run({ args, show, say, requests }) {
     const wanted = statesIn(args.all("--state"), states);
@@ -49,7 +49,7 @@ export const command = verb({
       })),
     );
     for (const error of errors.values())
-      say(`gofka: transactions are missing: ${explainError(error).message}`);
+      say(`gofka: the list of transactions is incomplete: ${explainError(error).message}`);
     return errors.size === 0 ? ExitCode.OK : ExitCode.FAILED;
   },
 });

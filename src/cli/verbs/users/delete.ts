@@ -7,9 +7,9 @@ import { chooseNames } from "../choose.ts";
 import { namesInLine } from "../../frame/text.ts";
 
 export const command = verb({
-  description: "takes the passwords of users away, so that they cannot log in by SCRAM any more",
+  description: "delete the SCRAM credentials of users",
   takes: "USER...",
-  gives: { user: "his name", ...errorField },
+  gives: { user: "user name", ...errorField },
   changes: true,
   confirms: true,
   async run(call) {
@@ -24,7 +24,7 @@ export const command = verb({
       ),
     );
     const toDelete = users.filter(({ user }) => names.has(user));
-    await confirm(`These cannot log in any more: ${namesInLine([...names])}`);
+    await confirm(`This deletes the SCRAM credentials of: ${namesInLine([...names])}`);
     const deletions = toDelete.flatMap(({ user, credentials }) =>
       credentials.map(({ mechanism }) => ({ user, mechanism })),
     );

@@ -6,12 +6,12 @@ import { chooseNames, isPattern } from "../choose.ts";
 import { verb } from "../../frame/verb.ts";
 
 export const command = verb({
-  description: "shows who can log in by SCRAM",
+  description: "list SCRAM users",
   takes: "[USER...]",
   gives: {
-    user: "his name",
+    user: "user name",
     mechanism: "SCRAM-SHA-256 or SCRAM-SHA-512",
-    iterations: "how often the password is hashed",
+    iterations: "number of hash iterations",
     ...errorField,
   },
   async run(call) {

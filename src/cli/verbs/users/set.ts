@@ -15,25 +15,25 @@ const ITERATIONS_MIN = 4_096;
 const ITERATIONS_MAX = 16_384;
 
 export const command = verb({
-  description: "gives a user a password to log in with by SCRAM, or another one",
+  description: "set or change a user's SCRAM password",
   takes: "USER",
   options: {
     "--password-file": {
-      description: "its first line is the password; -: stdin. Left out: you are asked",
+      description: "read the password from this file's first line; - for stdin (default: prompt)",
       value: "FILE",
       names: "files",
     },
     "--mechanism": {
-      description: "how the user logs in (default SCRAM-SHA-512)",
+      description: "SCRAM mechanism (default SCRAM-SHA-512)",
       value: "NAME",
       among: mechanisms,
     },
-    "--iterations": { description: "how often the password is hashed (default 4096)", value: "N" },
+    "--iterations": { description: "number of hash iterations (default 4096)", value: "N" },
   },
-  gives: { user: "his name", mechanism: "how he logs in", ...errorField },
+  gives: { user: "user name", mechanism: "SCRAM mechanism", ...errorField },
   changes: true,
-  details: `The password is never taken from the command line, where other users of the machine and the shell's history
-would have it. Brokers are told what it proves itself by, and not the password.`,
+  details: `The password can't be passed as an argument, where other users and the shell history would see it.
+Brokers receive a salted hash, never the password.`,
   examples: ["users set alice", "users set alice --password-file - < alice.txt"],
   async run(call) {
     const { args } = call;
@@ -65,12 +65,12 @@ async function passwordFor(
   }
   if (!terminal.isInteractive) {
     throw usageError(
-      "nobody is there to be asked for the password: name a file with --password-file",
+      "--password-file is required when not running interactively",
     );
   }
   const typed = await terminal.ask(`Password for ${user}: `, { isSecret: true });
-  if (typed === "") throw usageError("the password is empty; nothing has been done");
-  const again = await terminal.ask("The same again: ", { isSecret: true });
-  if (again !== typed) throw usageError("the two are not the same; nothing has been done");
+  if (typed === "") throw usageError("the password is empty; nothing was changed");
+  const again = await terminal.ask("Confirm password: ", { isSecret: true });
+  if (again !== typed) throw usageError("the passwords don't match; nothing was changed");
   return typed;
 }
