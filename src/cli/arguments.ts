@@ -145,9 +145,7 @@ function withValue(start: StartArguments, name: string, value: string): StartArg
       return notOneOf(name, logLevels, value);
     }
     case "--data-dir":
-      return value === ""
-        ? "--data-dir must not be empty"
-        : { ...start, dataDirectory: value };
+      return value === "" ? "--data-dir must not be empty" : { ...start, dataDirectory: value };
     default: {
       const setting = parsePair("--set", value);
       if (typeof setting === "string") return setting;

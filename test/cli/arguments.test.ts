@@ -61,10 +61,10 @@ describe("parseArguments", () => {
     assert.match(problem("start --port 65536"), /0 to 65535, got "65536"/);
     assert.match(problem("start --port -1"), /got "-1"/);
     assert.match(problem("start --workers many"), /got "many"/);
-    assert.match(problem("start --data-dir"), /needs a value/);
+    assert.match(problem("start --data-dir"), /requires a value/);
     assert.match(problem("start --set novalue"), /KEY=VALUE, got "novalue"/);
-    assert.match(problem("start --colour red"), /no option --colour/);
+    assert.match(problem("start --colour red"), /unknown option --colour/);
     assert.match(problem("start --log-level loud"), /must be one of trace, .*, silent; got "loud"/);
-    assert.match(problem("start a b"), /takes one settings file, and "b" is a second one/);
+    assert.match(problem("start a b"), /unexpected argument "b"; .* only one settings file/);
   });
 });

@@ -57,9 +57,9 @@ describe("gofka start --check", () => {
     assert.equal(rowOf(out, "num.io.threads"), undefined);
     assert.match(
       out,
-      /^Listens on\n {2}PLAINTEXT 127\.0\.0\.1:0; advertised to clients as 127\.0\.0\.1:0$/m,
+      /^Listeners\n {2}PLAINTEXT 127\.0\.0\.1:0; advertised to clients as 127\.0\.0\.1:0$/m,
     );
-    assert.ok(out.includes(`Keeps its data in\n  ${data} (would be created)\n`));
+    assert.ok(out.includes(`Data directories\n  ${data} (would be created)\n`));
     assert.match(out, /^Warnings\n.*line 7: zookeeper\.connect has no effect/m);
     assert.match(out, /^The node can start\.$/m);
     assert.deepEqual(readdirSync(scratch), ["server.properties"]);
@@ -70,7 +70,10 @@ describe("gofka start --check", () => {
     const { code, out } = await check(t, words);
     assert.equal(code, 0, out);
     assert.equal(rowOf(out, "num.io.threads"), "num.io.threads 8 default");
-    assert.equal(rowOf(out, "log.retention.ms"), "log.retention.ms 3600000 by log.retention.hours");
+    assert.equal(
+      rowOf(out, "log.retention.ms"),
+      "log.retention.ms 3600000 from log.retention.hours",
+    );
     assert.equal(rowOf(out, "listeners"), "listeners PLAINTEXT://127.0.0.1:0 --port");
     assert.equal(rowOf(out, "log.dirs"), "log.dirs ./gofka-data default");
     assert.ok(!existsSync("gofka-data"));

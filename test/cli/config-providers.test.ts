@@ -107,9 +107,9 @@ describe("config.providers", () => {
       env,
       /broker\.rack: \$\{env:NONE\} cannot be replaced: .* variable NONE is not set/,
     ],
-    ["${env:a:DATA}", env, /it has to be of the form \$\{env:NAME\}/],
-    ["${vault:a:b}", env, /there is no config provider "vault"/],
-    ["${env:DATA}", {}, /there is no config provider "env"; add it to config\.providers/],
+    ["${env:a:DATA}", env, /expected \$\{env:NAME\}/],
+    ["${vault:a:b}", env, /unknown config provider "vault"/],
+    ["${env:DATA}", {}, /unknown config provider "env"; add it to config\.providers/],
     ["${DATA}", env, /\$\{DATA\} isn't expanded; .* \$\{env:DATA\}/],
     ["${file:rack}", file, /\$\{file:PATH:KEY\}/],
     ["${file:/none/such:rack}", file, /cannot read \/none\/such: ENOENT/],
@@ -120,7 +120,7 @@ describe("config.providers", () => {
       { "config.providers": "vault" },
       /config\.providers\.vault\.class: is not set; set it to one of/,
     ],
-    ["x", { ...env, "config.providers.env.class": "com.x.Y" }, /Gofka has no com\.x\.Y; set/],
+    ["x", { ...env, "config.providers.env.class": "com.x.Y" }, /com\.x\.Y is not supported; set/],
   ];
   for (const [rack, settings, expected] of refused) {
     it(`rejects ${rack} with ${JSON.stringify(settings)}`, () => {
@@ -130,7 +130,10 @@ describe("config.providers", () => {
 
   it("doesn't substitute a password that only resembles a variable", () => {
     assert.equal(rackWith("x", { "ssl.key.password": "a${b:c}" }), "x");
-    assert.match(rackWith("x", { "ssl.key.password": "${env:SECRET}" })[0]!, /no config provider/);
+    assert.match(
+      rackWith("x", { "ssl.key.password": "${env:SECRET}" })[0]!,
+      /unknown config provider/,
+    );
   });
 
   it("keeps substituted values out of error messages", () => {

@@ -22,7 +22,8 @@ describe("settings from the environment", () => {
     ["KAFKA_HEAP_OPTS", undefined],
     ["NUM_PARTITIONS", undefined],
   ] as const) {
-    it(`maps ${variable} to ${key ?? "no setting"}`, () => assert.equal(settingForVariable(variable), key));
+    it(`maps ${variable} to ${key ?? "no setting"}`, () =>
+      assert.equal(settingForVariable(variable), key));
   }
 
   it("accepts the CLUSTER_ID that most Compose files use", () => {
@@ -60,8 +61,8 @@ describe("settings from the environment", () => {
     assert.ok("settings" in resolved);
     assert.equal(resolved.settings.numPartitions, 1);
     assert.deepEqual(resolved.warnings, [
-      "the environment sets KAFKA_NUM_PARTITIONS and 1 more like it, without effect: " +
-        "add --env-settings to have such variables read",
+      "ignoring KAFKA_NUM_PARTITIONS and 1 more in the environment; " +
+        "add --env-settings to read such variables",
     ]);
     const others = started({
       KAFKA_HOME: "/opt/kafka",
@@ -80,7 +81,7 @@ describe("settings from the environment", () => {
     });
     const misspelt = started({ KAFKA_NUM_PARTITION: "5" }, "--env-settings");
     assert.deepEqual("warnings" in misspelt && misspelt.warnings, [
-      "KAFKA_NUM_PARTITION is no setting; did you mean num.partitions?",
+      "KAFKA_NUM_PARTITION is not a known setting; did you mean num.partitions?",
     ]);
   });
 });

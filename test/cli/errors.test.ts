@@ -78,9 +78,9 @@ describe("gofka start errors", () => {
   it("suggests a correction for an unknown command or option", async (t) => {
     const program = runGofka(t, ["strat"]);
     assert.equal((await program.ended()).code, 2);
-    assert.equal(program.stderr, 'gofka: there is no command "strat"; did you mean gofka start?\n');
+    assert.equal(program.stderr, 'gofka: unknown command "strat"; did you mean gofka start?\n');
     assert.deepEqual(await errors(t, ["start", "--prot", "9"]), [
-      "there is no option --prot; did you mean --port?",
+      "unknown option --prot; did you mean --port?",
     ]);
   });
 

@@ -43,6 +43,6 @@ describe("help", () => {
 
   it("quotes an unknown option as it was typed", async () => {
     const { err } = await gofka("acls list --hosts a");
-    assert.equal(err, "gofka: there is no option --hosts; did you mean --host?\n");
+    assert.equal(err, "gofka: unknown option --hosts; did you mean --host?\n");
   });
 });

@@ -19,11 +19,11 @@ describe("--port and --data-dir", () => {
   });
 
   const ports: readonly [string, Record<string, string>, Record<string, string>][] = [
-    ["of no listener", {}, { listeners: "PLAINTEXT://127.0.0.1:7" }],
-    ["of one", { listeners: "PLAINTEXT://:9092" }, { listeners: "PLAINTEXT://:7" }],
-    ["of an IPv6 one", { listeners: "A://[::1]:9092" }, { listeners: "A://[::1]:7" }],
+    ["of the default listener", {}, { listeners: "PLAINTEXT://127.0.0.1:7" }],
+    ["of a single listener", { listeners: "PLAINTEXT://:9092" }, { listeners: "PLAINTEXT://:7" }],
+    ["of an IPv6 listener", { listeners: "A://[::1]:9092" }, { listeners: "A://[::1]:7" }],
     [
-      "of the first that is no controller's",
+      "of the first listener that isn't a controller listener",
       {
         listeners: "controller://:9093, PLAINTEXT://:9092, OTHER://:9094",
         "controller.listener.names": "CONTROLLER",
@@ -31,7 +31,7 @@ describe("--port and --data-dir", () => {
       { listeners: "controller://:9093,PLAINTEXT://:7,OTHER://:9094" },
     ],
     [
-      "where clients are told of it",
+      "in advertised.listeners too",
       {
         listeners: "PLAINTEXT://:9092",
         "advertised.listeners": "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
@@ -42,12 +42,12 @@ describe("--port and --data-dir", () => {
       },
     ],
     [
-      "but not where clients are told of another",
+      "but keeps a different advertised port",
       { listeners: "PLAINTEXT://:9092", "advertised.listeners": "PLAINTEXT://example.com:29092" },
       { listeners: "PLAINTEXT://:7", "advertised.listeners": "PLAINTEXT://example.com:29092" },
     ],
     [
-      "of none when all are controllers'",
+      "of no listener if all are controller listeners",
       { listeners: "CONTROLLER://:9093", "controller.listener.names": "CONTROLLER" },
       { listeners: "CONTROLLER://:9093" },
     ],

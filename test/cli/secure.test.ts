@@ -66,7 +66,10 @@ describe("gofka secure", () => {
       string
     >;
     const password = supplied["sasl_plain_password"]!;
-    assert.ok(!readFileSync(settings, "utf8").includes(password), "the node is told the password");
+    assert.ok(
+      !readFileSync(settings, "utf8").includes(password),
+      "the settings contain the password",
+    );
     const tls = {
       authorities: { file: supplied["ssl_cafile"]!, password: null },
       checksHost: true,
@@ -93,7 +96,7 @@ describe("gofka secure", () => {
     const [authority, client] = [read("node-1/clients-authority.pem"), read("client-python.json")];
     const again = await secure(t, "--dir", folder);
     assert.equal(again.code, 1);
-    assert.match(again.stderr, /node-1 is there already; take another --dir, or --node/);
+    assert.match(again.stderr, /node-1 already exists; use another --dir, or --node/);
     assert.equal(
       (await secure(t, "--dir", folder, "--node", "2", "--host", "two.example")).code,
       0,
@@ -113,10 +116,10 @@ describe("gofka secure", () => {
   });
 
   for (const [words, line] of [
-    [["--port", "1"], /say where to put the files/],
-    [["--dir", "x", "--host", "a b"], /--host takes a name or an address/],
-    [["--dir", "x", "--voters", "one:9093"], /--voters takes ID@HOST:PORT/],
-    [["--dir", "x", "y"], /takes options alone/],
+    [["--port", "1"], /--dir is required/],
+    [["--dir", "x", "--host", "a b"], /--host must be a host name or an address/],
+    [["--dir", "x", "--voters", "one:9093"], /--voters must be ID@HOST:PORT/],
+    [["--dir", "x", "y"], /takes only options/],
   ] as const) {
     it(`rejects ${words.join(" ")}`, async (t) => {
       const { code, stderr } = await secure(t, ...words);

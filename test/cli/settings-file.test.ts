@@ -30,13 +30,13 @@ describe("a settings file", () => {
   const saved: readonly (readonly [string, string | Uint8Array])[] = [
     ["in UTF-8", FILE],
     ["with a byte order mark", `\uFEFF${FILE}`],
-    ["in UTF-16, as Notepad and PowerShell have it", Buffer.from(`\uFEFF${FILE}`, "utf16le")],
+    ["in UTF-16, as Notepad and PowerShell save it", Buffer.from(`\uFEFF${FILE}`, "utf16le")],
     ["with Windows line ends", FILE.replaceAll("\n", "\r\n")],
     ["with the line ends of old Macs", FILE.replaceAll("\n", "\r")],
     ["without a last line end", FILE.trimEnd()],
-    ["with blanks around and behind", "num.partitions =  7 \t\n log.dirs = /data/köln  \n"],
+    ["with extra whitespace", "num.partitions =  7 \t\n log.dirs = /data/köln  \n"],
     ["with no-break spaces", "num.partitions\u00a0=\u00a07\u00a0\nlog.dirs=/data/köln\u00a0"],
-    ["with colons and blanks for signs", "num.partitions: 7\nlog.dirs /data/köln"],
+    ["with colons and spaces as separators", "num.partitions: 7\nlog.dirs /data/köln"],
     ["with escapes", "num.partitions=\\u0037\nlog.dirs=/data/k\\u00f6ln"],
     ["with a comment in another code page", Buffer.from(`# \xe4\n${utf8Bytes(FILE)}`, "latin1")],
     ["with a form feed", FILE.replace("log", "\f\nlog")],
@@ -49,7 +49,7 @@ describe("a settings file", () => {
     assert.deepEqual(started(t, Buffer.from(FILE, "latin1")), {
       ...RIGHT,
       warnings: [
-        "line 3 is not UTF-8: read as ISO-8859-1, as Kafka does, it is log.dirs=/data/köln",
+        "line 3 is not UTF-8; like Kafka, Gofka reads it as ISO-8859-1: log.dirs=/data/köln",
       ],
     });
   });
@@ -57,26 +57,26 @@ describe("a settings file", () => {
   it("hides passwords in the encoding warning", (t) => {
     const found = started(t, Buffer.from("ssl.key.password=ö\nnum.partitions=7", "latin1"));
     assert.deepEqual("warnings" in found && found.warnings, [
-      "line 1 is not UTF-8: read as ISO-8859-1, as Kafka does, it is the value of ssl.key.password",
+      "line 1 is not UTF-8; like Kafka, Gofka reads it as ISO-8859-1: the value of ssl.key.password",
     ]);
   });
 
   it("warns about an empty file", (t) => {
     const { warnings } = started(t, "# num.partitions=7\n");
-    assert.deepEqual(warnings, ["it sets nothing: all settings have their defaults"]);
+    assert.deepEqual(warnings, ["the file has no settings; using the defaults"]);
   });
 
   it("warns about a duplicate key", (t) => {
     const { warnings } = started(t, "num.partitions=1\nnum.partitions=7\nnode.id=1\nnode.id=1");
     assert.deepEqual(warnings, [
-      "num.partitions is set on line 1 and again on line 2: the later one counts",
+      "num.partitions is set on line 1 and again on line 2; the last value is used",
     ]);
   });
 
   it("warns when two synonyms are both set", (t) => {
     const { warnings } = started(t, "log.retention.hours=168\nlog.retention.ms=1000");
     assert.deepEqual(warnings, [
-      "line 1: log.retention.hours has no effect: log.retention.ms is set as well",
+      "line 1: log.retention.hours has no effect because log.retention.ms is also set",
     ]);
   });
 
@@ -84,36 +84,40 @@ describe("a settings file", () => {
     [
       "another code page",
       Buffer.from("log.dirs=/data/k\x94ln", "latin1"),
-      "line 1 is in an unknown encoding, and would be read as log.dirs=/data/k”ln; save the file as UTF-8",
+      "line 1 is in an unknown encoding and would be read as log.dirs=/data/k”ln; save the file as UTF-8",
     ],
     [
       "Chinese in GBK",
       Buffer.from([...Buffer.from("log.dirs=/"), 0xb0, 0xa4, 0xc0, 0xf6]),
-      /^line 1 is in an unknown encoding, and would be read as /,
+      /^line 1 is in an unknown encoding and would be read as /,
     ],
     [
       "Russian in Windows-1251",
       Buffer.from([...Buffer.from("log.dirs=/"), 0xc7, 0xe0, 0xe1, 0xf3]),
-      /^line 1 is in an unknown encoding, and would be read as log\.dirs=\/Çàáó/,
+      /^line 1 is in an unknown encoding and would be read as log\.dirs=\/Çàáó/,
     ],
     [
-      "a file of other things",
+      "an unrelated file",
       "services:\n  a:\n    image: b\n    ports:\n      - 9092:9092\n",
-      /server\.properties is not a settings file: no line of .*; the first has "services"$/,
+      /server\.properties is not a settings file: it contains no known settings; the first key is "services"$/,
     ],
-    ["a huge file", `#${" ".repeat(5_000_000)}`, /is not a settings file: it has 5000001 bytes/],
-    ["bytes that are no text", Buffer.from("a=1\nb=2\0"), /^line 2 holds a NUL character/],
+    ["a huge file", `#${" ".repeat(5_000_000)}`, /is too large for a settings file: 5000001 bytes/],
+    ["binary data", Buffer.from("a=1\nb=2\0"), /^line 2 contains a NUL character/],
     [
-      "keys in other letters",
+      "a key in the wrong case",
       "\n\nLog.Dirs=/d",
       /^line 3: .* Log\.Dirs; did you mean log\.dirs\?$/,
     ],
-    ["a value without a key", "a=1\n=2", "line 2 has a value, but no setting's name before it"],
+    ["a value without a key", "a=1\n=2", "line 2 has a value but no key"],
     ["no directory", "log.dirs=", /^line 1: Configuration 'log\.dirs' must not be empty/],
-    ["half a list", "log.dirs=/a,", /^line 1: Configuration 'log\.dirs' values must not be empty/],
+    [
+      "an empty list element",
+      "log.dirs=/a,",
+      /^line 1: Configuration 'log\.dirs' values must not be empty/,
+    ],
     ["quotes", 'log.dirs="/d"', /^line 1: log\.dirs: quotes would be part of the value; .* "\/d"$/],
     ["typographic quotes", "num.partitions=“7”", /^line 1: num\.partitions: quotes would be part/],
-    ["a comment behind a value", "log.dirs=/d # here", /"# here" would be part of the value/],
+    ["a comment after a value", "log.dirs=/d # here", /"# here" would be part of the value/],
     [
       "a Windows path",
       "log.dirs=C:\\kafka\\data",
@@ -124,8 +128,8 @@ describe("a settings file", () => {
     ["the home directory", "log.dirs=/a, ~/d", /log\.dirs: ~\/d: ~ and \$HOME aren't expanded/],
     ["a shell's variable", "log.dirs=${HOME}/d", /\$\{HOME\} isn't expanded; .* \$\{env:HOME\}$/],
     ["a URL", "log.dirs=file:///d", /file:\/\/\/d is a URL; write only the path/],
-    ["numbers as in programs", "num.partitions=1_000", /Invalid value 1_000 .*: Not a number/],
-    ["numbers of a calculator", "num.partitions=1e3", /Invalid value 1e3 .*: Not a number/],
+    ["a number with underscores", "num.partitions=1_000", /Invalid value 1_000 .*: Not a number/],
+    ["a number with an exponent", "num.partitions=1e3", /Invalid value 1e3 .*: Not a number/],
     ["yes for true", "auto.create.topics.enable=yes", /Invalid value yes .* either true or false/],
   ];
   for (const [what, content, expected] of refused) {

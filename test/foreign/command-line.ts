@@ -41,7 +41,9 @@ const afterReading: readonly Step[] = [
   { line: `${reset} --to-current --dry-run --format csv` },
   {
     line: "groups explain billing",
-    except: [[/rebalances?$|^ +\S|^$|do not tell/, "only Gofka's nodes remember why"]],
+    except: [
+      [/rebalances?$|^ +\S|^$|only available from Gofka/, "only Gofka's nodes remember why"],
+    ],
   },
   { line: "groups delete billing --offsets orders:0 --yes" },
   { line: "topics trim orders --all --yes" },

@@ -40,26 +40,29 @@ describe("options of Gofka.start", () => {
     [{ colour: "red" }, "Gofka.start has no option colour"],
     [
       { "num.partitions": 3 },
-      /no option num\.partitions; it is a setting, to be passed as config: \{ "num\.part/,
+      /no option num\.partitions; to set a broker setting, pass config: \{ "num\.part/,
     ],
-    [{ hosts: "2" }, 'hosts must be a whole number from 0 to 256, not "2"'],
-    [{ workers: 1.5 }, "workers must be a whole number from 0 to 256, not 1.5"],
-    [{ workers: -1 }, "workers must be a whole number from 0 to 256, not -1"],
-    [{ workers: null }, "workers must be a whole number from 0 to 256, not null"],
-    [{ port: 70_000 }, "port must be a whole number from 0 to 65535, not 70000"],
-    [{ port: "any" }, 'port must be a whole number from 0 to 65535, not "any"'],
-    [{ dataDir: "" }, /^dataDir must be the path of a directory; .*, not ""$/],
-    [{ dataDir: null }, /^dataDir must be the path of a directory; .*, not null$/],
+    [{ hosts: "2" }, 'hosts must be an integer from 0 to 256, got "2"'],
+    [{ workers: 1.5 }, "workers must be an integer from 0 to 256, got 1.5"],
+    [{ workers: -1 }, "workers must be an integer from 0 to 256, got -1"],
+    [{ workers: null }, "workers must be an integer from 0 to 256, got null"],
+    [{ port: 70_000 }, "port must be an integer from 0 to 65535, got 70000"],
+    [{ port: "any" }, 'port must be an integer from 0 to 65535, got "any"'],
+    [{ dataDir: "" }, /^dataDir must be a directory path .*, got ""$/],
+    [{ dataDir: null }, /^dataDir must be a directory path .*, got null$/],
     [
       { dataDir: "~/data" },
       /^dataDir: ~\/data: ~ and \$HOME aren't expanded here; write the full path$/,
     ],
-    [{ config: ["a=b"] }, /^config must be an object of settings .*, not an array$/],
-    [{ config: { "broker.rack": null } }, /^config: broker\.rack must be text, .*, not null$/],
-    [{ config: { "broker.rack": {} } }, /^config: broker\.rack must be text, .*, not an object$/],
-    [{ logLevel: "verbose" }, /^logLevel must be one of trace, .*, silent, not "verbose"$/],
-    ["dataDir", 'Gofka.start takes an object of options, not "dataDir"'],
-    [null, "Gofka.start takes an object of options, not null"],
+    [{ config: ["a=b"] }, /^config must be an object of .* settings, got an array$/],
+    [{ config: { "broker.rack": null } }, /^config: broker\.rack must be a string, .*, got null$/],
+    [
+      { config: { "broker.rack": {} } },
+      /^config: broker\.rack must be a string, .*, got an object$/,
+    ],
+    [{ logLevel: "verbose" }, /^logLevel must be one of trace, .*, silent, got "verbose"$/],
+    ["dataDir", 'Gofka.start expects an options object, got "dataDir"'],
+    [null, "Gofka.start expects an options object, got null"],
   ];
   for (const [options, expected] of wrong) {
     it(`refuses ${JSON.stringify(options)}`, async () => {
@@ -105,11 +108,15 @@ describe("options of Gofka.start", () => {
 describe("options of Gofka.startCluster", () => {
   const wrong: readonly (readonly [unknown, StartRefusedCode, string | RegExp])[] = [
     [{ node: 3 }, "INVALID_OPTION", "Gofka.startCluster has no option node; did you mean nodes?"],
-    [{ nodes: "3" }, "INVALID_OPTION", 'nodes must be a number, not "3"'],
-    [{ nodes: 1.5 }, "INVALID_OPTION", "a local cluster has 1 to 5 nodes, not 1.5"],
-    [{ workers: 1.5 }, "INVALID_OPTION", /^workers must be a whole number/],
+    [{ nodes: "3" }, "INVALID_OPTION", 'nodes must be a number, got "3"'],
+    [{ nodes: 1.5 }, "INVALID_OPTION", "nodes must be between 1 and 5, got 1.5"],
+    [{ workers: 1.5 }, "INVALID_OPTION", /^workers must be an integer/],
     [{ port: 9092 }, "INVALID_OPTION", /no option port; it is an option of Gofka\.start$/],
-    [{ config: { "node.id": 1 } }, "INVALID_SETTING", /^node\.id is different for each node/],
+    [
+      { config: { "node.id": 1 } },
+      "INVALID_SETTING",
+      /^node\.id can't be set, because the cluster sets it/,
+    ],
   ];
   for (const [options, code, expected] of wrong) {
     it(`refuses ${JSON.stringify(options)}`, async () => {

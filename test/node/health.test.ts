@@ -27,7 +27,7 @@ describe("a voter", () => {
     const replaced = leader === 2 ? 3 : 2;
     machines.run(replaced, "systemctl stop gofka; rm -r /var/lib/gofka; systemctl start gofka");
     gofka(machines, "cluster wait --brokers 3 --timeout 60");
-    const advice = new RegExp(`no vote yet.* gofka cluster quorum add ${replaced}`);
+    const advice = new RegExp(`no vote yet.*gofka cluster quorum add ${replaced}`);
     assert.match(gofka(machines, "cluster health", 3), advice);
     assert.match(gofka(machines, "cluster quorum"), advice);
     assert.match(gofka(machines, "cluster wait --healthy --timeout 1", 3), advice);
@@ -35,7 +35,7 @@ describe("a voter", () => {
     assert.deepEqual(await machines.metric(replaced, "gofka_quorum_vote_missing"), [1]);
     const caughtUp = await machines.metric(leader, "gofka_quorum_voter_caught_up");
     assert.equal(caughtUp[replaced - 1], 0);
-    assert.match(gofka(machines, `cluster quorum add ${replaced}`), /votes now/);
+    assert.match(gofka(machines, `cluster quorum add ${replaced}`), /is now a voter/);
     machines.waitUntilWell();
     await untilMetric(machines, replaced, "gofka_quorum_vote_missing", [0]);
     assert.equal((await machines.readiness(replaced)).status, "ready");
@@ -46,10 +46,10 @@ describe("a voter", () => {
     const voters = (): number =>
       gofka(machines, "cluster quorum").match(/ (voter|leader) /g)!.length;
     const before = voters();
-    assert.match(gofka(machines, "cluster quorum add 3"), /votes already/);
-    assert.match(gofka(machines, "cluster quorum add 9", 1), /node 9 does not follow/);
+    assert.match(gofka(machines, "cluster quorum add 3"), /is already a voter/);
+    assert.match(gofka(machines, "cluster quorum add 9", 1), /node 9 is not following/);
     assert.match(gofka(machines, "cluster quorum remove 9 --yes", 1), /not a voter/);
-    assert.match(gofka(machines, "cluster quorum remove 3", 2), /afterwards: 1, 2[^]*--yes/);
+    assert.match(gofka(machines, "cluster quorum remove 3", 2), /Remaining voters: 1, 2[^]*--yes/);
     assert.match(gofka(machines, "cluster unregister 3", 1), /is running/);
     const removeThird = async (): Promise<void> => {
       gofka(machines, "cluster quorum remove 3 --yes");
@@ -58,7 +58,7 @@ describe("a voter", () => {
       );
     };
     await removeThird();
-    assert.match(gofka(machines, "cluster quorum add 3", 2), /--address is needed/);
+    assert.match(gofka(machines, "cluster quorum add 3", 2), /--address is required/);
     gofka(machines, "cluster quorum add 3 --address 10.0.0.3:9093");
     assert.equal(voters(), before);
     await removeThird();
@@ -71,7 +71,7 @@ describe("a voter", () => {
         machines.attempt(1, `gofka cluster health ${ANY_NODE}`).stdout,
       ),
     );
-    assert.match(gofka(machines, "cluster quorum remove 2 --yes", 1), /no majority/);
+    assert.match(gofka(machines, "cluster quorum remove 2 --yes", 1), /no running majority/);
   });
 });
 
@@ -105,8 +105,8 @@ describe("a topic with too few replicas", () => {
     gofka(machines, "topics create two --replicas 2");
     gofka(machines, "topics create one --replicas 1");
     const report = gofka(machines, "cluster health", 3);
-    assert.match(report, /^1 topic .*: two \(2 of 3\); run gofka/m);
-    assert.match(report, /^warning: .*: one \(1 of 3\); run gofka/m);
+    assert.match(report, /^1 topic .*: two \(2 of 3\); run 'gofka/m);
+    assert.match(report, /^warning: .*: one \(1 of 3\); run 'gofka/m);
     await untilMetric(machines, 1, "gofka_topics_short_of_replicas", [2]);
     assert.equal((await machines.readiness(1)).status, "ready");
     gofka(machines, "partitions reassign two --replicas 3 --yes");

@@ -80,7 +80,7 @@ describe("recovery", () => {
     assert.match(recover("--lost 2,3 --yes").stderr, /still running: node 2 at .*, node 3 at /);
     assert.match(
       recover("--lost 2,3").stderr,
-      /keeping their records: 4 partitions[^]*needs --yes/,
+      /all records kept: 4 partitions[^]*--yes is required/,
     );
     machines.run(1, "systemctl start gofka");
     await until("node 1 has met the empty cluster", async () =>

@@ -65,7 +65,7 @@ describe("a cluster started by a program", () => {
     }
     await assert.rejects(Gofka.startCluster({ nodes: 2, dataDir }), {
       name: "StartRefused",
-      message: `the cluster in ${dataDir} was created with nodes: 1, not 2; pass that, or another dataDir`,
+      message: `the cluster in ${dataDir} was created with nodes: 1, not 2; pass the same number, or use another dataDir`,
     });
     await using cluster = await Gofka.startCluster({ nodes: 1, dataDir });
     assert.equal(cluster.bootstrapServers, bootstrapServers);
@@ -83,7 +83,7 @@ describe("a cluster started by a program", () => {
     });
     assert.equal(existsSync(join(dataDir, "cluster.json")), false);
     await assert.rejects(Gofka.startCluster({ nodes: 6 }), {
-      message: "a local cluster has 1 to 5 nodes, not 6",
+      message: "nodes must be between 1 and 5, got 6",
     });
   });
 

@@ -79,10 +79,7 @@ async function listenerLines({ listeners, quorum }: BrokerSettings): Promise<rea
   if (quorum.listen === null) return forClients;
   const { tls } = quorum;
   const how = tls === null ? "" : " with TLS";
-  return [
-    ...forClients,
-    `  ${bootstrapAddress(quorum.listen)} for the metadata quorum${how}`,
-  ];
+  return [...forClients, `  ${bootstrapAddress(quorum.listen)} for the metadata quorum${how}`];
 }
 
 function roleOf({ nodeId, quorum }: BrokerSettings): string {

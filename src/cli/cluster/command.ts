@@ -39,14 +39,17 @@ async function run(args: ClusterArguments): Promise<number> {
   if (args.command === "start") return await start(args);
   const plan = readPlan(folder);
   if (plan === undefined) {
-    throw new StartRefused(`no cluster found in ${folder}; run 'gofka cluster start' to create one`);
+    throw new StartRefused(
+      `no cluster found in ${folder}; run 'gofka cluster start' to create one`,
+    );
   }
   const nodes = selectedNodes(plan, args);
   if (args.command === "status") return await showStatus(plan, nodes, folder);
   if (args.command === "replicate") {
     const isRunning = ({ nodeId }: NodePlan) => findProcess(folder, nodeId).state === "running";
     const running = plan.nodes.filter(isRunning);
-    if (running.length === 0) throw new StartRefused("no nodes are running; run 'gofka cluster start' first");
+    if (running.length === 0)
+      throw new StartRefused("no nodes are running; run 'gofka cluster start' first");
     return await replicate(running, args.replicas!, say);
   }
   const found = nodes.map((node) => ({ node, ...findProcess(folder, node.nodeId) }));
@@ -98,10 +101,13 @@ async function start(args: ClusterArguments): Promise<number> {
     if (known === undefined) discardPlan(folder, plan);
     throw error;
   }
-  const what = running >= majority ? "ready at" : "started; clients can connect once it is ready at";
+  const what =
+    running >= majority ? "ready at" : "started; clients can connect once it is ready at";
   for (const node of toStart) say(`node ${node.nodeId} ${what} ${addressOf(node)}`);
   if (running < majority) {
-    say(`${running} of ${plan.nodes.length} nodes are running; ${majority} are needed to serve clients`);
+    say(
+      `${running} of ${plan.nodes.length} nodes are running; ${majority} are needed to serve clients`,
+    );
   } else say(`bootstrap servers: ${plan.nodes.map(addressOf).join()}`);
   return 0;
 }

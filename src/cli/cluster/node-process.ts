@@ -98,9 +98,7 @@ function failureReason(text: string): string {
   const lines = text.trim().split("\n");
   const complaints = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
   if (complaints.length > 0) return complaints.map((line) => line.slice(7)).join("; ");
-  return (
-    lines.slice(-LOG_TAIL_LINES).join("\n") || "the process exited without logging anything"
-  );
+  return lines.slice(-LOG_TAIL_LINES).join("\n") || "the process exited without logging anything";
 }
 
 export type NodeState = "running" | "paused" | "stopped";

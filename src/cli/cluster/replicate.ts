@@ -46,7 +46,8 @@ export async function replicate(
   for (let from = 0; from < grown.length; from += PER_REQUEST) {
     await change(running[0]!, grown.slice(from, from + PER_REQUEST));
   }
-  if (grown.length > 0) say(`adding replicas to ${grown.length} of ${partitions.length} partitions`);
+  if (grown.length > 0)
+    say(`adding replicas to ${grown.length} of ${partitions.length} partitions`);
   return await untilInSync(running, count, say);
 }
 

@@ -98,7 +98,8 @@ async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): 
     return `node ${nodeId} leads ${count}`;
   });
   const lacking = partitions.filter((partition) => isUnderReplicated(partition));
-  const few = lacking.length === 1 ? "1 is under-replicated" : `${lacking.length} are under-replicated`;
+  const few =
+    lacking.length === 1 ? "1 is under-replicated" : `${lacking.length} are under-replicated`;
   const state = lacking.length === 0 ? "all replicas are in sync" : few;
   process.stdout.write(`partitions: ${partitions.length}; ${led.join(", ")}; ${state}\n`);
   if (lacking.length === 0) return true;

@@ -13,10 +13,7 @@ export const ExitCode = {
 export const exitCodes: readonly (readonly [code: number, what: string])[] = [
   [ExitCode.OK, "success"],
   [ExitCode.FAILED, "the operation failed, fully or in part"],
-  [
-    ExitCode.USAGE,
-    "invalid usage, or `--yes` is required; nothing was changed",
-  ],
+  [ExitCode.USAGE, "invalid usage, or `--yes` is required; nothing was changed"],
   [ExitCode.UNHEALTHY, "the check ran and found a problem (`cluster health`, `cluster wait`)"],
   [ExitCode.NO_CLUSTER, "cannot connect or log in to any broker"],
 ];

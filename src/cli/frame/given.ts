@@ -22,8 +22,7 @@ export const clusterOptions = {
     names: "files",
   },
   "--timeout": {
-    description:
-      "request timeout, in seconds or with a unit like 500ms or 2m (default 30)",
+    description: "request timeout, in seconds or with a unit like 500ms or 2m (default 30)",
     value: "SECONDS",
   },
 } as const satisfies Options;

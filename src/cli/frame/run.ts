@@ -77,7 +77,10 @@ async function find(words: readonly string[]): Promise<ResolvedCommand | "help">
 function unknownFirst(first: string): CommandError {
   const known = [...Object.keys(nouns), ...Object.keys(singles), ...Object.keys(others)];
   const nearest = nearestName(first, known);
-  const hint = nearest === undefined ? "run 'gofka --help' for a list of commands" : `did you mean gofka ${nearest}?`;
+  const hint =
+    nearest === undefined
+      ? "run 'gofka --help' for a list of commands"
+      : `did you mean gofka ${nearest}?`;
   return usageError(`unknown command "${first}"; ${hint}`);
 }
 

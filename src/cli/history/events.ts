@@ -75,9 +75,7 @@ function partitionsSentence(change: PartitionsChanged): string {
   }
   parts.push(...inSyncParts(change));
   if (replicas[0].join() !== replicas[1].join()) {
-    parts.push(
-      `replicas moved to ${nodesText(replicas[1])} (was ${nodesText(replicas[0])})`,
-    );
+    parts.push(`replicas moved to ${nodesText(replicas[1])} (was ${nodesText(replicas[0])})`);
   }
   return parts.join("; ");
 }
@@ -161,8 +159,7 @@ export function heldUpBy({ halfMs, last, changes }: RebalanceOver) {
 
 function overSentence(event: RebalanceOver): string {
   const { tookMs, members, changes, changeCount } = event;
-  const readers =
-    members === 0 ? "no members left" : counted(members, "member");
+  const readers = members === 0 ? "no members left" : counted(members, "member");
   const many = counted(changeCount, "member");
   const doings = new Set(changes.map(({ did }) => did));
   const meanwhile = changeCount > 1 ? `; ${many} changed (${[...doings].join(" or ")})` : "";

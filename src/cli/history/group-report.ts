@@ -20,7 +20,8 @@ const SLOW_SHOWN = 3;
 const MANY_MEMBERS = 8;
 const MANY_REBALANCES = 5;
 const TOO_LARGE_ADVICE =
-  "The record lists every member's topics; the group coordinator logs its size. To shrink " + "it, subscribe to fewer topics or use group.protocol=consumer.";
+  "The record lists every member's topics; the group coordinator logs its size. To shrink " +
+  "it, subscribe to fewer topics or use group.protocol=consumer.";
 
 type RebalanceStart = RebalanceBegan & HistoryEvent;
 type RebalanceEnd = RebalanceOver & HistoryEvent;
@@ -127,9 +128,7 @@ function mainSentence(facts: Facts): string {
     members === 0 ? "It has no members left." : `It now has ${counted(members, "member")}.`;
   const times = began.length === 1 ? "once" : `${began.length} times`;
   if (isDeploy(facts)) {
-    return (
-      `${counted(left, "member")} left and ${joined} joined, one after another, which looks like a rolling deploy or restart. The group rebalanced ${times}. ${end}`
-    );
+    return `${counted(left, "member")} left and ${joined} joined, one after another, which looks like a rolling deploy or restart. The group rebalanced ${times}. ${end}`;
   }
   if (first === undefined) return `The group rebalanced. ${end}`;
   if (began.length === 1 && joined + left <= 1)
@@ -200,12 +199,16 @@ function adviceFor(facts: Facts): string[] {
   const advice: string[] = [];
   if (facts.silent.length > 0) {
     advice.push(
-      "Check whether the process crashed, was killed or ran out of memory. If it is still " + "running, look for long pauses and network errors. Close consumers on shutdown; otherwise " + "the group waits for session.timeout.ms.",
+      "Check whether the process crashed, was killed or ran out of memory. If it is still " +
+        "running, look for long pauses and network errors. Close consumers on shutdown; otherwise " +
+        "the group waits for session.timeout.ms.",
     );
   }
   if (isDeploy(facts)) {
     advice.push(
-      "Give each consumer its own group.instance.id. If it returns within session.timeout.ms, " + "it keeps its partitions without a rebalance. Or set group.protocol=consumer, so the " + "other members keep consuming during a rebalance.",
+      "Give each consumer its own group.instance.id. If it returns within session.timeout.ms, " +
+        "it keeps its partitions without a rebalance. Or set group.protocol=consumer, so the " +
+        "other members keep consuming during a rebalance.",
     );
   }
   const slowest = laggard?.who ?? waits[0]?.who;
@@ -216,7 +219,8 @@ function adviceFor(facts: Facts): string[] {
   }
   if (changes.some(({ did }) => did === "late")) {
     advice.push(
-      "The removed members took longer than max.poll.interval.ms between polls. Raise that " + "setting, or poll fewer records.",
+      "The removed members took longer than max.poll.interval.ms between polls. Raise that " +
+        "setting, or poll fewer records.",
     );
   }
   if (began.some(({ cause }) => cause === "subscription changed")) {

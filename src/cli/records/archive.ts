@@ -199,7 +199,9 @@ function folderOf(folder: string): string {
   if (only !== undefined && found.length === 1)
     return join(folder, only.slice(0, -"topic.json".length));
   const what =
-    only === undefined ? "contains no exported topic" : `contains ${found.length} exported topics; pass the directory of one`;
+    only === undefined
+      ? "contains no exported topic"
+      : `contains ${found.length} exported topics; pass the directory of one`;
   throw new CommandError(`${folder} ${what}`);
 }
 
@@ -216,7 +218,8 @@ function readJson(path: string): unknown {
 /** Throws if the file's size or checksum doesn't match its metadata. */
 export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
   const found = statSync(path, { throwIfNoEntry: false })?.size;
-  if (found !== bytes) throw new CommandError(`${path} has ${found ?? "no"} bytes, expected ${bytes}`);
+  if (found !== bytes)
+    throw new CommandError(`${path} has ${found ?? "no"} bytes, expected ${bytes}`);
   const hash = createHash("sha256");
   for (const { batch } of batchesIn(path)) hash.update(batch);
   if (hash.digest("hex") !== sha256)

@@ -101,7 +101,8 @@ export async function knownTopic(requests: AdminRequests, name: string): Promise
     describeConfigs(requests, [{ type: "topic", name }]),
   ]);
   const error = found?.error ?? described?.error ?? null;
-  if (found === undefined || error !== null) throw error ?? new CommandError(`topic "${name}" not found`);
+  if (found === undefined || error !== null)
+    throw error ?? new CommandError(`topic "${name}" not found`);
   const configs = (described?.configs ?? []).flatMap((config) =>
     config.source === "topic" && config.value !== null ? [[config.name, config.value]] : [],
   );

@@ -93,7 +93,9 @@ async function partitionsOf(
     const there = partitions.map(({ partition }) => partition);
     const missing = only.find((partition) => !there.includes(partition));
     if (missing !== undefined) {
-      throw new CommandError(`${name} has no partition ${missing}; valid partitions are 0 to ${there.length - 1}`);
+      throw new CommandError(
+        `${name} has no partition ${missing}; valid partitions are 0 to ${there.length - 1}`,
+      );
     }
     const chosen = only.length === 0 ? there : there.filter((each) => only.includes(each));
     return chosen.map((partition) => ({ topic: name, partition }));

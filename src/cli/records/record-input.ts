@@ -96,7 +96,8 @@ async function* textItems(
     count += lines.length;
     if (isFirst && count > 1 && /^[[{]$/.test(first) && !isChosen) {
       throw usageError(
-        "the input is multi-line JSON; use --format json to write its elements, or --format text " + "to write its lines",
+        "the input is multi-line JSON; use --format json to write its elements, or --format text " +
+          "to write its lines",
       );
     }
     yield lines.map((line) => ({ ...line, record: read(line) }));
@@ -237,7 +238,9 @@ async function* csvItems(
     numbers: args.all("--number"),
     emptyIsNull: common.emptyIsNull,
     guessed: (line) => {
-      say(`line ${line} isn't UTF-8 and is read as Windows-1252; --charset selects another encoding`);
+      say(
+        `line ${line} isn't UTF-8 and is read as Windows-1252; --charset selects another encoding`,
+      );
     },
   });
   const toItems = (rows: ReturnType<CsvRecords["read"]>): readonly InputItem[] =>

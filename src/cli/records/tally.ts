@@ -125,5 +125,7 @@ function placeOf(unit: string, { first, last, count }: Omit<Failure, "error">): 
 function retryHint({ code }: ClientError): string | undefined {
   const codes: Readonly<Record<string, number>> = ErrorCode;
   const isPassing = code === "no leader" || errorDescriptions.get(codes[code] ?? 0)?.retriable;
-  return isPassing === true ? "this may be temporary; raise --timeout to retry for longer" : undefined;
+  return isPassing === true
+    ? "this may be temporary; raise --timeout to retry for longer"
+    : undefined;
 }

@@ -22,9 +22,7 @@ export function readSettingsFile(path: string): SettingsFile {
     const { size } = statSync(path);
     if (size > BYTES_MAX)
       return {
-        problems: [
-          `${path} is too large for a settings file: ${size} bytes, limit ${BYTES_MAX}`,
-        ],
+        problems: [`${path} is too large for a settings file: ${size} bytes, limit ${BYTES_MAX}`],
       };
     bytes = readFileSync(path);
   } catch (error) {
@@ -113,6 +111,8 @@ function givenTwice(entries: readonly PropertyEntry[]): readonly string[] {
   return entries.flatMap(({ key, value, line }) => {
     const holds = last.get(key);
     if (holds === undefined || holds.line === line || holds.value === value) return [];
-    return [`${key} is set on line ${line} and again on line ${holds.line}; the last value is used`];
+    return [
+      `${key} is set on line ${line} and again on line ${holds.line}; the last value is used`,
+    ];
   });
 }

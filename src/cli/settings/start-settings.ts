@@ -104,7 +104,9 @@ function misspelledVariables(environment: Environment): readonly string[] {
   return Object.keys(environment).flatMap((variable) => {
     const key = settingForVariable(variable) === undefined ? keyOf(variable) : undefined;
     const nearest = key === undefined ? undefined : nearestKey(key, keys);
-    return nearest === undefined ? [] : [`${variable} is not a known setting; did you mean ${nearest}?`];
+    return nearest === undefined
+      ? []
+      : [`${variable} is not a known setting; did you mean ${nearest}?`];
   });
 }
 

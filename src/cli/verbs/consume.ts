@@ -36,8 +36,7 @@ export const command = verb({
     "--count": { description: "exit after N records", value: "N" },
     "--partition": { description: "only read this partition", value: "N", isMany: true },
     "--group": {
-      description:
-        "read as a member of this consumer group, and commit offsets",
+      description: "read as a member of this consumer group, and commit offsets",
       value: "GROUP",
       names: "groups",
     },
@@ -149,7 +148,8 @@ async function readPlaces(
   const nowMs = realClock.wallMs();
   const last = args.number("--last", { min: 1 });
   const until = args.text("--until");
-  if (last !== undefined && args.has("--from")) throw usageError("--from can't be used with --last");
+  if (last !== undefined && args.has("--from"))
+    throw usageError("--from can't be used with --last");
   const readCommitted = args.has("--read-committed");
   const reading: Reading = {
     topics,
@@ -206,7 +206,10 @@ async function* readGroup(
   signal: AbortSignal,
 ): AsyncGenerator<Part> {
   for (const option of ["--last", "--until", "--partition"] as const) {
-    if (args.has(option)) throw usageError(`${option} can't be used with --group, which resumes from its committed offsets`);
+    if (args.has(option))
+      throw usageError(
+        `${option} can't be used with --group, which resumes from its committed offsets`,
+      );
   }
   const from = args.text("--from") ?? "beginning";
   if (from !== "beginning" && from !== "end") {

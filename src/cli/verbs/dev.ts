@@ -60,8 +60,7 @@ export const command = verb({
       among: logLevels,
     },
   },
-  details:
-    `The node advertises the address that each client connected to, so clients need no extra setup.
+  details: `The node advertises the address that each client connected to, so clients need no extra setup.
 For production, use gofka start.`,
   examples: ["dev --topic orders:6", "dev --nodes 3 --data-dir ./kafka-data"],
   run: async ({ args, terminal, say }) => {

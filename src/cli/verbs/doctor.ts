@@ -28,8 +28,7 @@ export const command = verb({
     found: "result of the attempt",
     next: { description: "suggested fix, if one is needed", isRare: true },
   },
-  details:
-    `Clients connect to a bootstrap address first, then to the addresses that the brokers advertise.
+  details: `Clients connect to a bootstrap address first, then to the addresses that the brokers advertise.
 If those are unreachable, clients connect and then hang. This command tries all of them.`,
   examples: ["doctor", "doctor --bootstrap-server kafka.example:9092"],
   async run({ args, show, progress }) {

@@ -85,12 +85,14 @@ formats list every change. TIME is a local time like 10:00, an age like 90m, or 
     const lines = isSummary ? byCause(wanted) : wanted.map((event) => [event]);
     show(lines.slice(-limit).map((line) => ({ ...rowOf(line[0]!, timeText), ...summaryOf(line) })));
     if (events.length === 0) say("no matching changes in that period");
-    if (wanted.length < events.length) say("internal topics are hidden; use --internal to show them");
+    if (wanted.length < events.length)
+      say("internal topics are hidden; use --internal to show them");
     if (lines.length > limit || isCut) {
       const way = lines.length >= limit ? `--limit ${limit * 10}` : "an earlier --to";
       say(`older changes are not shown; use ${way} to see them`);
     }
-    if (silent.length > 0) say(`node ${silent.join(", ")} did not respond, so some groups may be missing`);
+    if (silent.length > 0)
+      say(`node ${silent.join(", ")} did not respond, so some groups may be missing`);
   },
 });
 

@@ -24,10 +24,13 @@ export const command = verb({
   names: "topics",
   changes: true,
   options: {
-    "--file": { description: "read from this file instead of stdin; - for stdin", value: "FILE", names: "files" },
+    "--file": {
+      description: "read from this file instead of stdin; - for stdin",
+      value: "FILE",
+      names: "files",
+    },
     "--format": {
-      description:
-        "input format (default text)",
+      description: "input format (default text)",
       value: "FORMAT",
       among: inputFormats,
     },
@@ -72,8 +75,7 @@ export const command = verb({
     "--tee": { description: "also print each line to stdout" },
     "--skip": { description: "skip the first N lines or array elements", value: "N" },
   },
-  details:
-    `With --format text, each line is a value. With json, the input is JSON lines or an array: records as
+  details: `With --format text, each line is a value. With json, the input is JSON lines or an array: records as
 gofka consume prints them are written as they were, and other objects become values. With values,
 every JSON element is a value. With csv, each row becomes a JSON object.
 

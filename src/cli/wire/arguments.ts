@@ -98,7 +98,8 @@ export function parseWireArguments(words: readonly string[]): WireArguments {
   if (version !== null && !/^\d{1,5}$/.test(version)) {
     return invalid(`--version must be a number, got "${version}"`);
   }
-  if (args.has("--hex") && args.has("--base64")) return invalid("use either --hex or --base64, not both");
+  if (args.has("--hex") && args.has("--base64"))
+    return invalid("use either --hex or --base64, not both");
   return toArguments(command, args, version === null ? null : Number(version));
 }
 
@@ -114,7 +115,9 @@ function toArguments(
     const api = args.get("--api") ?? args.get("--key") ?? null;
     if (api === null && version !== null) return invalid("--version requires --api");
     if (api !== null && version === null) {
-      return invalid("--version is required with --api, because responses don't include their version");
+      return invalid(
+        "--version is required with --api, because responses don't include their version",
+      );
     }
     return { command, api, records: args.has("--records"), ...common };
   }

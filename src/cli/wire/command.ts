@@ -17,7 +17,9 @@ export async function runWire(words: readonly string[]): Promise<number> {
   // EPIPE means that the reader closed the pipe, which needs no message.
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     const isRead = error.code === "EPIPE";
-    process.exit(isRead ? BAD_INPUT : reportError(`cannot write output: ${error.message}`, BAD_INPUT));
+    process.exit(
+      isRead ? BAD_INPUT : reportError(`cannot write output: ${error.message}`, BAD_INPUT),
+    );
   });
   const parsed = parseWireArguments(words);
   switch (parsed.command) {

@@ -105,6 +105,7 @@ function noSuchMessage(name: string): string {
     const other = known.toLowerCase();
     return word.length > 2 && (other.includes(word) || word.includes(other));
   });
-  const hint = near.length === 0 ? "" : `; similar names: ${near.slice(0, SUGGESTIONS_MAX).join(", ")}`;
+  const hint =
+    near.length === 0 ? "" : `; similar names: ${near.slice(0, SUGGESTIONS_MAX).join(", ")}`;
   return `unknown message ${name}${hint}`;
 }

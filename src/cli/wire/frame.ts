@@ -42,9 +42,7 @@ export function framesToJson(bytes: Uint8Array, options: FrameOptions): Json[] {
     if (!(error instanceof WireError)) throw error;
     const hints = frames === undefined ? [lengthPrefixHint(bytes)] : [];
     if (options.respondsTo === null) {
-      hints.push(
-        "the input was read as a request; for a response, pass --api and --version",
-      );
+      hints.push("the input was read as a request; for a response, pass --api and --version");
     }
     throw new InputError([error.message, ...hints].join("\n  "));
   }
@@ -131,9 +129,7 @@ function findApi(raw: string): Api {
     ? apiOf(Number(raw))
     : apis.find((api) => api.name.toLowerCase() === name);
   if (found === undefined)
-    throw new InputError(
-      `unknown API ${raw}; use a Kafka API name, such as Fetch, or its key`,
-    );
+    throw new InputError(`unknown API ${raw}; use a Kafka API name, such as Fetch, or its key`);
   return found;
 }
 

@@ -60,8 +60,7 @@ function hexOfDump(text: string): string | undefined {
       throw new InputError("the dump has * in place of repeated lines; create it with hexdump -v");
     if (lastOffset.test(line)) continue;
     const found = dump.exec(line);
-    if (found === null)
-      throw new InputError(`invalid line in hex dump: ${line.slice(0, 60)}`);
+    if (found === null) throw new InputError(`invalid line in hex dump: ${line.slice(0, 60)}`);
     hex += (found[1] ?? "").replace(/\s/g, "");
   }
   return hex;

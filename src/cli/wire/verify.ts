@@ -31,7 +31,7 @@ export function verifyLine(text: string): string | undefined {
       return under(title, verifyBatch(json, bytes));
     }
     if (typeof message !== "string")
-      return "\"message\" must be a message name, such as FetchRequest";
+      return '"message" must be a message name, such as FetchRequest';
     if (typeof version !== "number") return `${message}: "version" must be a number`;
     const named = namedMessage(message, version);
     title = `${named.title} `;
@@ -93,8 +93,7 @@ function verifyBatchWith(keys: HeaderKeys, json: Json, bytes: Uint8Array): strin
   const decoded = differs(decodedJson, json);
   if (decoded !== undefined) return decoded;
   const crc = computeCrc(bytes);
-  if (crc !== crcOf(bytes))
-    return `crc: computed ${crc}, but the header has ${crcOf(bytes)}`;
+  if (crc !== crcOf(bytes)) return `crc: computed ${crc}, but the header has ${crcOf(bytes)}`;
   const encoded = batchFromJson(json, keys);
   if (codecNameOf(bytes) === "none") return differentBytes(encoded, bytes, () => undefined);
   // Compressors produce different bytes, so compare the decoded contents instead.

@@ -57,9 +57,9 @@ describe("parseClusterArguments", () => {
     ["start --port 70000", '--port must be an integer from 0 to 65515, got "70000"'],
     ["start --workers many", '--workers must be an integer from 0 to 256, got "many"'],
     ["start --set x", '--set must be KEY=VALUE, got "x"'],
-    ["start --dir", "--dir needs a value"],
+    ["start --dir", "--dir requires a value"],
     ["start --dir=", "--dir must not be empty"],
-    ["start --speed 3", "there is no option --speed; see gofka cluster --help"],
+    ["start --speed 3", "unknown option --speed; see gofka cluster --help"],
     ["stop --nodes 3", "--nodes only applies to gofka cluster start"],
   ] as const) {
     it(`rejects "${line}"`, () => {

@@ -47,12 +47,12 @@ describe("gofka cluster", () => {
     assert.equal(none.code, 1);
     assert.match(
       none.stderr,
-      /^gofka: there is no cluster in .*; gofka cluster start makes one\n$/,
+      /^gofka: no cluster found in .*; run 'gofka cluster start' to create one\n$/,
     );
 
     const one = await run("start 1");
     assert.equal(one.code, 1);
-    assert.match(one.stderr, /^gofka: there is no cluster in .*, so no node 1; check --dir/);
+    assert.match(one.stderr, /^gofka: cannot start node 1: no cluster found in .*; check --dir/);
     const started = await run("start --port 0");
     assert.equal(started.code, 0, started.stderr);
     assert.match(started.stdout, /^node 1 ready at .*\nnode 2 .*\nnode 3 .*\nbootstrap servers: /);
@@ -60,7 +60,7 @@ describe("gofka cluster", () => {
     assert.deepEqual(again, {
       code: 1,
       stdout: "",
-      stderr: "gofka: the cluster runs already; see gofka cluster status\n",
+      stderr: "gofka: the cluster is already running; see 'gofka cluster status'\n",
     });
 
     const well = await run("status");
@@ -71,7 +71,7 @@ describe("gofka cluster", () => {
 
     assert.deepEqual(await run("pause 2"), { code: 0, stdout: "node 2 paused\n", stderr: "" });
     const twice = await run("pause 2");
-    assert.equal(twice.stderr, "gofka: node 2 is paused already\n");
+    assert.equal(twice.stderr, "gofka: node 2 is already paused\n");
     const ill = await run("status");
     assert.equal(ill.code, 3);
     assert.match(ill.stdout, /^2 +paused +\d+ /m);
@@ -79,17 +79,17 @@ describe("gofka cluster", () => {
 
     assert.equal((await run("kill 3")).stdout, "node 3 killed\n");
     const dead = await run("kill 3");
-    assert.deepEqual(dead, { code: 1, stdout: "", stderr: "gofka: node 3 does not run\n" });
+    assert.deepEqual(dead, { code: 1, stdout: "", stderr: "gofka: node 3 is not running\n" });
     const unknown = await run("stop 4");
     assert.equal(
       unknown.stderr,
-      `gofka: there is no node 4: the cluster in ${folder} has nodes 1 to 3\n`,
+      `gofka: node 4 not found: the cluster in ${folder} has nodes 1 to 3\n`,
     );
     const back = await run("start 3");
     assert.match(back.stdout, /^node 3 ready at /, back.stderr);
 
     assert.equal((await run("stop")).stdout, "node 1 stopped\nnode 2 stopped\nnode 3 stopped\n");
-    assert.match((await run("stop")).stderr, /^gofka: no node runs\n$/);
+    assert.match((await run("stop")).stderr, /^gofka: no nodes are running\n$/);
   });
 
   it("doesn't mistake a process with a reused PID for a node", async (t) => {
@@ -101,7 +101,7 @@ describe("gofka cluster", () => {
     const text = JSON.stringify({ ...JSON.parse(readFileSync(lock, "utf8")), pid: process.pid });
     writeFileSync(lock, text);
     assert.deepEqual(findProcess(folder, 1), { state: "stopped", pid: undefined });
-    assert.equal((await run("kill 1")).stderr, "gofka: node 1 does not run\n");
+    assert.equal((await run("kill 1")).stderr, "gofka: node 1 is not running\n");
     assert.equal((await run("start")).code, 0);
   });
 

@@ -32,7 +32,7 @@ it("adds replicas to every partition and waits until they are in sync", async (t
   assert.equal(await replicate(plan.nodes, 3, say), 0);
   assert.deepEqual(
     [said[0], said.at(-1)],
-    ["8 of 8 partitions get more replicas", "all 8 partitions have 3 replicas in sync"],
+    ["adding replicas to 8 of 8 partitions", "all 8 partitions have 3 replicas in sync"],
   );
   for (const name of ["a", "b"]) {
     const partitions = (await partitionsAt(cluster.nodes[0]!.bootstrapServers, name))!;
@@ -48,13 +48,16 @@ it("adds replicas to every partition and waits until they are in sync", async (t
   await cluster.nodes[2]!.kill();
   const written = t.mock.method(process.stdout, "write", () => true);
   let shown = "";
-  for (let tries = 0; tries < 100 && !shown.includes("8 lack replicas"); tries++) {
+  for (let tries = 0; tries < 100 && !shown.includes("8 are under-replicated"); tries++) {
     written.mock.resetCalls();
     assert.equal(await showStatus(plan, plan.nodes, cluster.directory), 3);
     shown = written.mock.calls.map((call) => String(call.arguments[0])).join("");
   }
   written.mock.restore();
-  assert.match(shown, /^partitions: 8; node 1 leads \d, node 2 leads \d, node 3 leads 0; 8 lack/m);
+  assert.match(
+    shown,
+    /^partitions: 8; node 1 leads \d, node 2 leads \d, node 3 leads 0; 8 are under-replicated/m,
+  );
   assert.match(shown, /^a-0 +[12] +([12]),([12]) +3$/m);
 });
 

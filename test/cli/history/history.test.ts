@@ -56,11 +56,11 @@ describe("rebalance episodes", () => {
     const [deploy, ...others] = episodesOf(events);
     assert.deepEqual([others.length, deploy!.rebalances], [0, 20]);
     const text = deploy!.what.join(" ");
-    assert.match(text, /^20 members went and 20 came, one after another: .* rolling deploy/);
-    assert.match(text, /anew 20 times\. It has 20 members since\./);
+    assert.match(text, /^20 members left and 20 joined, one after another, .* rolling deploy/);
+    assert.match(text, /rebalanced 20 times\. It now has 20 members\./);
     assert.match(text, /had to wait for billing-7 on 10\.0\.0\.7 \(24 s in 4 rebalances\)\.$/);
     assert.match(deploy!.advice[0]!, /group\.instance\.id/);
-    assert.match(deploy!.advice[1]!, /Let billing-7 .* max\.poll\.records/);
+    assert.match(deploy!.advice[1]!, /Make billing-7 .* max\.poll\.records/);
   });
 
   it("doesn't blame a deploy when the group is too large to store", () => {
@@ -117,7 +117,7 @@ describe("rebalance episodes", () => {
       episode!.what.join(" "),
       /billing-7 on 10\.0\.0\.7 was among the last .* 8 of 10 times\./,
     );
-    assert.match(episode!.advice.join(" "), /Let billing-7 on 10\.0\.0\.7 poll more often/);
+    assert.match(episode!.advice.join(" "), /Make billing-7 on 10\.0\.0\.7 poll more often/);
   });
 
   it("splits events hours apart into episodes, each with its cause", () => {
@@ -133,7 +133,7 @@ describe("rebalance episodes", () => {
     );
     assert.match(
       episodes[0]!.what[0]!,
-      /because billing-2 on 10\.0\.0\.2 wants to read other topics/,
+      /because billing-2 on 10\.0\.0\.2 changed its subscription/,
     );
     assert.match(episodes[1]!.what[0]!, /^billing-1 on 10\.0\.0\.1 stopped sending heartbeats/);
     assert.match(episodes[1]!.advice.join(" "), /Close consumers/);
@@ -157,11 +157,11 @@ describe("lag over the last hour", () => {
   it("describes whether the group keeps up, falls behind or catches up", () => {
     assert.deepEqual(lagSentences(undefined), []);
     assert.match(lagSentences(curves([null, 3, 8, 0]))[0]!, /has kept up/);
-    assert.match(lagSentences(curves([0, 9_000, 10]))[0]!, /keeps up now.*9000 records behind/);
-    assert.match(lagSentences(curves([10, 4_000, 9_000]))[0]!, /falls behind: 9000 records now/);
+    assert.match(lagSentences(curves([0, 9_000, 10]))[0]!, /keeping up now.*9000 records behind/);
+    assert.match(lagSentences(curves([10, 4_000, 9_000]))[0]!, /falling behind: 9000 records now/);
     assert.match(
       lagSentences(curves([9_000, 8_000, 5_000]))[0]!,
-      /5000 records behind and catches up/,
+      /5000 records behind and catching up/,
     );
   });
 });
@@ -197,7 +197,7 @@ describe("changes with one cause", () => {
     assert.deepEqual(byCause(events).map(summaryOf), [
       {
         about: "8 partitions of 4 topics",
-        what: "nobody leads a:0-1; node 2 leads 6 of them now; node 1 is not in sync any more",
+        what: "no leader for a:0-1; node 2 now leads 6 of them; node 1 is no longer in sync",
       },
     ]);
   });
@@ -248,7 +248,7 @@ describe("the state at a past time", () => {
   });
 
   it("describes a lost leader and a deletion", () => {
-    assert.equal(sentenceOf(change(1, 1, -1)).split(":")[0], "nobody leads (node 1 did)");
+    assert.equal(sentenceOf(change(1, 1, -1)).split(":")[0], "no leader (was node 1)");
     assert.equal(sentenceOf(change(1, 2, null)), "deleted");
   });
 });

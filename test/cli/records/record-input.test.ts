@@ -80,22 +80,22 @@ describe("JSON input", () => {
     const keyed = await readInput("--format json --key user.id", nested);
     assert.deepEqual(keyed.records, [
       ["7", '{"user":{"id":7}}'],
-      "it lacks the field that --key names",
+      "missing the field named by --key",
     ]);
     const sensor = '{"value":20.5,"sensor":"a"}';
     const [refused] = (await readInput("--format json", sensor)).records;
-    assert.match(String(refused), /no field "sensor".*--format values/);
+    assert.match(String(refused), /unknown record field "sensor".*--format values/);
     const whole = await readInput("--format values --key sensor", sensor);
     assert.deepEqual(whole.records, [["a", sensor]]);
   });
 
   it("rejects a malformed or incomplete array", async () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
-      ['[{"a":1}\n{"a":2}]', /^a comma is missing before it \(line 2\)$/],
-      ['[{"a":1},', /^the input ends before the JSON does/],
-      ['[{"a":1},\n{"a"', /^the input ends before the JSON does/],
-      ['[{"a":1}]}', /^"}" stands alone/],
-      ['[{"a":1},{"a":}]', /^it is no JSON/],
+      ['[{"a":1}\n{"a":2}]', /^missing comma before this element \(line 2\)$/],
+      ['[{"a":1},', /^unexpected end of JSON input/],
+      ['[{"a":1},\n{"a"', /^unexpected end of JSON input/],
+      ['[{"a":1}]}', /^unexpected "}"/],
+      ['[{"a":1},{"a":}]', /^invalid JSON/],
     ];
     for (const [text, pattern] of wrong) {
       const { records, numbers } = await readInput("--format json", text);
@@ -105,7 +105,10 @@ describe("JSON input", () => {
   });
 
   it("doesn't silently write multi-line JSON line by line", async () => {
-    await assert.rejects(readInput("--partition 0", '[\n  {"id": 1}\n]\n'), /--format json writes/);
+    await assert.rejects(
+      readInput("--partition 0", '[\n  {"id": 1}\n]\n'),
+      /--format json to write its elements/,
+    );
     assert.equal((await readInput("--format text", "[\n1\n]")).records.length, 3);
     const { said } = await readInput("--partition 0", '[{"id":1},{"id":2}]\n');
     assert.match(said.join(), /is a JSON array; --format json/);
@@ -133,7 +136,7 @@ describe("CSV input", () => {
       tabs: table.replaceAll(",", "\t").replace("Tisch\t", "Tisch,"),
       "as Excel's Unicode text": Buffer.from(`\ufeff${table.replace(/,(?! )/g, "\t")}`, "utf16le"),
       "as UTF-16 without a mark": Buffer.from(table, "utf16le"),
-      "with the separator told": `sep=;\r\n${semicolons}`,
+      "with a sep= line": `sep=;\r\n${semicolons}`,
       "with empty rows": table.replace("2,", "\n   \n,,\n2,") + ",,\n\n",
       "with spaces around cells": table.replaceAll(",", " ,").replace("Tisch ,", "Tisch,"),
       "with an empty column at the end": table.replace(/$/gm, ",").slice(0, -1),
@@ -156,11 +159,14 @@ describe("CSV input", () => {
     const japanese = Buffer.from([...Buffer.from("id,name\n1,"), 0x83, 0x81, 0x83, 0x82, 0x0a]);
     await assert.rejects(
       readInput("--format csv", japanese),
-      /line 2 isn't UTF-8; name its encoding/,
+      /line 2 isn't UTF-8; specify its encoding/,
     );
     const read = await readInput("--format csv --charset shift_jis", japanese);
     assert.deepEqual(valuesOf(read), ['{"id":"1","name":"メモ"}']);
-    await assert.rejects(readInput(`${options} --charset nope`, table), /--charset takes a name/);
+    await assert.rejects(
+      readInput(`${options} --charset nope`, table),
+      /--charset must be an encoding/,
+    );
   });
 
   it("keeps cells as strings by default, and preserves column order", async () => {
@@ -177,8 +183,8 @@ describe("CSV input", () => {
       [`Orders 2027\n\n${table}`, title],
       [`Orders 2027\nby region\n${table}`, title],
       [`Orders,,\n,,\n${table}`, /has no name in line 1/],
-      ["id,price\n1,2,3\n", /has 3 cells, and line 1 names 2 columns/],
-      ['id,price\n1,"2\n', /a quote is not closed/],
+      ["id,price\n1,2,3\n", /has 3 cells, but line 1 names 2 columns/],
+      ['id,price\n1,"2\n', /unclosed quote/],
       ['id;price\n1;"2"x\n', /"x" follows a cell in quotes/],
     ];
     for (const [text, pattern] of wrong) {
@@ -195,8 +201,8 @@ describe("CSV input", () => {
   it("reports missing and duplicate columns", async () => {
     const key = readInput("--format csv --key nmae", table);
     await assert.rejects(key, /--key: line 1 has no column "nmae"; did you mean "name"/);
-    await assert.rejects(readInput("--format csv", "a,b,a\n1,2,3\n"), /two columns "a"/);
+    await assert.rejects(readInput("--format csv", "a,b,a\n1,2,3\n"), /two columns named "a"/);
     assert.equal((await readInput("--format csv --key ID", table)).records.length, 2);
-    await assert.rejects(readInput("--format csv --encoding hex", table), /doesn't go with/);
+    await assert.rejects(readInput("--format csv --encoding hex", table), /can't be used with/);
   });
 });

@@ -78,7 +78,7 @@ describe("records as JSON", () => {
     fc.assert(
       fc.property(record, ({ key, value, headers }) => {
         const read = fromJson(toJsonLine({ ...order, key, value, headers }));
-        assert.ok(typeof read !== "string", "it is refused");
+        assert.ok(typeof read !== "string", "the record was rejected");
         const plain = (each: Uint8Array | null) => (each === null ? null : [...each]);
         assert.deepEqual([plain(read.key), plain(read.value)], [plain(key), plain(value)]);
         assert.deepEqual(
@@ -116,11 +116,11 @@ describe("records as JSON", () => {
 
   it("explains why a record is invalid", () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
-      ["", /no JSON/],
-      ['{"payload":"x"}', /no field "payload"; did you mean "value"/],
+      ["", /invalid JSON/],
+      ['{"payload":"x"}', /unknown record field "payload"; did you mean "value"/],
       ['{"valeu":"x"}', /did you mean "value"/],
       ['{"value":"x","valueBase64":"eA=="}', /both value and valueBase64/],
-      ['{"valueBase64":"*"}', /no base64/],
+      ['{"valueBase64":"*"}', /not valid base64/],
       ['{"value":"x","partition":-1}', /partition/],
       ['{"value":"x","timestamp":"soon"}', /timestamp/],
       ['{"value":"x","headers":[{"value":"y"}]}', /header has no name/],
@@ -145,8 +145,8 @@ describe("kcat's format strings", () => {
   });
 
   it("rejects an unknown specifier", () => {
-    assert.throws(() => compileFormat("%x"), /%x means nothing/);
-    assert.throws(() => compileFormat("100%"), /% means nothing/);
+    assert.throws(() => compileFormat("%x"), /unknown format specifier %x;/);
+    assert.throws(() => compileFormat("100%"), /unknown format specifier %;/);
   });
 });
 
@@ -161,7 +161,7 @@ describe("record filters", () => {
     const no = ["user.id=8", "items[1]", "state!=new", "toString", "user.id.x", "gone"];
     for (const text of no) assert.ok(!is(valueFilter(text)), text);
     for (const text of ["", "=1", "$", "a[x", "a..b"]) {
-      assert.throws(() => valueFilter(text), /--where takes/, text);
+      assert.throws(() => valueFilter(text), /--where must be/, text);
     }
     assert.ok(!valueFilter("a")({ ...order, value: bytes("no json") }));
   });
@@ -197,7 +197,7 @@ describe("--from", () => {
     assert.deepEqual(at("90m"), { timeMs: nowMs - 5_400_000 });
     assert.deepEqual(at("2027-01-31T11:00:00Z"), { timeMs: nowMs - 3_600_000 });
     for (const text of ["", "-1", "soon", "toString", "2027-13-01", "2027-02-31", "1w"]) {
-      assert.throws(() => at(text), /--from takes beginning/);
+      assert.throws(() => at(text), /--from must be beginning/);
     }
   });
 });

@@ -27,8 +27,8 @@ describe("Tally", () => {
     callbacks[0]!(undefined);
     assert.equal(
       tally.errorReport(),
-      "2 lines from 2 to 4 are not written: MESSAGE_TOO_LARGE: t\n" +
-        "3 records written; to continue, add --skip 1; that writes 2 records a second time",
+      "2 lines from 2 to 4 were not written: MESSAGE_TOO_LARGE: t\n" +
+        "3 records written; to continue, add --skip 1; this will duplicate 2 records",
     );
   });
 
@@ -53,6 +53,9 @@ describe("Tally", () => {
   it("doesn't report a record as unwritten if its outcome is unknown", () => {
     const tally = new Tally();
     tally.begin(1)(late);
-    assert.match(tally.errorReport()!, /^line 1 may be missing: REQUEST_TIMED_OUT.*\n.*may pass/);
+    assert.match(
+      tally.errorReport()!,
+      /^line 1 may be missing: REQUEST_TIMED_OUT.*\n.*may be temporary/,
+    );
   });
 });

@@ -66,7 +66,7 @@ describe("gofka topics export, import and copy", () => {
     for (const moved of [await there(`topics import ${folder} imported`), await run(copy)]) {
       assert.equal(moved.code, 0, moved.err);
       assert.match(moved.err, /older than its retention of 7 d, so it now keeps records for 48 d;/);
-      assert.match(moved.err, new RegExp(`--set retention.ms=${7 * day} deletes them`));
+      assert.match(moved.err, new RegExp(`to delete them, run .* --set retention.ms=${7 * day}'`));
     }
     const { out } = await there("topics describe copied imported --format json");
     assert.equal(out.match(new RegExp(`"retention.ms": "${48 * day}"`, "g"))?.length, 2);
@@ -82,14 +82,14 @@ describe("gofka topics export, import and copy", () => {
     assert.equal((await run(`topics export orders ${folder}`)).code, 0);
     const again = await run(`topics export orders ${folder}`);
     assert.equal(again.code, 1);
-    assert.match(again.err, /has an export of this topic already; take another folder/);
+    assert.match(again.err, /already contains an export of this topic; .* another directory/);
     assert.match((await run(`topics import ${folder} once --format json`)).out, /"records": 50\b/);
     const [file = ""] = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
       name.endsWith("topic.json"),
     );
     rmSync(join(folder, file));
     const half = await run(`topics export orders ${folder}`);
-    assert.match(half.err, /has the beginning of an export/);
+    assert.match(half.err, /contains an incomplete export/);
   });
 
   it("rejects a damaged file before writing anything", async (t) => {
@@ -103,12 +103,15 @@ describe("gofka topics export, import and copy", () => {
     const bytes = readFileSync(log);
     bytes[80]! ^= 1;
     writeFileSync(log, bytes);
-    assert.match((await run(`topics import ${folder} broken`)).err, /checksum differs/);
+    assert.match((await run(`topics import ${folder} broken`)).err, /checksum mismatch/);
     writeFileSync(log, bytes.subarray(0, 50));
-    assert.match((await run(`topics import ${folder} broken`)).err, /has 50 bytes, not/);
+    assert.match((await run(`topics import ${folder} broken`)).err, /has 50 bytes, expected/);
     assert.match((await run("consume broken --until end")).err, /UNKNOWN_TOPIC/);
     assert.match((await run(`topics import ${join(folder, "none")}`)).err, /cannot read/);
-    assert.match((await run(`topics import ${scratchDirectory(t)}`)).err, /has no exported topic/);
+    assert.match(
+      (await run(`topics import ${scratchDirectory(t)}`)).err,
+      /contains no exported topic/,
+    );
   });
 
   it("reports an incomplete copy after Ctrl-C", async (t) => {
@@ -121,7 +124,7 @@ describe("gofka topics export, import and copy", () => {
     });
     copying.signal("SIGINT");
     assert.equal((await copying.ended()).code, 130);
-    assert.match(copying.stderr, /half is not complete.*interrupted; gofka topics delete half/);
+    assert.match(copying.stderr, /half is incomplete.*interrupted; run 'gofka topics delete half/);
   });
 
   it("copies a topic within a cluster and to another one", async () => {

@@ -19,14 +19,14 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     const [broker] = info!["brokers"] as readonly Readonly<Record<string, unknown>>[];
     assert.equal(broker!["address"], node.bootstrapServers);
     const health = await run("cluster health");
-    assert.deepEqual(health, { code: 0, out: "all is well: 1 broker, 2 partitions\n", err: "" });
+    assert.deepEqual(health, { code: 0, out: "healthy: 1 broker, 2 partitions\n", err: "" });
   });
 
   it("wait returns at once if ready, and times out otherwise", async () => {
     assert.equal((await run("cluster wait --topic orders --healthy")).code, 0);
     const late = await run("cluster wait --brokers 2 --timeout 1");
     assert.deepEqual([late.code, late.out], [3, ""]);
-    assert.match(late.err, /^gofka: 1 of 2 brokers are there\n$/m);
+    assert.match(late.err, /^gofka: 1 of 2 brokers are up\n$/m);
   });
 
   it("waits for a cluster that hasn't started yet", async () => {
@@ -65,17 +65,20 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
       leaders.map(({ leader }) => leader),
       [1, 1],
     );
-    assert.match((await run("partitions elect")).err, /the first replica leads all of them/);
+    assert.match((await run("partitions elect")).err, /already have their preferred leader/);
     assert.match(
       (await run("partitions reassign orders --brokers 1")).err,
-      /are where they should be/,
+      /no replicas need to move/,
     );
-    assert.match((await run("partitions reassign orders --brokers 7")).err, /there is no broker 7/);
+    assert.match((await run("partitions reassign orders --brokers 7")).err, /broker 7 not found/);
     assert.deepEqual(await rowsOf(run, "partitions moves"), []);
   });
 
   it("suggests a correction for an unknown setting", async () => {
-    assert.match((await run("cluster configs log.retention.m")).err, /no setting .*did you mean/);
+    assert.match(
+      (await run("cluster configs log.retention.m")).err,
+      /unknown broker setting .*did you mean/,
+    );
     assert.equal((await rowsOf(run, "cluster configs log.retention.ms")).length, 1);
     assert.deepEqual(await rowsOf(run, "cluster configs 'nothing*'"), []);
   });
@@ -83,14 +86,14 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
   it("rejects more than one resource option", async () => {
     for (const line of ["cluster configs --broker 1", "cluster alter --set a=b --group g"]) {
       const { code, err } = await run(`${line} --topic orders`);
-      assert.deepEqual([code, err], [2, "gofka: give one of --broker, --topic and --group\n"]);
+      assert.deepEqual([code, err], [2, "gofka: use only one of --broker, --topic and --group\n"]);
     }
   });
 
   it("reports an unknown broker", async () => {
     for (const line of ["cluster configs", "cluster alter --set a=b", "log-dirs"]) {
       const { code, err } = await run(`${line} --broker 7`);
-      assert.deepEqual([code, err.split(";")[0]], [1, "gofka: there is no broker 7"], line);
+      assert.deepEqual([code, err.split(";")[0]], [1, "gofka: broker 7 not found"], line);
     }
   });
 
@@ -99,7 +102,10 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.equal((directory!["replicas"] as readonly unknown[]).length, 2);
     const [same] = await rowsOf(run, "log-dirs 'ord*'");
     assert.equal((same!["replicas"] as readonly unknown[]).length, 2);
-    assert.match((await run("log-dirs ordres")).err, /no topic "ordres"; did you mean "orders"/);
+    assert.match(
+      (await run("log-dirs ordres")).err,
+      /topic "ordres" not found; did you mean "orders"/,
+    );
   });
 
   it("handles a cluster without transactions", async () => {
@@ -113,7 +119,7 @@ describe("gofka cluster, partitions, log-dirs, transactions", () => {
     assert.match((await run("transactions describe nix")).out, /TRANSACTIONAL_ID_NOT_FOUND/);
     assert.match(
       (await run("transactions abort orders:0")).err,
-      /needs --start OFFSET or --producer ID/,
+      /requires --start OFFSET or --producer ID/,
     );
   });
 });

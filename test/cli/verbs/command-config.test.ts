@@ -62,5 +62,5 @@ it("logs in with a Kafka client properties file", async (t) => {
   writeFileSync(wrong, "security.protocol=SSL\n");
   const plain = await gofka(`topics list --command-config ${wrong} -b ${node.bootstrapServers}`);
   assert.equal(plain.code, 4);
-  assert.match(plain.err, /TLS failed: the port may speak without it/);
+  assert.match(plain.err, /TLS failed: the port may not use TLS/);
 });

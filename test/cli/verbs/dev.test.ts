@@ -9,7 +9,7 @@ import { runGofka } from "../../support/node-process.ts";
 import { scratchDirectory } from "../../support/scratch.ts";
 import { gofka } from "./stage.ts";
 
-const ready = /ready at (\S+?),? data.*Ctrl-C ends it\.\n$/s;
+const ready = /ready at (\S+?),? data.*Press Ctrl-C to stop\.\n$/s;
 
 /**
  * Finds ports for two nodes and their controllers, below the range used by outgoing connections.
@@ -78,7 +78,7 @@ describe("gofka dev", () => {
     }
     const other = await gofka(`${words.join(" ")} ${folder} --port ${port + 1}`);
     assert.equal(other.code, 1);
-    assert.match(other.err, new RegExp(`have ports from ${port} on: leave --port out`));
+    assert.match(other.err, new RegExp(`uses ports starting at ${port}; omit --port`));
   });
 
   it("picks free ports for several nodes with --port 0", async (t) => {
@@ -102,8 +102,8 @@ describe("gofka dev", () => {
   it("rejects invalid options", async () => {
     const wrong: readonly (readonly [string, RegExp])[] = [
       ["dev --nodes 9", /--nodes must be an integer from 1 to 5/],
-      ["dev --topic orders:many", /--topic orders: must be an integer/],
-      ["dev --nodes 3 --advertise x", /--advertise is for one node/],
+      ["dev --topic orders:many", /partition count of --topic orders must be an integer/],
+      ["dev --nodes 3 --advertise x", /--advertise only works with one node/],
       ["dev --set nonsense", /--set must be KEY=VALUE/],
     ];
     for (const [line, pattern] of wrong) {

@@ -36,7 +36,7 @@ describe("gofka doctor", () => {
     assert.equal(code, 3);
     const [, told] = rows;
     assert.equal(told!["address"], `127.0.0.1:${nowhere}`);
-    assert.match(String(told!["found"]), /clients are sent here, and nothing listens/);
+    assert.match(String(told!["found"]), /advertised address failed: nothing is listening/);
     const line = `on broker 1: advertised.listeners=PLAINTEXT://127.0.0.1:${node.port}`;
     assert.equal(told!["next"], line);
   });
@@ -50,7 +50,7 @@ describe("gofka doctor", () => {
     await using node = await Gofka.start({ config });
     const { code, rows } = await asJson(`127.0.0.1:${node.port}`);
     assert.equal(code, 3);
-    assert.match(String(rows[1]!["found"]), /another cluster answers/);
+    assert.match(String(rows[1]!["found"]), /belongs to another cluster/);
   });
 
   it("explains why the bootstrap address is unreachable", async () => {

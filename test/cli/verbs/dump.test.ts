@@ -80,10 +80,7 @@ describe("gofka dump", () => {
   it("names the format of records from before Kafka 0.11", async (t) => {
     const old = join(scratchDirectory(t), "old.log");
     writeFileSync(old, samples[0]!.bytes);
-    assert.match(
-      (await dump(`records ${old}`)).err,
-      /have format 0, which Kafka wrote before 0\.11/,
-    );
+    assert.match((await dump(`records ${old}`)).err, /use format 0, from before Kafka 0\.11/);
   });
 
   it("reports the byte position of damage", async (t) => {
@@ -99,7 +96,7 @@ describe("gofka dump", () => {
     writeFileSync(damaged, Buffer.concat([bytes, Buffer.from("garbage")]));
     const cut = await dump(`batches ${damaged}`);
     assert.equal(cut.code, 1);
-    assert.match(cut.err, new RegExp(`at byte ${bytes.length} no batch .* 7 bytes are left`));
-    assert.match((await dump(`batches ${data}`)).err, /is no file; name segments/);
+    assert.match(cut.err, new RegExp(`no valid batch .* at byte ${bytes.length}; 7 bytes remain`));
+    assert.match((await dump(`batches ${data}`)).err, /is not a file; pass the segments/);
   });
 });

@@ -76,16 +76,13 @@ describe("output formats", () => {
 
 describe("usage errors", () => {
   const cases: readonly (readonly [line: string, message: string])[] = [
-    ["topcis list", 'there is no command "topcis"; did you mean gofka topics?'],
-    ["topics lst", 'there is no command "gofka topics lst"; did you mean gofka topics list?'],
-    [
-      "cluster pasue",
-      'there is no command "gofka cluster pasue"; did you mean gofka cluster pause?',
-    ],
-    ["topics list --foramt json", "there is no option --foramt; did you mean --format?"],
+    ["topcis list", 'unknown command "topcis"; did you mean gofka topics?'],
+    ["topics lst", 'unknown command "gofka topics lst"; did you mean gofka topics list?'],
+    ["cluster pasue", 'unknown command "gofka cluster pasue"; did you mean gofka cluster pause?'],
+    ["topics list --foramt json", "unknown option --foramt; did you mean --format?"],
     ["topics list --format xml", '--format must be one of text, wide, json, yaml, csv; got "xml"'],
-    ["topics create", "gofka topics create needs TOPIC...: gofka topics create TOPIC..."],
-    ["groups explain a b", '"b" is one word too many: gofka groups explain takes only GROUP'],
+    ["topics create", "missing argument TOPIC...; usage: gofka topics create TOPIC..."],
+    ["groups explain a b", 'unexpected argument "b"; gofka groups explain takes only GROUP'],
     ["topics create a --partitions 0", '--partitions must be an integer from 1 to 100000, got "0"'],
     ["topics create a --config b", '--config must be KEY=VALUE, got "b"'],
     [
@@ -94,11 +91,11 @@ describe("usage errors", () => {
     ],
     [
       "groups reset g",
-      "gofka groups reset needs one of --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration, --shift-by, --to-current, --from-file",
+      "gofka groups reset requires exactly one of --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration, --shift-by, --to-current, --from-file",
     ],
     [
       "groups reset g --to-datetime noon",
-      '--to-datetime takes a time like 2026-01-31T08:00:00Z, not "noon"',
+      '--to-datetime must be a time like 2026-01-31T08:00:00Z, got "noon"',
     ],
   ];
   for (const [line, message] of cases) {
@@ -111,7 +108,7 @@ describe("usage errors", () => {
     const wrong = await gofka("topics list", { set: { GOFKA_FORMAT: "xml" } });
     assert.match(wrong.err, /^gofka: GOFKA_FORMAT must be one of text/);
     const late = await gofka("topics list", { set: { GOFKA_TIMEOUT: "soon" } });
-    assert.match(late.err, /^gofka: GOFKA_TIMEOUT takes seconds/);
+    assert.match(late.err, /^gofka: GOFKA_TIMEOUT must be seconds/);
   });
 
   it("prints help pages", async () => {
@@ -143,7 +140,7 @@ describe("connection errors", () => {
 
   it("appends a hint to a broker's message without its period", () => {
     const error = new ClientError("refused", "TOPIC_ALREADY_EXISTS", "Topic 'a' already exists.");
-    assert.match(explainError(error).message, /already exists; gofka topics describe/);
+    assert.match(explainError(error).message, /already exists; run 'gofka topics describe/);
   });
 
   it("reports that nothing is listening", async () => {
@@ -175,6 +172,6 @@ describe("connection errors", () => {
     await using node = await Gofka.start({ config });
     const { code, err } = await gofka(`groups list -b 127.0.0.1:${node.port}`);
     assert.equal(code, 1);
-    assert.match(err, /groups are missing: .*ECONNREFUSED.*; gofka doctor looks at every address/);
+    assert.match(err, /groups is incomplete: .*ECONNREFUSED.*; run 'gofka doctor' to check/);
   });
 });

@@ -44,13 +44,13 @@ for (const protocol of ["classic", "consumer"] as const) {
       const [last] = why!["lately"] as readonly Readonly<Record<string, unknown>>[];
       assert.match(
         String(last!["what"]),
-        /because gofka-client on .* joined\. It has 1 member since\./,
+        /because gofka-client on .* joined\. It now has 1 member\./,
       );
       assert.equal(why!["slowest"], "orders-1");
 
       const reset = await run("groups reset billing --to-earliest --yes");
       assert.equal(reset.code, 1);
-      assert.match(reset.err, /group billing is Stable and has 1 member: stop them first/);
+      assert.match(reset.err, /group billing is Stable and has 1 member; stop its consumers first/);
       await consumer.close();
     });
 
@@ -112,20 +112,20 @@ for (const protocol of ["classic", "consumer"] as const) {
       assert.equal((await rowsOf(run, "groups describe billing"))[0]!["lag"], 0);
       const broken = "orders,0,1\norders,zero,1\n";
       const both = await run("groups reset billing --from-file - --topic orders --yes");
-      assert.match(both.err, /--from-file says for which topics: leave out --topic/);
+      assert.match(both.err, /--from-file can't be used with --topic/);
       const refused = await run("groups reset billing --from-file - --yes", { stdin: broken });
       assert.match(
         refused.err,
-        /^gofka: -, line 2 is not topic,partition,offset: "zero" isn't a whole number/,
+        /^gofka: -, line 2 is not topic,partition,offset: "zero" isn't an integer/,
       );
       const gone = await run("groups reset billing --from-file - --yes", { stdin: "Total,0,1\n" });
-      assert.match(gone.err, /no broker leads Total-0, or it doesn't exist/);
+      assert.match(gone.err, /Total-0 has no leader or doesn't exist/);
     });
 
     it("sets the first offsets of a new group with --topic", async () => {
       assert.match(
         (await run("groups reset fresh --to-latest --yes")).err,
-        /name topics with --topic/,
+        /use --topic to set its first offsets/,
       );
       assert.deepEqual(await offsets("groups reset fresh --to-latest --topic orders --yes"), [
         [0, null, 3],
@@ -159,7 +159,7 @@ it("groups watch prints one line per sample", async () => {
   );
   const table = await run("groups watch billing --count 2 --every 1 --format csv");
   assert.deepEqual([table.out.split("\r\n").length, table.out.match(/lag/g)?.length], [4, 1]);
-  assert.match((await run("groups watch nix --count 1")).err, /there is no group "nix"/);
+  assert.match((await run("groups watch nix --count 1")).err, /group "nix" not found/);
 });
 
 it("history hides topics that the client may not describe", async () => {

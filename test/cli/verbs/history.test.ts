@@ -32,10 +32,10 @@ describe("gofka history after a rolling restart", () => {
   it("merges the partitions that a stop changed, and hides internal topics", async () => {
     const { out, err } = await run("history");
     assert.doesNotMatch(out, /__consumer_offsets/);
-    assert.match(err, /internal topics are left out: --internal/);
+    assert.match(err, /internal topics are hidden; use --internal/);
     assert.match(out, /orders:0-5 +created on nodes 1, 2, 3/);
     for (const nodeId of [1, 2, 3]) {
-      const stop = new RegExp(`orders:0-5, pay:0-5 .*node ${nodeId} is not in sync any more`, "g");
+      const stop = new RegExp(`orders:0-5, pay:0-5 .*node ${nodeId} is no longer in sync`, "g");
       assert.equal(out.match(stop)?.length, 1, out);
     }
   });
@@ -48,7 +48,7 @@ describe("gofka history after a rolling restart", () => {
   it("applies --limit to lines", async () => {
     const shown = await linesOf("--topic orders --limit 4");
     assert.equal(shown.length, 4);
-    assert.match(shown.join("\n"), /node 3 is not in sync/);
+    assert.match(shown.join("\n"), /node 3 is no longer in sync/);
   });
 
   it("lists every change in JSON", async () => {

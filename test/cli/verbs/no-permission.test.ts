@@ -39,7 +39,7 @@ it("fails with the authorization error instead of waiting", async (t) => {
     ["consume orders --group billing", /AUTHORIZATION_FAILED.*gofka acls list/],
     ["produce orders", /TOPIC_AUTHORIZATION_FAILED.*gofka acls list/],
     ["bench produce orders --records 1", /TOPIC_AUTHORIZATION_FAILED/],
-    ["topics describe orders", /there is no topic "orders"; .* all that you may see/],
+    ["topics describe orders", /topic "orders" not found; .* all that you can access/],
   ];
   for (const [line, sentence] of refusals) {
     const { code, err } = await alice(line, { stdin: "x\n" });

@@ -33,8 +33,8 @@ describe("replica placement", () => {
     const right = { version: 1, partitions: [{ topic: "a", partition: 0, replicas: [2, 1] }] };
     assert.deepEqual(planIn("plan.json", JSON.stringify(right)), right.partitions);
     const wrong = { partitions: [...right.partitions, { topic: "a", partition: 1 }] };
-    assert.throws(() => planIn("plan.json", JSON.stringify(wrong)), /number 2 of its partitions/);
-    assert.throws(() => planIn("plan.json", "{"), /plan\.json is not JSON/);
+    assert.throws(() => planIn("plan.json", JSON.stringify(wrong)), /entry 2 of "partitions"/);
+    assert.throws(() => planIn("plan.json", "{"), /plan\.json is not valid JSON/);
   });
 });
 
@@ -46,7 +46,7 @@ describe("input parsing", () => {
       Date.UTC(2026, 0, 31, 7, 0, 0, 500),
     );
     assert.equal(timeOf("--at", "1769846400000"), 1_769_846_400_000);
-    assert.throws(() => timeOf("--at", "2026-13-31T08:00:00"), /--at takes a time like/);
+    assert.throws(() => timeOf("--at", "2026-13-31T08:00:00"), /--at must be a time like/);
   });
 
   it("parses short and ISO 8601 durations", () => {
@@ -75,7 +75,7 @@ describe("input parsing", () => {
       { number: 2, cells: ["a", 'b;"c"'] },
       { number: 4, cells: ["d", "e"] },
     ]);
-    assert.throws(() => csvLines("x.csv", 'a,b\n"c,d'), /x\.csv, line 2: a quote is not closed/);
+    assert.throws(() => csvLines("x.csv", 'a,b\n"c,d'), /x\.csv, line 2: unclosed quote/);
   });
 
   it("parses exported offsets that a spreadsheet has saved", () => {
@@ -83,7 +83,7 @@ describe("input parsing", () => {
     const wanted = [{ group: "=sum", topic: "-orders", partition: 3, offset: 7 }];
     assert.deepEqual(offsetsInFile("x.csv", `sep=;\r\n${rows}`, ["=sum"]), wanted);
     const broken = () => offsetsInFile("x.csv", "=sum,-orders,3,7.5", ["=sum"]);
-    assert.throws(broken, /line 1 is not group,topic,partition,offset: "7.5" isn't a whole number/);
+    assert.throws(broken, /line 1 is not group,topic,partition,offset: "7.5" isn't an integer/);
     assert.throws(() => offsetsInFile("x.csv", "\n", ["a"]), /x\.csv has no offsets/);
   });
 });

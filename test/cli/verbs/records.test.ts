@@ -90,15 +90,18 @@ describe("gofka produce and consume", () => {
     }
     const { out, err } = await run("consume 'shop-*' --until end");
     assert.deepEqual([out.split("\n").sort(), err], [["", "shop-a", "shop-b"], ""]);
-    assert.match((await run("consume 'none-*' --until end")).err, /no topic fits "none-\*"/);
+    assert.match((await run("consume 'none-*' --until end")).err, /no topic matches "none-\*"/);
   });
 
   it("rejects an unknown format and conflicting key options", async () => {
     const format = await run("consume shop-a --until end --format yaml");
     assert.deepEqual([format.code, format.out], [2, ""]);
-    assert.match(format.err, /--format takes text, json, or a format string such as .* not "yaml"/);
+    assert.match(
+      format.err,
+      /--format must be text, json, or a format string such as .* got "yaml"/,
+    );
     const keys = await run("produce shop-a --key a --key-delimiter :", { stdin: "b:c\n" });
-    assert.match(keys.err, /give --key for all lines, or --key-delimiter/);
+    assert.match(keys.err, /--key can't be used with --key-delimiter/);
   });
 
   it("reads a JSON array and CSV from files", async (t) => {
@@ -149,7 +152,7 @@ describe("gofka produce and consume", () => {
     assert.equal(code, 0);
     assert.match(
       err,
-      /older than the topic's retention of 7 d and will be deleted; gofka topics alter/,
+      /older than the topic's retention of 7 d and will be deleted; to keep them, run 'gofka topics alter/,
     );
   });
 
@@ -174,7 +177,7 @@ describe("gofka produce and consume", () => {
     await client.createTopic("small", 1, { "max.message.bytes": "1000" });
     const refused = await run("produce small", { stdin: `${"x".repeat(5_000)}\n` });
     assert.equal(refused.code, 1);
-    assert.match(refused.err, /line 1 is not written: (MESSAGE|RECORD)_TOO_LARGE/);
+    assert.match(refused.err, /line 1 was not written: (MESSAGE|RECORD)_TOO_LARGE/);
   });
 
   it("names an unreachable address and suggests gofka doctor", async () => {
@@ -230,6 +233,9 @@ describe("gofka produce and consume", () => {
     assert.equal(code, 1);
     assert.match(err, /UNKNOWN_TOPIC_OR_PARTITION.*gofka topics list/);
     await client.createTopic("one", 1);
-    assert.match((await run("consume one --partition 1")).err, /has no partition 1, only 0 to 0/);
+    assert.match(
+      (await run("consume one --partition 1")).err,
+      /has no partition 1; valid partitions are 0 to 0/,
+    );
   });
 });

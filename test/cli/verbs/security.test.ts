@@ -32,7 +32,7 @@ describe("gofka acls, users, quotas", () => {
     );
     const wrong = await run("acls create --allow User:alice --operation create --group billing");
     assert.equal(wrong.code, 2);
-    assert.match(wrong.err, /--operation create means nothing there/);
+    assert.match(wrong.err, /--operation create doesn't apply to these resources/);
     assert.match(
       (await run("acls create --allow alice --operation read --topic a")).err,
       /like User:alice/,
@@ -41,7 +41,7 @@ describe("gofka acls, users, quotas", () => {
 
   it("previews ACLs before deleting them", async () => {
     const asked = await run("acls delete --principal User:alice --topic orders", { says: [""] });
-    assert.match(asked.err, /allow User:alice read on topic orders\n.*\nThis takes 2 ACLs away/);
+    assert.match(asked.err, /allow User:alice read on topic orders\n.*\nThis deletes 2 ACLs/);
     assert.equal((await rowsOf(run, "acls list")).length, 3);
     assert.equal(
       (await rowsOf(run, "acls delete --principal User:alice --topic orders --yes")).length,
@@ -71,8 +71,8 @@ describe("gofka acls, users, quotas", () => {
     assert.equal(topic.code, 2);
     assert.match(topic.err, /"shop-\*" matches no topic.*--topic shop- --prefixed/);
     for (const [words, warning] of [
-      ["--allow User:dan --group 'app-*'", /"app-\*" is no pattern/],
-      ["--allow 'User:d*' --group a", /"User:d\*" is no pattern/],
+      ["--allow User:dan --group 'app-*'", /"app-\*" is not a wildcard/],
+      ["--allow 'User:d*' --group a", /"User:d\*" is not a wildcard/],
       ["--allow User:dan --group a --host app.example", /"app.example" isn't an IP address/],
     ] as const) {
       const { code, err } = await create(words);

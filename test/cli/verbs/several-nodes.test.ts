@@ -55,7 +55,7 @@ describe("gofka against three nodes", () => {
     const stdin = JSON.stringify({ partitions });
     const { code, out } = await run("partitions reassign --from-file - --dry-run", { stdin });
     assert.equal(code, 1);
-    assert.match(out, /there is no partition 0 of "Planned"\n.*there is no broker 7\n$/);
+    assert.match(out, /partition 0 of "Planned" not found\n.*broker 7 not found\n$/);
   });
 
   it("cancels a move to an unresponsive node", async () => {
@@ -67,9 +67,12 @@ describe("gofka against three nodes", () => {
     // A command doesn't wait for moves that it didn't start.
     const other = await run("partitions reassign orders --brokers 1,2 --yes");
     assert.equal(other.code, 0, other.err);
-    assert.match((await run("partitions reassign orders --cancel")).err, /nothing is under way/);
+    assert.match(
+      (await run("partitions reassign orders --cancel")).err,
+      /no reassignments in progress/,
+    );
     const dry = await run("partitions reassign --cancel --dry-run --yes");
-    assert.match(dry.err, /nothing has been called off/);
+    assert.match(dry.err, /dry run: nothing was changed/);
     assert.equal((await rowsOf(run, "partitions moves")).length, 1);
     const cancelled = await run("partitions reassign --cancel --yes");
     assert.equal(cancelled.code, 0, cancelled.err);
@@ -89,8 +92,8 @@ describe("gofka against three nodes", () => {
     const stdin = "1\n2\n3\n";
     const refused = await run("produce scarce --skip 1 --timeout 1", { stdin });
     assert.equal(refused.code, 1);
-    assert.match(refused.err, /lines 2 to 3 are not written: NOT_ENOUGH_REPLICAS/);
-    assert.match(refused.err, /may pass; a longer --timeout/);
+    assert.match(refused.err, /lines 2 to 3 were not written: NOT_ENOUGH_REPLICAS/);
+    assert.match(refused.err, /may be temporary; raise --timeout/);
     assert.match(refused.err, /\n0 records written; run the command again\n$/);
     const patient = run("produce scarce", { stdin });
     await node(2).start();
@@ -103,21 +106,21 @@ describe("gofka against three nodes", () => {
   it("elects an out-of-sync replica only with --unclean --yes", async () => {
     await run("topics create precious --assignment 3:1");
     await node(1).kill();
-    await until("only node 3 has all", async () => {
+    await until("only node 3 is in sync", async () => {
       const [row] = await rowsOf(run, "partitions leaders precious");
       return String(row!["inSync"]) === "3";
     });
     await run("produce precious", { stdin: "gone\n" });
     await node(3).kill();
     await node(1).start();
-    await until("nobody leads", async () => {
+    await until("the partition has no leader", async () => {
       const [row] = await rowsOf(run, "partitions leaders precious");
       return row!["leader"] === null;
     });
     assert.match((await run("partitions elect precious")).out, /PREFERRED_LEADER_NOT_AVAILABLE/);
     const asked = await run("partitions elect precious --unclean");
     assert.equal(asked.code, 2);
-    assert.match(asked.err, /lost for good/);
+    assert.match(asked.err, /permanently lost/);
     assert.equal((await run("partitions elect precious --unclean --yes")).code, 0);
     const [row] = await rowsOf(run, "partitions leaders precious");
     assert.equal(row!["leader"], 1);
@@ -133,7 +136,7 @@ describe("gofka against three nodes", () => {
       (await rowsOf(run, "cluster features")).find(({ feature }) => feature === "group.version")!;
     assert.equal((await levelOf())["level"], 1);
     const refused = await run("cluster features --set group.version=0 --yes");
-    assert.match(refused.err, /it goes down to 0 only with --downgrade safe/);
+    assert.match(refused.err, /lowering it to 0 requires --downgrade safe/);
     assert.match((await run("cluster features --set group.versio=1 --yes")).err, /did you mean/);
     const down = await run("cluster features --set group.version=0 --downgrade safe --yes");
     assert.equal(down.code, 0, down.err);
@@ -149,18 +152,18 @@ describe("gofka against three nodes", () => {
     const one = gofkaAt(node(3).bootstrapServers);
     const health = await one("cluster health --timeout 5");
     assert.equal(health.code, 3);
-    assert.match(health.out, /broker 1 does not answer/);
-    assert.match(health.out, /broker 2 does not answer/);
-    assert.match(health.out, /no controller leads the metadata/);
+    assert.match(health.out, /broker 1 is not responding/);
+    assert.match(health.out, /broker 2 is not responding/);
+    assert.match(health.out, /the metadata quorum has no leader/);
     const quorum = await one("cluster quorum --timeout 5");
-    assert.match(quorum.err, /no controller leads the metadata.*gofka cluster health/);
+    assert.match(quorum.err, /the metadata quorum has no leader.*gofka cluster health/);
     const described = await one("topics describe lone --timeout 5");
     assert.equal(described.code, 1);
-    assert.match(described.err, /offsets are missing: .*gofka doctor/);
+    assert.match(described.err, /offsets are unavailable: .*gofka doctor/);
     const group = await one("groups describe billing --timeout 5");
-    assert.match(group.err, /not all groups are known, so "billing" may be missing/);
+    assert.match(group.err, /cannot list all groups, so "billing" may exist/);
     const doctor = await one("doctor --timeout 5");
-    assert.match(doctor.out, /start broker 1; if it runs/);
+    assert.match(doctor.out, /start broker 1; if it is running/);
     const directories = await one("log-dirs --format json --timeout 5");
     const [gone] = JSON.parse(directories.out) as readonly { readonly bytes: unknown }[];
     assert.equal(gone!.bytes, null);

@@ -62,14 +62,14 @@ describe("gofka streams", () => {
     ]);
     const early = await run("streams reset counting --yes");
     assert.equal(early.code, 1);
-    assert.match(early.err, /counting runs in 1 place: stop it first/);
+    assert.match(early.err, /counting is still running with 1 member; stop it first/);
     await app.close();
 
     const plan = await rowsOf(run, "streams reset counting --dry-run");
     assert.deepEqual(new Set(plan.map(({ does }) => does)), new Set(["read", "delete"]));
     const nowhere = join(tmpdir(), `gofka-no-state-${process.pid}`);
     const looked = await run(`streams reset counting --dry-run --state-dir ${nowhere}`);
-    assert.match(looked.err, /there is no state of an application in /);
+    assert.match(looked.err, /no application state found in /);
     assert.equal(existsSync(nowhere), false);
     const reset = await run("streams reset counting --yes");
     assert.equal(reset.code, 0, reset.err);

@@ -69,7 +69,8 @@ describe("a timestamp in JSON", () => {
   }
 
   for (const text of ["01/02/2027", "1.2.2027 12:00", "2027-02-31", "12", "order 7"]) {
-    it(`${text} is rejected`, () => assert.match(String(read(text)), /its timestamp .* such as/));
+    it(`${text} is rejected`, () =>
+      assert.match(String(read(text)), /timestamp must be .* such as/));
   }
 });
 
@@ -102,7 +103,7 @@ describe("times against a node", () => {
       }
     }
     const { err } = await run("topics list", { set: { GOFKA_TIMEOUT: "0s" } });
-    assert.match(err, /^gofka: GOFKA_TIMEOUT takes seconds, or a duration/);
+    assert.match(err, /^gofka: GOFKA_TIMEOUT must be seconds or a duration/);
   });
 
   it("rejects epoch seconds instead of reading them as milliseconds", async () => {

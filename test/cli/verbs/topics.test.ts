@@ -35,7 +35,7 @@ describe("gofka topics", () => {
   });
 
   it("creates nothing with --dry-run, and lists topics by pattern", async () => {
-    assert.match((await run("topics create late --dry-run")).err, /nothing has been made/);
+    assert.match((await run("topics create late --dry-run")).err, /dry run: nothing was changed/);
     const names = (await rowsOf(run, "topics list '*s'")).map(({ topic }) => topic);
     assert.deepEqual(names, ["orders", "payments", "refunds"]);
     assert.deepEqual((await rowsOf(run, "topics list 'ref*'")).length, 1);
@@ -61,7 +61,7 @@ describe("gofka topics", () => {
     assert.deepEqual(wrong, {
       code: 1,
       out: "",
-      err: 'gofka: there is no topic "order"; did you mean "orders"?\n',
+      err: 'gofka: topic "order" not found; did you mean "orders"?\n',
     });
     assert.match((await run("topics alter orders --set retention.ms=x")).out, /INVALID_CONFIG/);
   });
@@ -76,7 +76,10 @@ describe("gofka topics", () => {
   it("trims only after confirmation", async () => {
     const asked = await run("topics trim orders:1 --before-offset 1");
     assert.equal(asked.code, 2);
-    assert.match(asked.err, /deletes 1 record of 1 partition: orders-1 before 1\n.*needs --yes/);
+    assert.match(
+      asked.err,
+      /deletes 1 record from 1 partition: orders-1 before 1\n.*--yes is required/,
+    );
     const [trimmed] = await rowsOf(run, "topics trim orders:1 --before-offset 1 --yes");
     assert.equal(trimmed!["newBegin"], 1);
     const [rest] = await rowsOf(run, "topics trim orders:1 --before-time 2999-01-01 --yes");

@@ -10,7 +10,7 @@ it("gofka transactions shows an open transaction and aborts it", async () => {
   await run("topics create orders");
   using client = clientOf(node);
   const producer = client.transactionalProducer({ transactionalId: "till-1" });
-  const isOver = new Error("it has been looked at");
+  const isOver = new Error("abort the transaction");
   const open = producer.transaction(async (transaction) => {
     await transaction.send("orders", { value: "open" });
     await look();
@@ -31,9 +31,9 @@ it("gofka transactions shows an open transaction and aborts it", async () => {
     assert.deepEqual(await rowsOf(run, "transactions find-hanging --older-than 0s"), []);
 
     const abort = `transactions abort orders:0 --producer ${String(listed!["producer"])}`;
-    assert.match((await run(abort)).err, /aborts the transaction .* needs --yes/s);
+    assert.match((await run(abort)).err, /aborts the transaction .*--yes is required/s);
     const [aborted] = await rowsOf(run, `${abort} --yes`);
     assert.deepEqual([aborted!["topic"], aborted!["start"]], ["orders", 0]);
-    assert.match((await run(`${abort} --yes`)).err, /no such transaction is open in orders-0/);
+    assert.match((await run(`${abort} --yes`)).err, /no matching open transaction in orders-0/);
   }
 });

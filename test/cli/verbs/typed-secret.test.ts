@@ -15,7 +15,7 @@ import os, pty, sys
 pid, terminal = pty.fork()
 if pid == 0:
     os.execv(sys.argv[1], sys.argv[1:])
-shown, waits = b"", [b"alice: ", b"again: "]
+shown, waits = b"", [b"alice: ", b"Confirm password: "]
 while True:
     try:
         shown += os.read(terminal, 4096)

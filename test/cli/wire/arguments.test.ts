@@ -46,17 +46,17 @@ describe("gofka wire", () => {
   }
 
   const invalid: readonly [line: string, problem: RegExp][] = [
-    ["dekode", /no command "gofka wire dekode"/],
-    ["toString", /no command/],
-    ["verify file.jsonl", /"file.jsonl" is not expected; .* standard input/],
-    ["verify --version 3", /no option --version/],
-    ["decode --version twelve", /--version takes a number, not "twelve"/],
-    ["decode --version", /--version needs a value/],
-    ["decode --message=", /--message needs a value/],
-    ["decode --compact=yes", /--compact takes no value/],
+    ["dekode", /unknown command "gofka wire dekode"/],
+    ["toString", /unknown command/],
+    ["verify file.jsonl", /unexpected argument "file.jsonl"; .* standard input/],
+    ["verify --version 3", /unknown option --version/],
+    ["decode --version twelve", /--version must be a number, got "twelve"/],
+    ["decode --version", /--version requires a value/],
+    ["decode --message=", /--message requires a value/],
+    ["decode --compact=yes", /--compact doesn't take a value/],
     ["decode --hex --base64", /either/],
-    ["frame --version 3", /--version goes with --api/],
-    ["frame --api Fetch", /--version is needed/],
+    ["frame --version 3", /--version requires --api/],
+    ["frame --api Fetch", /--version is required/],
   ];
   for (const [line, problem] of invalid) {
     it(`rejects: ${line}`, () => {

@@ -88,23 +88,20 @@ describe("a captured request", () => {
   const refused: readonly [hex: string, what: RegExp][] = [
     [
       "0012 0009 00000001 ffff 00",
-      /ApiVersionsRequest has versions 0 to \d, not 9 [^]+ for a response, name/,
+      /ApiVersionsRequest has versions 0 to \d, not 9 [^]+ for a response, pass/,
     ],
-    ["0212 0003 00000001 ffff 00", /there is no API with key 530 [^]+ for a response, name the/],
+    ["0212 0003 00000001 ffff 00", /unknown API key 530 [^]+ for a response, pass --api/],
     [
       "0012 0003 00000001 0009 6d65",
       /RequestHeader v2 clientId: 9 more bytes are needed, and 2 are left/,
     ],
-    [whole.slice(0, -4), /the first four bytes would be the length 21, and 19 bytes follow/],
+    [whole.slice(0, -4), /the first four bytes would be the length 21, but 19 bytes follow/],
     [`${asked} 00`, /ApiVersionsRequest v3: 1 bytes follow its end \(at byte 21\)/],
-    [
-      "0000 0006 0000 0007 0000",
-      /for a response, name the request that it answers by --api and --version/,
-    ],
+    ["0000 0006 0000 0007 0000", /for a response, pass --api and --version/],
     ["", /./],
     [
       "00",
-      /RequestHeader: a request begins with an API key and a version, 4 bytes, and there are 1/,
+      /RequestHeader: a request starts with a 4-byte API key and version, but the frame has only 1/,
     ],
   ];
   for (const [hex, what] of refused) {
@@ -156,8 +153,8 @@ describe("a captured response", () => {
 
   it("is rejected for an unknown API or version", () => {
     const frame = fetched(batch);
-    assert.throws(() => framesToJson(frame, answerTo("Fetsch", 12)), /there is no API Fetsch/);
-    assert.throws(() => framesToJson(frame, answerTo("4", 0)), /there is no API 4/);
+    assert.throws(() => framesToJson(frame, answerTo("Fetsch", 12)), /unknown API Fetsch/);
+    assert.throws(() => framesToJson(frame, answerTo("4", 0)), /unknown API 4/);
     assert.throws(() => framesToJson(frame, answerTo("Fetch", 99)), /versions 4 to \d+, not 99/);
   });
 });

@@ -71,13 +71,13 @@ describe("bytesFromText", () => {
   });
 
   const refused: readonly [text: string, form: "hex" | "base64" | null, what: RegExp][] = [
-    ["", null, /nothing came/],
-    [" \n", "base64", /nothing came/],
+    ["", null, /no input/],
+    [" \n", "base64", /no input/],
     ["abc", null, /odd number of digits: 3/],
-    ["00 0g", "hex", /not hexadecimal: "g"/],
-    ["00 0g !", null, /neither hexadecimal nor base64: "!"/],
+    ["00 0g", "hex", /invalid hex: "g"/],
+    ["00 0g !", null, /neither hex nor base64: "!"/],
     ["00000000  00 00  |..|\n*\n00000020\n", null, /hexdump -v/],
-    ["00000000: 0000 0000\nand so on", null, /not one of a hex dump: and so on/],
+    ["00000000: 0000 0000\nand so on", null, /invalid line in hex dump: and so on/],
   ];
   for (const [text, form, what] of refused) {
     it(`rejects ${JSON.stringify(text)}`, () => {

@@ -87,8 +87,8 @@ describe("gofka wire", () => {
     assert.deepEqual(wire(`${lines.join("\n")}\n\nnonsense`, "verify"), {
       status: 1,
       stdout:
-        "line 2: ResponseHeader v0 correlationId: the bytes say 4, the JSON 3\n" +
-        "line 5: this is not JSON: Unexpected token 'o', \"nonsense\" is not valid JSON\n" +
+        "line 2: ResponseHeader v0 correlationId: decoded 4, expected 3\n" +
+        "line 5: invalid JSON: Unexpected token 'o', \"nonsense\" is not valid JSON\n" +
         "verified 4, differ 2\n",
       stderr: "",
     });
@@ -133,15 +133,15 @@ describe("gofka wire", () => {
       [
         "00",
         ["decode", "--message", "FetchRequest"],
-        /versions 4 to \d+; say which with --version/,
+        /versions 4 to \d+; choose one with --version/,
       ],
       [
         "00",
         ["decode", "--message", "fetch", "--version", "4"],
-        /no message fetch; there is FetchRequest, FetchResponse/,
+        /unknown message fetch; similar names: FetchRequest, FetchResponse/,
       ],
-      ["zz!", ["decode"], /neither hexadecimal nor base64/],
-      ["{", ["encode", "--message", "ResponseHeader", "--version", "0"], /this is not JSON/],
+      ["zz!", ["decode"], /neither hex nor base64/],
+      ["{", ["encode", "--message", "ResponseHeader", "--version", "0"], /invalid JSON/],
       [
         "{}",
         ["encode", "--message", "ResponseHeader", "--version", "0"],
@@ -152,7 +152,7 @@ describe("gofka wire", () => {
         ["encode", "--message", "ResponseHeader", "--version", "0"],
         /ResponseHeader v0 correlationId: 3000000000 is not a value of type int32/,
       ],
-      ["", ["frame"], /nothing came on standard input/],
+      ["", ["frame"], /no input on standard input/],
     ];
     for (const [input, words, what] of bad) {
       const { status, stdout, stderr } = wire(input, ...words);
@@ -166,7 +166,7 @@ describe("gofka wire", () => {
   it("reports invalid usage and exits with 2", () => {
     const { status, stdout, stderr } = wire("", "dekode");
     assert.deepEqual([status, stdout], [2, ""]);
-    assert.match(stderr, /^gofka: there is no command "gofka wire dekode"\n$/);
+    assert.match(stderr, /^gofka: unknown command "gofka wire dekode"\n$/);
     assert.match(wire("", "--help").stdout, /^Usage: gofka wire COMMAND/);
   });
 
@@ -184,8 +184,8 @@ describe("gofka wire", () => {
     };
     const [byWire, byNode] = [loadedBy("wire", "--help"), loadedBy("start", "--help")];
     assert.match(byWire, /src\/cli\/wire\/command/);
-    assert.doesNotMatch(byWire, /src\/(actors|storage|runtime|start-node|cli\/command)/);
-    assert.match(byNode, /src\/start-node/);
-    assert.doesNotMatch(byNode, /src\/(cli\/wire|protocol\/(json|registry))/);
+    assert.doesNotMatch(byWire, /src\/(actors|storage|runtime|start|cli\/command)/);
+    assert.match(byNode, /src\/start\/start-node/);
+    assert.doesNotMatch(byNode, /src\/(cli\/wire|kafka\/(json|registry))/);
   });
 });

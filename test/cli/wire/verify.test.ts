@@ -28,27 +28,27 @@ describe("verifying a message", () => {
   const differing: readonly [change: object, what: string | RegExp][] = [
     [
       { json: { ...json, generationId: 8 } },
-      "HeartbeatRequest v4 generationId: the bytes say 7, the JSON 8",
+      "HeartbeatRequest v4 generationId: decoded 7, expected 8",
     ],
     [
       { json: { ...json, groupInstanceId: "" } },
-      'HeartbeatRequest v4 groupInstanceId: the bytes say null, the JSON ""',
+      'HeartbeatRequest v4 groupInstanceId: decoded null, expected ""',
     ],
     [
       { json: { groupId: "g", generationId: 7, memberId: "m" } },
-      "HeartbeatRequest v4 groupInstanceId: the bytes say null, the JSON nothing",
+      "HeartbeatRequest v4 groupInstanceId: decoded null, expected nothing",
     ],
-    [{ json: { ...json, more: 1 } }, "HeartbeatRequest v4 more: the bytes say nothing, the JSON 1"],
+    [{ json: { ...json, more: 1 } }, "HeartbeatRequest v4 more: decoded nothing, expected 1"],
     [{ hex: heartbeat.hex.slice(0, -2) }, /^HeartbeatRequest v4 unknownTags: .* \(at byte 9\)$/],
     [{ hex: `${heartbeat.hex}00` }, /^HeartbeatRequest v4: 1 bytes follow its end \(at byte 10\)$/],
     [{ hex: heartbeat.hex.slice(1) }, '"hex" is not hexadecimal'],
     [{ hex: undefined }, '"hex" is missing'],
     [{ json: undefined }, '"json" is missing'],
-    [{ version: undefined }, 'HeartbeatRequest: "version" has to be a number'],
+    [{ version: undefined }, 'HeartbeatRequest: "version" must be a number'],
     [{ version: 5 }, "HeartbeatRequest has versions 0 to 4, not 5"],
     [{ version: 1.5 }, "HeartbeatRequest has versions 0 to 4, not 1.5"],
-    [{ message: "Heartbeat" }, /^there is no message Heartbeat; there is .*HeartbeatRequest/],
-    [{ message: 7 }, '"message" has to be the name of a message, such as FetchRequest'],
+    [{ message: "Heartbeat" }, /^unknown message Heartbeat; similar names: .*HeartbeatRequest/],
+    [{ message: 7 }, '"message" must be a message name, such as FetchRequest'],
   ];
   for (const [change, what] of differing) {
     it(`reports a difference: ${JSON.stringify(change)}`, () => {
@@ -75,7 +75,7 @@ describe("verifying a message", () => {
     );
     assert.equal(
       said,
-      "AddPartitionsToTxnRequest v0 v3AndBelowTopics[0].partitions[1]: the bytes say 2, the JSON 1",
+      "AddPartitionsToTxnRequest v0 v3AndBelowTopics[0].partitions[1]: decoded 2, expected 1",
     );
   });
 
@@ -93,12 +93,13 @@ describe("verifying a message", () => {
     const said = verify({ hex }) ?? "";
     assert.match(
       said,
-      /^HeartbeatRequest v4 the encoded JSON differs from the hex from byte 0 on \(10 bytes, not 11\)/,
+      /^HeartbeatRequest v4 the encoded JSON differs from the hex at byte 0 \(10 bytes, not 11\)/,
     );
   });
 
   for (const text of ["", "[]", "7", "{", '{"message":"HeartbeatRequest"']) {
-    it(`rejects the malformed line ${JSON.stringify(text)}`, () => assert.ok(verifyLine(text) !== undefined));
+    it(`rejects the malformed line ${JSON.stringify(text)}`, () =>
+      assert.ok(verifyLine(text) !== undefined));
   }
 });
 
@@ -124,11 +125,11 @@ describe("verifying a record batch", () => {
       const line = lineOf(buildBatch(records, { compression }));
       assert.equal(
         verifyLine(line.replace('"timestampDelta":2000', '"timestampDelta":2001')),
-        "RecordBatch records[2].timestampDelta: the bytes say 2000, the JSON 2001",
+        "RecordBatch records[2].timestampDelta: decoded 2000, expected 2001",
       );
       assert.equal(
         verifyLine(line.replace('"abc"', '"abd"')),
-        'RecordBatch records[0].headers[0].key: the bytes say "abc", the JSON "abd"',
+        'RecordBatch records[0].headers[0].key: decoded "abc", expected "abd"',
       );
     }
   });
@@ -138,7 +139,7 @@ describe("verifying a record batch", () => {
     batch[20]! ^= 1;
     assert.match(
       verifyLine(lineOf(batch)) ?? "",
-      /^RecordBatch crc: that of the bytes is \d+, the one in the header/,
+      /^RecordBatch crc: computed \d+, but the header has/,
     );
     stampCrc(batch);
     assert.equal(verifyLine(lineOf(batch)), undefined);

@@ -8,7 +8,11 @@ import { aclFields, aclRow, aclWarnings, entriesOf, resourceOptions } from "./en
 export const command = verb({
   description: "create ACLs that allow or deny access",
   options: {
-    "--allow": { description: "principal to allow; User:* means everyone", value: "User:NAME", isMany: true },
+    "--allow": {
+      description: "principal to allow; User:* means everyone",
+      value: "User:NAME",
+      isMany: true,
+    },
     "--deny": {
       description: "principal to deny; overrides any allow",
       value: "User:NAME",

@@ -11,7 +11,11 @@ const SHOWN = 20;
 export const command = verb({
   description: "delete ACLs",
   options: {
-    "--principal": { description: "only ACLs for this principal", value: "User:NAME", isMany: true },
+    "--principal": {
+      description: "only ACLs for this principal",
+      value: "User:NAME",
+      isMany: true,
+    },
     ...resourceOptions,
     "--all": { description: "delete all ACLs" },
   },

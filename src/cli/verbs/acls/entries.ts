@@ -150,9 +150,12 @@ export function entriesOf(args: Args): readonly AclEntry[] {
   ];
   const resources = resourcesIn(args);
   const operations = operationsIn(args);
-  if (principals.length === 0) throw usageError("a principal is required: use --allow or --deny User:NAME");
+  if (principals.length === 0)
+    throw usageError("a principal is required: use --allow or --deny User:NAME");
   if (resources.length === 0) {
-    throw usageError("a resource is required: use --topic, --group, --transactional-id or --cluster");
+    throw usageError(
+      "a resource is required: use --topic, --group, --transactional-id or --cluster",
+    );
   }
   if (operations.length === 0) throw usageError("--operation is required");
   const pattern = args.all("--topic").find(looksLikePattern);
@@ -169,7 +172,9 @@ export function entriesOf(args: Args): readonly AclEntry[] {
       ...new Set(resources.flatMap(({ resourceType }) => supported[resourceType] ?? [])),
     ];
     const known = all.map((each) => nameOf(AclOperationTypes, each)).join(", ");
-    throw usageError(`--operation ${operation} doesn't apply to these resources; use one of all, ${known}`);
+    throw usageError(
+      `--operation ${operation} doesn't apply to these resources; use one of all, ${known}`,
+    );
   }
   return principals.flatMap(([principal, permission]) =>
     resources.flatMap((resource) =>

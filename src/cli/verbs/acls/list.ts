@@ -7,7 +7,11 @@ import { aclFields, aclRow, filtersOf, resourceOptions } from "./entries.ts";
 export const command = verb({
   description: "list ACLs",
   options: {
-    "--principal": { description: "only ACLs for this principal", value: "User:NAME", isMany: true },
+    "--principal": {
+      description: "only ACLs for this principal",
+      value: "User:NAME",
+      isMany: true,
+    },
     ...resourceOptions,
   },
   gives: aclFields,

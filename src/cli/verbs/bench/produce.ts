@@ -30,8 +30,7 @@ export const command = verb({
       among: ["all", "1", "0"],
     },
   },
-  details:
-    "The last line matches kafka-producer-perf-test.sh, so existing scripts can parse it.",
+  details: "The last line matches kafka-producer-perf-test.sh, so existing scripts can parse it.",
   examples: ["bench produce orders --records 1000000 --record-size 1024"],
   async run({ args, terminal, requests, progress }) {
     const [topic = ""] = args.words;

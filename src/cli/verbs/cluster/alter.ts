@@ -13,7 +13,7 @@ export const command = verb({
     ...resourceOptions,
     "--dry-run": { description: "validate without making changes" },
   },
-  gives: { resource: "resource name, or \"all brokers\"", ...errorField },
+  gives: { resource: 'resource name, or "all brokers"', ...errorField },
   changes: true,
   examples: ["cluster alter --set log.retention.ms=86400000"],
   async run(call) {

@@ -57,7 +57,8 @@ export const command = verb({
     };
     const options = { includeSynonyms: true };
     const [found] = await describeConfigs(requests, [wanted], options);
-    if (found === undefined) throw new CommandError(`the broker returned no settings for ${wanted.name}`);
+    if (found === undefined)
+      throw new CommandError(`the broker returned no settings for ${wanted.name}`);
     if (found.error !== null) throw found.error;
     const keys = found.configs.map(({ name }) => name);
     const unknown = args.words.find((word) => !isPattern(word) && !keys.includes(word));

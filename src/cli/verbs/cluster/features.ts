@@ -74,7 +74,9 @@ function check({ feature, level, type }: FeatureUpdate, known: readonly Describe
   if (found === undefined) {
     const nearest = nearestName(feature, names);
     const hint =
-      nearest === undefined ? `available features: ${names.join(", ")}` : `did you mean ${nearest}?`;
+      nearest === undefined
+        ? `available features: ${names.join(", ")}`
+        : `did you mean ${nearest}?`;
     throw new CommandError(`unknown feature "${feature}"; ${hint}`);
   }
   if (level < found.level && type === "upgrade") {

@@ -75,7 +75,9 @@ export async function checkClusterHealth(requests: AdminRequests): Promise<Clust
     ...quorum,
     ...silent.map(({ nodeId, why }) => `broker ${nodeId} is not responding: ${why}`),
     ...fenced.map(({ nodeId }) => `broker ${nodeId} is fenced: it is down, or not ready yet`),
-    ...[...gone].sort((a, b) => a - b).map((nodeId) => `broker ${nodeId} is down but still has replicas`),
+    ...[...gone]
+      .sort((a, b) => a - b)
+      .map((nodeId) => `broker ${nodeId} is down but still has replicas`),
     ...disks,
     ...ofPartitions,
     ...short.problems,

@@ -14,7 +14,8 @@ export const command = verb({
     offline: "number of partitions without a leader, or whose only replica is offline",
     lacking: "number of partitions with out-of-sync replicas",
     notPreferred: {
-      description: "number of partitions not led by their preferred replica; see gofka partitions elect",
+      description:
+        "number of partitions not led by their preferred replica; see gofka partitions elect",
       isRare: true,
     },
     problems: "one sentence per problem",

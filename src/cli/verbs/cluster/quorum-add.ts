@@ -33,7 +33,10 @@ export const command = verb({
         "directory.id from its meta.properties; only needed if an earlier Gofka release is the leader",
       value: "ID",
     },
-    "--listener": { description: "name of the controller listener (default CONTROLLER)", value: "NAME" },
+    "--listener": {
+      description: "name of the controller listener (default CONTROLLER)",
+      value: "NAME",
+    },
   },
   changes: true,
   details: `A voter whose disk was replaced regains its vote automatically, unless the quorum's leader runs

@@ -11,7 +11,8 @@ export const command = verb({
   takes: "ID",
   changes: true,
   confirms: true,
-  details: "A running node stays a broker. With controller.quorum.auto.join.enable, it rejoins immediately.",
+  details:
+    "A running node stays a broker. With controller.quorum.auto.join.enable, it rejoins immediately.",
   examples: ["cluster quorum remove 3"],
   async run({ args, say, confirm, requests: connect }) {
     const nodeId = nodeIdOf(args.words[0]!);

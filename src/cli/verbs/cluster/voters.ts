@@ -15,7 +15,9 @@ import { integerOf } from "../../frame/given.ts";
 const SILENT_MS = 10_000;
 
 export const NO_LEADER =
-  "the metadata quorum has no leader, so nothing can be created or changed; start a " + "majority of the voters, or if their disks are lost, see 'gofka cluster quorum recover " + "--help'";
+  "the metadata quorum has no leader, so nothing can be created or changed; start a " +
+  "majority of the voters, or if their disks are lost, see 'gofka cluster quorum recover " +
+  "--help'";
 
 /**
  * A broker without a controller either reports that or keeps looking until the request times out.

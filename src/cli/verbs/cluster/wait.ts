@@ -21,7 +21,8 @@ export const command = verb({
     },
     "--healthy": { description: "wait until gofka cluster health reports no problems" },
   },
-  details: "Exits with 0 once the cluster is ready, or with 3 after --timeout. Use it in scripts and tests.",
+  details:
+    "Exits with 0 once the cluster is ready, or with 3 after --timeout. Use it in scripts and tests.",
   examples: ["cluster wait --brokers 3 --healthy --timeout 60"],
   async run({ args, progress, requests: connect }) {
     const untilMs = monotonicMs() + (args.durationMs("--timeout") ?? 30_000);

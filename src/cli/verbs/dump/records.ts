@@ -11,8 +11,7 @@ import { textOf } from "../../records/json-record.ts";
 const AT_ONCE = 1_000;
 
 export const command = verb({
-  description:
-    "show the records in segment and snapshot files, decoding internal topics",
+  description: "show the records in segment and snapshot files, decoding internal topics",
   takes: "FILE...",
   names: "files",
   isLocal: true,

@@ -20,8 +20,5 @@ export async function chooseGroups(
   const unknown = words.find((word) => !known.has(word));
   if (error === undefined || unknown === undefined) return chooseNames("group", words, existing);
   const { message, exitCode } = explainError(error);
-  throw new CommandError(
-    `cannot list all groups, so "${unknown}" may exist: ${message}`,
-    exitCode,
-  );
+  throw new CommandError(`cannot list all groups, so "${unknown}" may exist: ${message}`, exitCode);
 }

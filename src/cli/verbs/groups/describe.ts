@@ -26,7 +26,10 @@ const progressFields = {
   type: "classic, consumer, share or streams",
   assignor: { description: "partition assignment strategy", isRare: true },
   coordinator: "ID of the coordinating broker",
-  partitions: { description: "assigned partitions and partitions with committed offsets", of: partitionFields },
+  partitions: {
+    description: "assigned partitions and partitions with committed offsets",
+    of: partitionFields,
+  },
 } as const satisfies Fields;
 
 function progressRow(group: GroupProgress): RowOf<typeof progressFields> {

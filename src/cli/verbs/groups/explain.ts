@@ -90,7 +90,9 @@ function presentOf({ state, members, partitions, lag }: GroupProgress): string {
       return "It has no members.";
     case "PreparingRebalance":
       return (
-        "It is waiting for all members to rejoin. A dead member delays this until its " + "session.timeout.ms expires. A busy member rejoins on its next poll, within " + "max.poll.interval.ms."
+        "It is waiting for all members to rejoin. A dead member delays this until its " +
+        "session.timeout.ms expires. A busy member rejoins on its next poll, within " +
+        "max.poll.interval.ms."
       );
     case "CompletingRebalance":
     case "Assigning":

@@ -15,7 +15,10 @@ export const resetOptions = {
   "--to-earliest": { description: "reset to the earliest offset" },
   "--to-latest": { description: "reset to the end of the log" },
   "--to-offset": { description: "reset to this offset", value: "N" },
-  "--to-datetime": { description: "reset to the first record at or after this time", value: "TIME" },
+  "--to-datetime": {
+    description: "reset to the first record at or after this time",
+    value: "TIME",
+  },
   "--by-duration": {
     description: "reset to this long ago, such as 90m or PT1H",
     value: "DURATION",
@@ -159,7 +162,9 @@ export function offsetsInFile(
       throw usageError(`${file}, line ${number} is not ${wanted}: ${what}`);
     }
     if (!groups.includes(group)) {
-      throw usageError(`${file}, line ${number} is for group "${group}", which is not on the command line`);
+      throw usageError(
+        `${file}, line ${number} is for group "${group}", which is not on the command line`,
+      );
     }
     return { group, topic, partition: Number(partition), offset: Number(offset) };
   });

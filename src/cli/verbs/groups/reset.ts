@@ -83,7 +83,9 @@ the current offsets for --from-file, use --to-current --dry-run --format csv.`,
       columns: terminal.columns,
     });
     const rest = rows.length > ROWS_SHOWN ? `and ${rows.length - ROWS_SHOWN} more\n` : "";
-    await confirm(`${some}${rest}This resets the offsets of ${counted(groups.length, "group")} as shown.`);
+    await confirm(
+      `${some}${rest}This resets the offsets of ${counted(groups.length, "group")} as shown.`,
+    );
     const errors = new Map<string, Awaited<ReturnType<typeof setGroupOffsets>>[number]["error"]>();
     for (const groupId of groups) {
       const own = plan.filter(({ group }) => group === groupId);

@@ -29,7 +29,11 @@ export const command = verb({
       .filter(({ leader, replicas }) => (isUnclean ? leader < 0 : leader !== replicas[0]))
       .map(({ topic, partition }) => ({ topic, partition }));
     if (chosen.length === 0) {
-      call.say(isUnclean ? "all partitions already have a leader" : "all partitions already have their preferred leader");
+      call.say(
+        isUnclean
+          ? "all partitions already have a leader"
+          : "all partitions already have their preferred leader",
+      );
       return showChanges(call, []);
     }
     if (isUnclean) {

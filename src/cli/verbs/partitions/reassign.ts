@@ -147,7 +147,9 @@ async function planOf(
   }
   const there = brokers.filter(({ nodeId, isFenced }) => wanted?.includes(nodeId) ?? !isFenced);
   if (count !== undefined && count > there.length) {
-    throw new CommandError(`${count} replicas need as many brokers, but only ${there.length} are available`);
+    throw new CommandError(
+      `${count} replicas need as many brokers, but only ${there.length} are available`,
+    );
   }
   return spread(choosePartitions(args.words, topics), there, count);
 }
@@ -196,7 +198,9 @@ async function arrive(
         say(
           `${counted(left.length, "partition")} still moving; the reassignment continues in the background`,
         );
-        say("run 'gofka partitions moves' to follow it, or 'gofka partitions reassign --cancel' to cancel it");
+        say(
+          "run 'gofka partitions moves' to follow it, or 'gofka partitions reassign --cancel' to cancel it",
+        );
         return interruption.exitCode;
       }
       progress(`${own.size - left.length} of ${counted(own.size, "partition")} moved`);

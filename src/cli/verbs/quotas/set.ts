@@ -30,7 +30,9 @@ controller_mutation_rate, or connection_creation_rate (for --ip). An empty value
       const [, quota, text = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
       const value = text === "" ? null : Number(text);
       if (quota === undefined || Number.isNaN(value)) {
-        throw usageError(`invalid quota "${word}"; expected QUOTA=VALUE, like producer_byte_rate=1048576`);
+        throw usageError(
+          `invalid quota "${word}"; expected QUOTA=VALUE, like producer_byte_rate=1048576`,
+        );
       }
       return [quota, value] as const;
     });

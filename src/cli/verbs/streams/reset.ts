@@ -64,7 +64,8 @@ offset.`,
   async run(call) {
     const { args, say, confirm } = call;
     const [word = "", ...others] = args.words;
-    if (others.length > 0) throw usageError("streams reset only works with one application at a time");
+    if (others.length > 0)
+      throw usageError("streams reset only works with one application at a time");
     const requests = await call.requests();
     const applications = await findApplications(requests);
     const names = applications.map(({ groupId }) => groupId);

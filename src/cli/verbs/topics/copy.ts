@@ -25,8 +25,7 @@ export const command = verb({
   },
   gives: newTopicFields,
   isOne: true,
-  details:
-    `The new topic must not exist. It gets the source's partition count and settings. Records written
+  details: `The new topic must not exist. It gets the source's partition count and settings. Records written
 after the copy starts and records of open transactions are not copied.
 ${aboutRetention}`,
   examples: ["topics copy orders orders-2027", "topics copy orders orders --to-server test:9092"],

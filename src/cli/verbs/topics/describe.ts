@@ -10,8 +10,7 @@ import { counted } from "../../frame/text.ts";
 import { chooseNames } from "../choose.ts";
 
 export const command = verb({
-  description:
-    "show the partitions, replicas and settings of topics",
+  description: "show the partitions, replicas and settings of topics",
   takes: "[TOPIC...]",
   names: "topics",
   gives: {

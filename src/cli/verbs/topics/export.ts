@@ -26,8 +26,7 @@ export const command = verb({
     end: "offset after the last exported record",
     segments: "number of segment files",
   },
-  details:
-    `Each topic gets its own subdirectory, which must be empty. Every segment file has a metadata file
+  details: `Each topic gets its own subdirectory, which must be empty. Every segment file has a metadata file
 that is written last. Records of open transactions are not exported. For readable output, use
 gofka consume TOPIC --until end --format json instead.`,
   examples: ["topics export orders ./backup"],
@@ -67,10 +66,10 @@ function makeEmpty(own: string): void {
     throw new CommandError(`cannot write to ${own}: ${(error as Error).message}`);
   }
   if (names.length === 0) return;
-  const found = names.includes("topic.json") ? "already contains an export" : "already contains an incomplete export";
-  throw new CommandError(
-    `${own} ${found} of this topic; remove it, or use another directory`,
-  );
+  const found = names.includes("topic.json")
+    ? "already contains an export"
+    : "already contains an incomplete export";
+  throw new CommandError(`${own} ${found} of this topic; remove it, or use another directory`);
 }
 
 async function describe(requests: AdminRequests, name: string): Promise<TopicFile> {

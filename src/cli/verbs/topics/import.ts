@@ -19,8 +19,7 @@ export const command = verb({
   options: newTopicOptions,
   gives: newTopicFields,
   isOne: true,
-  details:
-    `The topic must not exist. It gets the exported topic's partition count and settings, and by default
+  details: `The topic must not exist. It gets the exported topic's partition count and settings, and by default
 its name. Records keep their keys, headers, timestamps and partitions, but get new offsets. All
 files are verified before anything is written.
 ${aboutRetention}`,

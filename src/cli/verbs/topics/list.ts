@@ -17,7 +17,8 @@ export const command = verb({
     partitions: "number of partitions",
     replicas: "replication factor",
     lacking: {
-      description: "number of partitions without a leader, or with an offline or out-of-sync replica",
+      description:
+        "number of partitions without a leader, or with an offline or out-of-sync replica",
       isRare: true,
     },
     internal: { description: "whether it is an internal topic", isWide: true },

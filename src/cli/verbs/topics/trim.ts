@@ -97,7 +97,9 @@ function wantedOf(args: Args): { readonly offset: number } | { readonly time: nu
   const time = args.text("--before-time");
   const isAll = args.has("--all");
   if ([offset !== undefined, time !== undefined, isAll].filter(Boolean).length !== 1) {
-    throw usageError(`${args.called} requires exactly one of --before-offset N, --before-time TIME and --all`);
+    throw usageError(
+      `${args.called} requires exactly one of --before-offset N, --before-time TIME and --all`,
+    );
   }
   if (time !== undefined) return { time: timeOf("--before-time", time) };
   return { offset: offset ?? Infinity };

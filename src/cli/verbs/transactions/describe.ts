@@ -22,7 +22,10 @@ export const command = verb({
     epoch: "producer epoch",
     coordinator: "ID of the coordinating broker",
     started: "start time of the open transaction; null if none",
-    runsMs: { description: "age of the open transaction in milliseconds; null if none", isRare: true },
+    runsMs: {
+      description: "age of the open transaction in milliseconds; null if none",
+      isRare: true,
+    },
     timeoutMs: "transaction timeout in milliseconds",
     partitions: "partitions in the transaction, as topic-partition",
     ...errorField,

@@ -7,8 +7,7 @@ import { chooseNames } from "../choose.ts";
 import { durationOf, isoTime } from "../../frame/times.ts";
 
 export const command = verb({
-  description:
-    "find hanging transactions, which block read_committed consumers",
+  description: "find hanging transactions, which block read_committed consumers",
   takes: "[TOPIC...]",
   names: "topics",
   options: {

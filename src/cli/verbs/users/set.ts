@@ -64,9 +64,7 @@ async function passwordFor(
     return password;
   }
   if (!terminal.isInteractive) {
-    throw usageError(
-      "--password-file is required when not running interactively",
-    );
+    throw usageError("--password-file is required when not running interactively");
   }
   const typed = await terminal.ask(`Password for ${user}: `, { isSecret: true });
   if (typed === "") throw usageError("the password is empty; nothing was changed");
