@@ -7,7 +7,7 @@ const workerModule = new URL("./worker-module.ts", import.meta.url).href;
 
 registerHooks({
   resolve: (specifier, context, next) =>
-    specifier.endsWith("/src/worker-main.ts") && context.parentURL !== workerModule
+    specifier.endsWith("/src/start/worker-main.ts") && context.parentURL !== workerModule
       ? { url: workerModule, shortCircuit: true }
       : next(specifier, context),
 });
