@@ -9,7 +9,8 @@ import { ANY_NODE, Machines } from "../support/recipes.ts";
 function gofka(machines: Machines, line: string, code = 0): string {
   const { status, stdout, stderr } = machines.attempt(1, `gofka ${line} ${ANY_NODE}`);
   assert.equal(status, code, `${line}\n${stdout}${stderr}`);
-  return stdout + stderr;
+  // A slow command prints a notice on stderr, which isn't part of its JSON.
+  return line.includes("--format json") ? stdout : stdout + stderr;
 }
 
 async function untilMetric(machines: Machines, nodeId: number, name: string, values: number[]) {
