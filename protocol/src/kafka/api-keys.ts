@@ -1,5 +1,6 @@
-// The table of Kafka's APIs: name, number, and the declarations of request and response. What a node
-// serves of it is the front door's business; what can be read and written stands here.
+// The table of Kafka APIs, with each one's name, key, and request and response declarations. It
+// lists everything that can be encoded and decoded; the front door decides which APIs a node
+// serves.
 
 import type { Message, Shape } from "./schema.ts";
 import { ProduceRequest, ProduceResponse } from "./messages/00-produce.ts";

@@ -1,5 +1,5 @@
-// Numbers over time, as nodes tell them: an hour by 10 seconds, or a day by 5 minutes. Steps are counted by the wall clock, so
-// that those of several workers and nodes are the same ones.
+// Time series that nodes report: one hour in 10-second steps, or one day in 5-minute steps. Steps
+// are aligned to the wall clock, so that series from different workers and nodes line up.
 
 export const STEP_MS = 10_000;
 export const spans = {
@@ -9,20 +9,20 @@ export const spans = {
 export type Span = keyof typeof spans;
 
 /**
- * Of a topic: `bytes` that its leaders hold, and `records` written in each step. Of a group: its `lag` in records, and how
- * many it has `read` in each step.
+ * For a topic, `bytes` is the size on its leaders and `records` the number written per step. For a
+ * group, `lag` is its lag in records and `read` the number consumed per step.
  */
 export type CurveName = "bytes" | "records" | "lag" | "read";
 
 export type Curves = {
   readonly span: Span;
-  /** When the last step ends. */
+  /** End time of the last step. */
   readonly untilMs: number;
-  /** The oldest first; null: not known. */
+  /** Oldest first. Null marks an unknown value. */
   readonly values: { readonly [Name in CurveName]?: readonly (number | null)[] };
 };
 
-/** What several have of the same thing. Undefined: nobody has anything. */
+/** Adds up series from several sources. Returns undefined for an empty list. */
 export function sumOfCurves(all: readonly Curves[]): Curves | undefined {
   const [first] = all;
   if (first === undefined) return undefined;

@@ -1,6 +1,6 @@
-// Kafka's error codes: the one table of everything a response can say went wrong. Numbers and names
-// are Kafka's (org.apache.kafka.common.protocol.Errors); the meanings are in our own words. A client
-// that does not know a code treats it as fatal, so a code is only sent in versions that list it.
+// Kafka's error codes. Numbers and names match org.apache.kafka.common.protocol.Errors; the
+// descriptions are our own. Clients treat unknown codes as fatal, so a code may only be sent in API
+// versions that define it.
 
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
@@ -148,7 +148,7 @@ export type ErrorName = keyof typeof ErrorCode;
 export type ErrorDescription = {
   readonly code: ErrorCode;
   readonly name: ErrorName;
-  /** Whether the same request may succeed later, as Java's RetriableException says. */
+  /** True if a retry may succeed, matching Java's RetriableException. */
   readonly retriable: boolean;
   readonly meaning: string;
 };
@@ -333,7 +333,7 @@ const meanings: Readonly<Record<ErrorName, readonly [boolean, string]>> = {
   CONTROLLER_ID_NOT_REGISTERED: [fatal, "No controller of that id is registered"],
 };
 
-/** By code. */
+/** Descriptions by error code. */
 export const errorDescriptions: ReadonlyMap<number, ErrorDescription> = new Map(
   Object.entries(ErrorCode).map(([key, code]) => {
     const name = key as ErrorName;
@@ -342,7 +342,7 @@ export const errorDescriptions: ReadonlyMap<number, ErrorDescription> = new Map(
   }),
 );
 
-/** What a code means. A code we do not know counts as UNKNOWN_SERVER_ERROR, as in every client. */
+/** Looks up an error code. Like other clients, treats an unknown code as UNKNOWN_SERVER_ERROR. */
 export function describeError(code: number): ErrorDescription {
   const description = errorDescriptions.get(code) ?? errorDescriptions.get(-1);
   return description as ErrorDescription;

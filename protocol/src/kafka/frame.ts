@@ -1,12 +1,12 @@
-// Frames and headers: what stands around every request and response. A frame is a length of four
-// bytes and that many more; a request's header says which API and version its body is, and carries
-// the number under which the answer will come back.
+// Framing and headers of requests and responses. A frame is a four-byte length followed by that
+// many bytes. A request header holds the API key and version, and the correlation id that the
+// response repeats.
 
 import type { Reader } from "./wire.ts";
 import { WireError, Writer } from "./wire.ts";
 import { requestHeaderVersion, responseHeaderVersion } from "./header-versions.ts";
 
-/** Before every frame. */
+/** Size of the length prefix. */
 export const FRAME_LENGTH_BYTES = 4;
 
 export type RequestHeader = {
@@ -16,8 +16,10 @@ export type RequestHeader = {
   readonly clientId: string | null;
 };
 
-/** The first bytes of a request are the same in every header version. */
-/** `likelyId` is the client id of the connection's last request, if there was one: the next has the same, as a rule. */
+/**
+ * Reads a request header of any version, since they all start with the same fields. `likelyId` is
+ * the client id of the connection's previous request, which usually repeats.
+ */
 export function readRequestHeader(reader: Reader, likelyId: string | null = null): RequestHeader {
   let field = "requestApiKey";
   try {
@@ -27,7 +29,7 @@ export function readRequestHeader(reader: Reader, likelyId: string | null = null
     field = "correlationId";
     const correlationId = reader.int32();
     field = "clientId";
-    // The client id keeps its old form even in the flexible header.
+    // The client id uses the non-compact encoding even in flexible headers.
     const clientId = reader.likelyString(likelyId);
     field = "unknownTags";
     if (requestHeaderVersion(apiKey, apiVersion) === 2) skipTags(reader);
@@ -45,7 +47,7 @@ export function writeRequestHeader(writer: Writer, header: RequestHeader): void 
   if (requestHeaderVersion(header.apiKey, header.apiVersion) === 2) writer.uvarint(0);
 }
 
-/** Answers the correlation id. */
+/** Returns the correlation id. */
 export function readResponseHeader(reader: Reader, apiKey: number, apiVersion: number): number {
   const version = responseHeaderVersion(apiKey, apiVersion);
   let field = "correlationId";
@@ -82,20 +84,20 @@ function skipTags(reader: Reader): void {
   }
 }
 
-/** A writer with room for the frame's length in front. */
+/** Returns a writer with space reserved for the length prefix. */
 export function beginFrame(): Writer {
   const writer = new Writer();
   writer.int32(0);
   return writer;
 }
 
-/** The whole frame, its length filled in; large blobs by reference. */
+/** Fills in the length and returns the frame's chunks. Large blobs are included by reference. */
 export function endFrame(writer: Writer): readonly Uint8Array[] {
   writer.patchFirstInt32(writer.length - FRAME_LENGTH_BYTES);
   return writer.finishChunks();
 }
 
-/** Nothing may follow a body; as a codec's `decodeWhole` checks, for those who read one by hand. */
+/** Throws if bytes follow the body. The equivalent of `decodeWhole` for hand-written decoders. */
 export function checkAllRead(reader: Reader): void {
   if (reader.remaining() > 0) {
     throw new WireError(`${reader.remaining()} bytes follow the end of the body`, reader.at);

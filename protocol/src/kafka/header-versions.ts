@@ -2,7 +2,11 @@
 // versions of headers and bodies are about to part (KIP-1313); and a frame's header can be read
 // without loading the declarations of all messages.
 
-/** By API key, the first version with request header 2 and response header 1. */
+/**
+ * First API version that uses request header v2 and response header v1, by API key. This is a
+ * separate table so that headers can be read without loading every message declaration, and because
+ * header versions will stop following body versions (KIP-1313).
+ */
 // oxfmt-ignore
 const newHeadersFrom: ReadonlyMap<number, number> = new Map([
   [0, 9], [1, 12], [2, 6], [3, 9], [8, 8], [9, 6], [10, 3], [11, 6], [12, 4], [13, 4], [14, 4],
@@ -18,14 +22,14 @@ const newHeadersFrom: ReadonlyMap<number, number> = new Map([
 
 const API_VERSIONS = 18;
 
-/** `undefined` for an API that is not known. */
+/** Returns undefined for an unknown API. */
 export function requestHeaderVersion(apiKey: number, apiVersion: number): 1 | 2 | undefined {
   const newFrom = newHeadersFrom.get(apiKey);
   if (newFrom === undefined) return undefined;
   return apiVersion >= newFrom ? 2 : 1;
 }
 
-/** ApiVersions always answers with header 0: whoever asks cannot know yet what is flexible. */
+/** ApiVersions always responds with header v0, because the client doesn't know the versions yet. */
 export function responseHeaderVersion(apiKey: number, apiVersion: number): 0 | 1 {
   const newFrom = newHeadersFrom.get(apiKey);
   if (newFrom === undefined || apiKey === API_VERSIONS) return 0;

@@ -1,5 +1,5 @@
-// The headers of requests and responses as declarations, for tools that want every field and every
-// tag of them. Nodes and clients read and write them by hand (frame.ts).
+// Request and response headers as declarations, for tools that need every field and tag. Nodes and
+// clients use the hand-written code in frame.ts.
 
 import type { Infer } from "./schema.ts";
 import { int16, int32, message, string } from "./schema.ts";
@@ -10,7 +10,8 @@ export const RequestHeader = message(
     requestApiKey: int16,
     requestApiVersion: int16,
     correlationId: int32,
-    // A node has to read it before it knows whether the header's version is one it knows.
+    // Never compact, because a node reads it before it knows whether it supports the header
+    // version.
     clientId: string.nullable().inflexible().ignorable(),
   },
 );

@@ -1,7 +1,8 @@
-// What the history of a node consists of, as JSON in its file and in answers: who led a partition and who was in sync,
-// settings, nodes, and how groups of consumers shared their partitions. docs/HISTORY.md has the same as a table.
+// The events in a node's history, as stored and served in JSON: changes to leaders, in-sync
+// replicas, settings and nodes, and consumer group rebalances. The tables in docs/HISTORY.md are
+// generated from this file.
 
-/** What is told of each kind, for readers of docs/HISTORY.md. */
+/** Description of each event kind, for docs/HISTORY.md. */
 export const happenings = {
   partitions:
     "who leads partitions, who is in sync and where their replicas are; also when they are created and deleted",
@@ -12,7 +13,7 @@ export const happenings = {
   shared: "it has shared them: how long that took, who came and went, and who was last",
 } as const;
 
-/** The same for their fields. */
+/** Description of each field, for docs/HISTORY.md. */
 export const eventFields = {
   what: ["all", "one of the kinds above"],
   atMs: ["all", "when, in milliseconds since 1970"],
@@ -43,15 +44,15 @@ export const eventFields = {
   last: ["shared", "the three that did theirs last, and when"],
 } as const;
 
-/** Of the partitions of one topic, all that went the same way at the same moment. */
+/** Covers all partitions of one topic that changed in the same way at the same time. */
 export type PartitionsChanged = {
   readonly what: "partitions";
   readonly topic: string;
-  /** `0-3,7`. */
+  /** Partition ranges, such as `0-3,7`. */
   readonly partitions: string;
-  /** Before and after; null: it was not there yet, or is no more; -1: nobody led. */
+  /** Leader before and after. Null if the partition didn't exist, -1 if it had no leader. */
   readonly leader: readonly [number | null, number | null];
-  /** Before and after. */
+  /** Node ids before and after. */
   readonly inSync: readonly [readonly number[], readonly number[]];
   readonly replicas: readonly [readonly number[], readonly number[]];
 };
@@ -59,34 +60,37 @@ export type PartitionsChanged = {
 export type SettingChanged = {
   readonly what: "setting";
   readonly of: "topic" | "broker" | "group" | "other";
-  /** Of a broker: empty where it holds for all. */
+  /** Resource name. Empty for a default that applies to all brokers. */
   readonly name: string;
   readonly key: string;
-  /** Before and after; null: not set. What is secret is told as `[hidden]`. */
+  /** Value before and after, or null if unset. Secrets appear as `[hidden]`. */
   readonly value: readonly [string | null, string | null];
 };
 
 export type NodeChanged = {
   readonly what: "node";
   readonly node: number;
-  /** `serving`: clients are sent to it; `away`: they are not; `removed`: it is not registered any more. */
+  /**
+   * Clients are directed to a `serving` node but not to one that is `away`. `removed` means
+   * unregistered.
+   */
   readonly is: "starting" | "serving" | "away" | "removed";
 };
 
 export type ControllerChanged = { readonly what: "controller"; readonly node: number };
 
-/** A group begins to share its partitions anew. */
+/** A group started to rebalance. */
 export type RebalanceBegan = {
   readonly what: "rebalance";
   readonly group: string;
-  /** The generation, or the epoch, that it ended. */
+  /** The generation or epoch that the rebalance ended. */
   readonly generation: number;
   readonly cause: string;
-  /** Whose doing it was; empty: no single one's. */
+  /** Client id of the member that caused it. Empty if no single member did. */
   readonly client: string;
   readonly member: string;
   readonly host: string;
-  /** What the client itself gave as its reason. */
+  /** Reason that the client gave. */
   readonly reason: string | null;
   readonly topics: readonly {
     readonly name: string;
@@ -99,25 +103,25 @@ export type MemberChange = {
   readonly client: string;
   readonly member: string;
   readonly host: string;
-  /** `late`: it did not come back, or did not fetch its share, within the rebalance timeout. */
+  /** `late` means the member didn't rejoin or sync within the rebalance timeout. */
   readonly did: "joined" | "left" | "timed out" | "late" | "came back" | "reads other topics";
 };
 
-/** A group has shared its partitions, and reads on. */
+/** A group finished rebalancing. */
 export type RebalanceOver = {
   readonly what: "shared";
   readonly group: string;
   readonly generation: number;
-  /** Since it began. */
+  /** Duration of the rebalance. */
   readonly tookMs: number;
-  /** That it has now. */
+  /** Number of members after the rebalance. */
   readonly members: number;
-  /** At most fifty by name. */
+  /** At most 50 entries. `changeCount` has the total. */
   readonly changes: readonly MemberChange[];
   readonly changeCount: number;
-  /** When half of the members had done their part, since it began; null: that was not looked at. */
+  /** Time until half of the members had finished, or null if it wasn't measured. */
   readonly halfMs: number | null;
-  /** Those who did theirs last, the very last one first; at most three. */
+  /** The slowest members, slowest first. At most three. */
   readonly last: readonly LateMember[];
 };
 
@@ -125,7 +129,7 @@ export type LateMember = {
   readonly client: string;
   readonly member: string;
   readonly host: string;
-  /** Since the rebalance began. */
+  /** Time since the rebalance started. */
   readonly afterMs: number;
 };
 
@@ -140,15 +144,18 @@ export type Happening =
 export type HistoryEvent = Happening & {
   /** Milliseconds since 1970. */
   readonly atMs: number;
-  /** Where the metadata log has it, the same on all nodes; left out of what one node alone has seen. */
+  /**
+   * Offset in the metadata log, which is the same on all nodes. Absent for events that only one
+   * node saw.
+   */
   readonly offset?: number;
-  /** Left out: it speaks for itself. */
+  /** The cause. Absent if it's obvious. */
   readonly because?: string;
-  /** Who asked for it: user, client id and address. */
+  /** The requester's user, client id and address. */
   readonly by?: string;
 };
 
-/** `0-3,7` for 0, 1, 2, 3, 7; ascending. */
+/** Formats ascending numbers as ranges: 0, 1, 2, 3, 7 becomes `0-3,7`. */
 export function rangesOf(numbers: readonly number[]): string {
   const parts: string[] = [];
   for (let at = 0; at < numbers.length; at++) {

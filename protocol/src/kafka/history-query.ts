@@ -1,10 +1,11 @@
-// What a node can be asked about its history, by DescribeCluster's own tag and by HTTP, and its answer: both as JSON.
+// The JSON query and result for a node's history. They're sent over HTTP or in Gofka's own tagged
+// field of DescribeCluster.
 
 import type { Curves, Span } from "./curves.ts";
 import { spans } from "./curves.ts";
 import type { HistoryEvent } from "./history-event.ts";
 
-/** What is left out is not asked for: then all of it counts. */
+/** An omitted filter matches everything. */
 export type HistoryQuery = {
   /** Inclusive, in milliseconds since 1970. */
   readonly fromMs?: number;
@@ -12,20 +13,20 @@ export type HistoryQuery = {
   readonly topic?: string;
   readonly group?: string;
   readonly node?: number;
-  /** So many, the newest. */
+  /** Returns only this number of the newest events. */
   readonly limit?: number;
-  /** Numbers of the topic or the group, too. */
+  /** Also returns time series for the topic or group. */
   readonly curves?: Span;
 };
 
 export type HistoryFound = {
-  /** In the order of their times. */
+  /** Oldest first. */
   readonly events: readonly HistoryEvent[];
-  /** There are more, which are older. */
+  /** True if older events were left out. */
   readonly isCut: boolean;
-  /** How far back this node's history goes; null: it has none. */
+  /** Start of this node's history, or null if it has none. */
   readonly sinceMs: number | null;
-  /** Left out: not asked for, or this node has none. */
+  /** Absent if not requested, or if this node has no data. */
   readonly curves?: Curves;
 };
 
@@ -41,7 +42,10 @@ const fields = {
 
 const QUERY_BYTES_MAX = 64 * 1024;
 
-/** Undefined for what is none. Fields that are not known, as of a later release, are left out. */
+/**
+ * Parses a query, or returns undefined if it's invalid. Ignores unknown fields, which may come from
+ * a newer release.
+ */
 export function historyQueryIn(bytes: Uint8Array): HistoryQuery | undefined {
   if (bytes.length > QUERY_BYTES_MAX) return undefined;
   const value = jsonIn(bytes);

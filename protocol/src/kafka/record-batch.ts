@@ -1,5 +1,5 @@
-// Record batches, Kafka's unit of storage and of transfer: the door to record-batch/. A broker
-// treats them as opaque bytes that are checked once, stamped in place and handed on.
+// Entry point for record-batch/. Record batches are Kafka's unit of storage and transfer. A broker
+// treats them as opaque bytes: it validates them once, stamps them in place and passes them on.
 
 export * from "./record-batch/build.ts";
 export * from "./record-batch/check.ts";

@@ -1,5 +1,5 @@
-// Every message and record of Kafka by its name: for tools that are told what to read by name. Whoever
-// knows what it reads imports the declaration itself.
+// Every Kafka message and record, for tools that look them up by name. Other code imports the
+// declarations it needs directly.
 
 import { apis } from "./api-keys.ts";
 import { RequestHeader, ResponseHeader } from "./headers.ts";
@@ -138,7 +138,7 @@ import type { Message, Shape } from "./schema.ts";
 
 type AnyMessage = Message<Shape>;
 
-/** Their types differ; whoever takes them by name treats them all alike. */
+/** Erases the individual types, since lookups by name treat all messages alike. */
 function all(...declared: readonly unknown[]): readonly AnyMessage[] {
   return declared as readonly AnyMessage[];
 }
@@ -256,7 +256,7 @@ const everything = [
   ...transactionRecords,
 ];
 
-/** By Kafka's name, in the order of the lists above. */
+/** Keyed by Kafka's name, in the order of the lists above. */
 export const messagesByName: ReadonlyMap<string, AnyMessage> = new Map(
   everything.map((message) => [message.name, message]),
 );

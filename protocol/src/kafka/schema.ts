@@ -1,7 +1,7 @@
-// The declaration language of the protocol. A message is declared once, as data, and compiled on
-// first use, for each version asked for, into one straight-line decoder and encoder: the hot path
-// holds no version test and no lookup (schema/compile.ts). The types of messages are inferred from
-// the same declaration.
+// The language for declaring protocol messages. Each message is declared once, as data. On first
+// use, each version is compiled into a straight-line decoder and encoder, so the hot path has no
+// version checks or lookups (schema/compile.ts). TypeScript types are inferred from the same
+// declaration.
 //
 //   export const HeartbeatRequest = message(
 //     { name: "HeartbeatRequest", apiKey: 12, versions: [0, 4], flexibleFrom: 4 },
@@ -31,33 +31,33 @@ export type WireType =
   | "struct"
   | "array";
 
-/** What is known of one field; versions are inclusive. */
+/** The properties of one field. Version bounds are inclusive. */
 export type Spec = {
   readonly wire: WireType;
-  /** Of an array: a shape or a plain field. Of a struct: its shape. */
+  /** An array's element type (a shape or a plain field), or a struct's shape. */
   readonly element: Shape | AnyField | undefined;
-  /** What application code sees where the version lacks the field, and what a draft may leave out. */
+  /** Default value, used if the version lacks the field or a draft omits it. */
   readonly fallback: unknown;
   readonly since: number;
   readonly last: number;
   readonly nullableSince: number;
-  /** -1: an ordinary field. */
+  /** Tag number, or -1 for an untagged field. */
   readonly tag: number;
-  /** May be set where the version lacks it; it is then silently left out. */
+  /** If true, the field is silently dropped in versions that lack it. */
   readonly ignorable: boolean;
-  /** A draft may leave it out; the fallback is written. */
+  /** If true, a draft may omit the field, and the fallback is written. */
   readonly optional: boolean;
-  /** Of an int64: a bigint, because all 64 bits matter. */
+  /** int64 only: always a bigint, because all 64 bits matter. */
   readonly exact: boolean;
-  /** Of an int64: a bigint where a number would not be exact. */
+  /** int64 only: a bigint if a number would lose precision. */
   readonly mayBeWide: boolean;
-  /** Of a string or bytes: the length keeps its old form in flexible versions too. */
+  /** Strings and bytes only: keeps the non-compact length in flexible versions. */
   readonly inflexible: boolean;
-  /** Of bytes: they are record batches. */
+  /** Bytes only: they hold record batches. */
   readonly batches: boolean;
 };
 
-/** `T` is what a decoder gives, `D` what an encoder takes, `O` whether a draft may leave it out. */
+/** `T` is the decoded type, `D` the type to encode, and `O` whether a draft may omit the field. */
 export type Field<T, D = T, O extends boolean = boolean> = {
   readonly spec: Spec;
   readonly decoded?: T;
@@ -65,7 +65,7 @@ export type Field<T, D = T, O extends boolean = boolean> = {
   readonly optional?: O;
   /** First version that has the field. */
   from(version: number): Field<T, D, true>;
-  /** Last version that has it. */
+  /** Last version that has the field. */
   upTo(version: number): Field<T, D, true>;
   nullable(since?: number): Field<T | null, D | null, O>;
   orElse<U extends T>(fallback: U): Field<T, D, true>;
@@ -74,8 +74,7 @@ export type Field<T, D = T, O extends boolean = boolean> = {
   inflexible(): Field<T, D, O>;
 };
 
-// The compiler of declarations is the one place where types are erased.
-// eslint-disable-next-line typescript/no-explicit-any
+// The schema compiler is the only place where types are erased.
 export type AnyField = Field<any, any, any>;
 export type Shape = { readonly [name: string]: AnyField };
 
@@ -89,7 +88,7 @@ type OptionalKeys<S> = {
     : never;
 }[keyof S];
 
-/** Tagged fields that this version of ours does not know: kept, and written back. */
+/** A tagged field that this release doesn't know. It's preserved and written back. */
 export type UnknownTag = { readonly tag: number; readonly bytes: Uint8Array };
 type WithUnknownTags = { readonly unknownTags?: readonly UnknownTag[] };
 
@@ -100,7 +99,7 @@ export type DraftShape<S extends Shape> = {
   readonly [K in Exclude<keyof S, OptionalKeys<S>>]: DraftOf<S[K]>;
 } & { readonly [K in OptionalKeys<S>]?: DraftOf<S[K]> } & WithUnknownTags;
 
-/** Each step answers a new field; the declarations of all messages make some thousands. */
+/** Each method returns a new field. All declarations together create a few thousand. */
 class FieldSteps {
   readonly spec: Spec;
   constructor(spec: Spec) {
@@ -161,18 +160,21 @@ export const int16 = plain<number>("int16", 0);
 export const uint16 = plain<number>("uint16", 0);
 export const int32 = plain<number>("int32", 0);
 export const uint32 = plain<number>("uint32", 0);
-/** A number; a value beyond 2^53 is refused when it is decoded. */
+/** Decodes to a number. Decoding fails for values beyond 2^53. */
 export const int64 = plain<number>("int64", 0);
-/** A bigint, for values that may use all 64 bits. */
+/** Decodes to a bigint, for values that may use all 64 bits. */
 export const exactInt64 = plain<bigint>("int64", 0n, { exact: true });
-/** A number where that is exact, else a bigint: for timestamps, which clients may set to anything. */
+/**
+ * Decodes to a number if that is exact, otherwise to a bigint. Used for timestamps, which clients
+ * can set to any value.
+ */
 export const wideInt64 = plain<number | bigint>("int64", 0, { mayBeWide: true });
 export const float64 = plain<number>("float64", 0);
 export const uuid = plain<string>("uuid", ZERO_UUID);
 export const string = plain<string>("string", "");
-/** A view of the frame it was decoded from. */
+/** Decodes to a view into the frame, without copying. */
 export const bytes = plain<Uint8Array>("bytes", new Uint8Array(0));
-/** Record batches: the same bytes on the wire, named apart because they are what all is about. */
+/** Record batches. Encoded like `bytes`, but marked so that tools can display them. */
 export const records = plain<Uint8Array>("bytes", new Uint8Array(0), { batches: true });
 
 export function arrayOf<S extends Shape>(
@@ -185,7 +187,7 @@ export function arrayOf(element: Shape | AnyField): AnyField {
   return plain<readonly unknown[]>("array", Object.freeze([]), { element });
 }
 
-/** A struct of its own. Where the version lacks it, application code sees all its fallbacks. */
+/** A nested struct. In versions that lack it, each of its fields has its fallback. */
 export function struct<S extends Shape>(element: S): Field<InferShape<S>, DraftShape<S>, false> {
   return field({ ...plain("struct", null).spec, element, fallback: fallbackOf(element) });
 }
@@ -198,32 +200,32 @@ function fallbackOf(shape: Shape): unknown {
 
 export type Codec<T, D = T> = {
   decode(reader: Reader): T;
-  /** Nothing may follow: what does was not understood. */
+  /** Like `decode`, but throws if any bytes are left over. */
   decodeWhole(reader: Reader): T;
   encode(writer: Writer, value: D): void;
 };
 
 export type MessageHead = {
   readonly name: string;
-  /** -1 for what is no request or response: records, headers. */
+  /** -1 for declarations without an API key, such as headers. */
   readonly apiKey: number;
   readonly versions: readonly [min: number, max: number];
-  /** First flexible version (KIP-482); `Infinity` for none. */
+  /** First flexible version (KIP-482), or `Infinity` if there isn't one. */
   readonly flexibleFrom: number;
 };
 
 export type Message<S extends Shape> = MessageHead & {
   readonly shape: S;
-  /** The codec of one version; the caller has made sure that the version exists. */
+  /** Returns the codec for a version. The caller must check that the version exists. */
   at(version: number): Codec<InferShape<S>, DraftShape<S>>;
-  /** The same with every int64 a bigint: for tools that must not lose a digit. */
+  /** Like `at`, but every int64 is a bigint. For tools that must not lose precision. */
   exactly(version: number): Codec<Record<string, unknown>, Record<string, unknown>>;
 };
 
 /** The decoded type of a message or shape. */
 export type Infer<M> =
   M extends Message<infer S> ? InferShape<S> : M extends Shape ? InferShape<M> : never;
-/** What its encoder takes. */
+/** The type that a message's encoder accepts. */
 export type Draft<M> =
   M extends Message<infer S> ? DraftShape<S> : M extends Shape ? DraftShape<M> : never;
 

@@ -1,5 +1,5 @@
-// The primitive types of Kafka's protocol, read from and written to bytes. Everything is big-endian;
-// "compact" lengths are unsigned varints of the length plus one, 0 standing for null (KIP-482).
+// Readers and writers for the Kafka protocol's primitive types. All are big-endian. A "compact"
+// length is an unsigned varint of the length plus one, with 0 for null (KIP-482).
 
 export { DraftError, WireError } from "./wire/errors.ts";
 export { Reader } from "./wire/reader.ts";

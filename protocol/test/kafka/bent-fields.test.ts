@@ -1,6 +1,6 @@
-// Every field of every message and record at every version, bent in every way that its type can be
-// bent in. The decoder refuses it, and the error names the message, the version, that very field and
-// where in the bytes it is.
+// Corrupts every field of every message and record, at every version, in every way its type allows.
+// The decoder must reject it with an error that names the message, version, field and byte
+// position.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -17,13 +17,15 @@ type Bent = {
   readonly hex: string;
   readonly cut?: boolean;
   readonly tagged?: Bend["tagged"];
-  /** What the error's `what` says. */
+  /** Expected `what` of the error. */
   readonly what: RegExp;
 };
 
 const tooLong = /bytes are needed|an array of|have the length|a tagged field of|more than 31 bits/;
 
-/** Lengths and counts that cannot be: negative, beyond the bytes left, a varint without end. */
+/**
+ * Invalid lengths and counts: negative, longer than the remaining bytes, or an unterminated varint.
+ */
 function bentLengths(spec: Spec, target: Target): Bent[] {
   const nullable = target.version >= spec.nullableSince;
   if (target.flexible) {
@@ -90,7 +92,7 @@ function bentsOfPlain(spec: Spec, target: Target): Bent[] {
   return [];
 }
 
-/** Unknown tags, far from all that are declared. */
+/** Unknown tags, far above all declared ones. */
 const [tag, smallerTag] = ["e807", "e707"];
 
 function bentsOfTags(): Bent[] {
@@ -105,7 +107,7 @@ function bentsOfTags(): Bent[] {
   ];
 }
 
-/** Known tags; the unknown ones are bent at the end of every struct. */
+/** Corruptions of known tags. Unknown tags are covered at the end of every struct. */
 function bentsOfTagged(spec: Spec): Bent[] {
   if (spec.tag < 0) return [];
   return [
@@ -132,8 +134,8 @@ function errorOf(codec: Codec<Value>, bytes: Uint8Array): WireError | undefined 
 }
 
 /**
- * Where a message ends too early, an array or a tagged field around the place may notice first: its
- * count or its size is held against the bytes left before anything in it is read.
+ * If the message ends early, an enclosing array or tagged field may fail first, because its count
+ * or size is checked against the remaining bytes before its contents are read.
  */
 function names({ where, what }: WireError, head: string, path: string, cut: boolean): boolean {
   if (where === `${head} ${path}`) return true;
@@ -172,7 +174,7 @@ function checkVersion(message: Message<Shape>, version: number, mode: Mode, tall
 }
 
 for (const mode of ["number", "bigint"] as const) {
-  test(`every field of every message, bent, is refused by its name (${mode}s)`, (context) => {
+  test(`names the corrupted field in the error, for every field of every message (${mode}s)`, (context) => {
     const tally = { fields: 0, bents: 0 };
     for (const message of declared.values()) {
       for (const version of versionsOf(message)) checkVersion(message, version, mode, tally);
@@ -187,7 +189,7 @@ function valueAt(decoded: unknown, path: string): unknown {
   return steps.reduce((value, step) => (value as Value)[step], decoded);
 }
 
-test("any byte but zero is true, as Kafka reads booleans", () => {
+test("reads any non-zero byte as true, like Kafka", () => {
   let booleans = 0;
   for (const message of declared.values()) {
     for (const version of versionsOf(message)) {

@@ -1,5 +1,5 @@
-// Subscriptions as other people's clients write them: cut off after any field, of any version, with more
-// behind. Kafka's `ConsumerProtocol` of 4.3 was asked for the same answers.
+// Subscriptions as third-party clients write them: any version, cut off after any field, or with
+// trailing bytes. The expected results were checked against `ConsumerProtocol` in Kafka 4.3.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -20,7 +20,7 @@ const subscription: ConsumerProtocolSubscription = {
 };
 const left = { ownedPartitions: [], generationId: -1, rackId: null };
 
-/** The fields of one version under the number of another. */
+/** Encodes the fields of one version under another version's number. */
 function written(named: number, layout: number, more: readonly number[] = []): Uint8Array {
   const writer = new Writer();
   writer.int16(named);
@@ -37,7 +37,7 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
-test("the topics are known whatever the version is and whatever follows, once the user data is whole", () => {
+test("decodes the topics regardless of version and trailing bytes, if the user data is complete", () => {
   const needed = written(0, 0).byteLength;
   for (const named of [-32768, -1, 0, 1, 2, 3, 4, 32767]) {
     for (const layout of [0, 1, 2, 3]) {
@@ -51,7 +51,7 @@ test("the topics are known whatever the version is and whatever follows, once th
   }
 });
 
-test("fields that a client leaves out at the end of its version count as left out", () => {
+test("uses defaults for trailing fields that a client omits", () => {
   for (const named of [1, 2, 3, 4, 32767]) {
     for (const layout of [0, 1, 2, 3].filter((each) => each <= named)) {
       const { ownedPartitions, generationId, rackId } = subscription;
@@ -67,7 +67,7 @@ test("fields that a client leaves out at the end of its version count as left ou
   }
 });
 
-test("what ends within a field is refused, as is a version below 0", () => {
+test("rejects bytes that end within a field, and a negative version", () => {
   const ends = new Set([0, 1, 2, 3].map((layout) => written(3, layout).byteLength));
   const whole = written(3, 3);
   for (let end = 0; end <= whole.byteLength; end++) {

@@ -1,4 +1,4 @@
-// What must hold of every declaration, whatever it declares.
+// Invariants that hold for every declaration.
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -34,7 +34,7 @@ function shapesOf(shape: Shape): Shape[] {
 
 const all: readonly Message<Shape>[] = [...declaredMessages, ...declaredRecords];
 
-test("no bytes nest deeper than five, because no declaration does or holds itself", () => {
+test("no declaration is recursive or nests more than five levels deep", () => {
   let deepest = 0;
   for (const message of all) {
     visitFields(message.shape, message.name, (path, { element }) => {
@@ -47,7 +47,7 @@ test("no bytes nest deeper than five, because no declaration does or holds itsel
   assert.equal(deepest, 5);
 });
 
-/** Tags of Gofka's own begin here, where Kafka's do not come. */
+/** Gofka's own tags start here, far above Kafka's. */
 const OWN_TAGS_FROM = 10_000;
 
 test("tags are numbered from 0 in each shape, and only flexible versions have them", () => {
@@ -66,7 +66,7 @@ test("tags are numbered from 0 in each shape, and only flexible versions have th
   }
 });
 
-test("each field is in some version, and its fallback is of its type", () => {
+test("every field exists in some version, and its fallback has the right type", () => {
   for (const message of all) {
     visitFields(message.shape, message.name, (path, spec) => {
       const [min, max] = message.versions;
@@ -86,7 +86,7 @@ test("every codec compiles", () => {
   }
 });
 
-test("the table of APIs is the listing of the folder", () => {
+test("the API table matches the files in messages/", () => {
   const files = readdirSync(join(import.meta.dirname, "../../src/kafka/messages"))
     .filter((name) => /^\d/.test(name))
     .map((name) => Number.parseInt(name, 10))
@@ -107,7 +107,7 @@ test("the table of APIs is the listing of the folder", () => {
   assert.equal(apiOf(4), undefined, "gone with ZooKeeper");
 });
 
-test("the headers of every API's versions are those of its bodies", () => {
+test("header versions match the flexible versions of every API", () => {
   for (const { key, name, request } of apis) {
     for (const version of versionsOf(request)) {
       const isNew = version >= request.flexibleFrom;
@@ -118,7 +118,7 @@ test("the headers of every API's versions are those of its bodies", () => {
   }
 });
 
-test("error codes run from -1 without a gap and each says what it means", () => {
+test("error codes are contiguous from -1, and each has a description", () => {
   const codes = [...errorDescriptions.keys()];
   assert.deepEqual(
     codes,

@@ -1,4 +1,4 @@
-// Error codes are found wherever a response has them.
+// The error counter finds error codes at every level of a response.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -16,13 +16,13 @@ function errorsIn<S extends Shape>(message: Message<S>, response: Draft<Message<
   return Object.fromEntries(found) as Record<string, number>;
 }
 
-describe("the errors of a response", () => {
-  it("are its own", () => {
+describe("the error counter", () => {
+  it("counts a top-level error", () => {
     const errorCode = ErrorCode.UNKNOWN_SERVER_ERROR;
     assert.deepEqual(errorsIn(HeartbeatResponse, { errorCode, throttleTimeMs: 0 }), { "-1": 1 });
   });
 
-  it("are those of each partition", () => {
+  it("counts the error of each partition", () => {
     const partition = (errorCode: number) => ({ index: 0, errorCode, baseOffset: 0 });
     const responses = [
       { name: "a", partitionResponses: [partition(0), partition(0), partition(3)] },
@@ -31,7 +31,7 @@ describe("the errors of a response", () => {
     assert.deepEqual(errorsIn(ProduceResponse, { throttleTimeMs: 0, responses }), { 0: 2, 3: 2 });
   });
 
-  it("are both", () => {
+  it("counts top-level and partition errors together", () => {
     const partitions = [
       {
         partitionIndex: 0,

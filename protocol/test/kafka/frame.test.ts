@@ -19,7 +19,7 @@ function bytesOf(write: (writer: Writer) => void): Uint8Array {
 }
 
 describe("headers", () => {
-  it("have the versions that each API's version asks for", () => {
+  it("use the right version for each API version", () => {
     assert.equal(requestHeaderVersion(0, 8), 1);
     assert.equal(requestHeaderVersion(0, 9), 2);
     assert.equal(requestHeaderVersion(17, 1), 1, "SaslHandshake is never flexible");
@@ -32,7 +32,7 @@ describe("headers", () => {
     assert.equal(responseHeaderVersion(18, 4), 0, "ApiVersions always answers in header 0");
   });
 
-  it("read as Kafka writes them, and are written as Kafka writes them", () => {
+  it("are read and written exactly like Kafka's", () => {
     let checked = 0;
     for (const { message, version, json, hex, unknownTags } of loadVectors()) {
       const bytes = new Uint8Array(Buffer.from(hex, "hex"));
@@ -63,7 +63,7 @@ describe("headers", () => {
     assert(checked >= 12);
   });
 
-  it("of an unknown API can still be told by their first part", () => {
+  it("of an unknown API still yield their common fields", () => {
     const bytes = Buffer.from("03e7" + "0001" + "0000002a" + "00026d65" + "ffff", "hex");
     assert.deepEqual(readRequestHeader(new Reader(bytes)), {
       apiKey: 999,
@@ -73,7 +73,7 @@ describe("headers", () => {
     });
   });
 
-  it("have their own client id, whatever the last one had", () => {
+  it("return their own client id, regardless of the previous request's", () => {
     const ids = [
       null,
       "",
@@ -102,12 +102,12 @@ describe("headers", () => {
         );
       }
     }
-    // One byte that is no UTF-8, and the code of a letter.
+    // A byte that is invalid UTF-8 but equals the character code of "é".
     const latin = Buffer.from("0003" + "000c" + "00000001" + "0001e9" + "00", "hex");
     assert.throws(() => readRequestHeader(new Reader(latin), "é"), WireError);
   });
 
-  it("are refused when they are cut off or lie", () => {
+  it("are rejected if they're incomplete or have invalid lengths", () => {
     const whole = Buffer.from("0000000900000001ffff" + "02" + "0000" + "0102abcd", "hex");
     const reader = new Reader(new Uint8Array(whole));
     readRequestHeader(reader);
@@ -120,7 +120,7 @@ describe("headers", () => {
   });
 });
 
-/** The header of a vector with an API and version in front that fit its header version. */
+/** Overwrites a vector's API key and version with ones that use its header version. */
 function rekeyed(bytes: Uint8Array, headerVersion: number): Uint8Array {
   const copy = Uint8Array.from(bytes);
   new DataView(copy.buffer).setInt16(0, 0);
@@ -129,7 +129,7 @@ function rekeyed(bytes: Uint8Array, headerVersion: number): Uint8Array {
 }
 
 describe("a frame", () => {
-  it("begins with the length of what follows", () => {
+  it("starts with the length of its contents", () => {
     const writer = beginFrame();
     writeResponseHeader(writer, 0, 9, 7);
     writer.bytes32(new Uint8Array(10_000));

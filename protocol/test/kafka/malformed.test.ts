@@ -1,5 +1,5 @@
-// Bytes that are not what they should be: cut off, or lying about lengths. Nothing but a WireError may
-// come of them, and no large allocation. Mutated ones: fuzz/.
+// Incomplete bytes and false lengths must cause only a WireError, and no large allocation. Random
+// mutations are in fuzz/.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -28,7 +28,7 @@ function isRefused(decode: () => unknown): boolean {
   }
 }
 
-test("a message cut off at any byte is refused", () => {
+test("rejects a message that is cut off at any byte", () => {
   const seen = new Set<string>();
   for (const vector of loadVectors()) {
     const codec = declared.get(vector.message)?.exactly(vector.version);
@@ -44,7 +44,7 @@ test("a message cut off at any byte is refused", () => {
   assert(seen.size > 700);
 });
 
-test("a length that lies costs no memory, whatever the field", () => {
+test("allocates nothing for a false length in any type of field", () => {
   const head = { name: "Bomb", apiKey: 1, versions: [0, 1], flexibleFrom: 1 } as const;
   const inner = { id: int32, name: string };
   const kinds = {
@@ -60,7 +60,7 @@ test("a length that lies costs no memory, whatever the field", () => {
     maybeStructs: arrayOf(inner).nullable(),
     nested: arrayOf({ structs: arrayOf({ one: struct(inner) }) }),
   };
-  // Largest, negative and merely too large, as plain lengths and as varints.
+  // Maximum, negative and merely excessive values, as plain lengths and as varints.
   const lies = [
     ["7fffffff", "80000000", "fffefffe", "ff000000", "00ffffff"],
     ["ffffffff07", "8080808008", "ffffffff0f", "ffff03", "60"],
@@ -80,16 +80,16 @@ test("a length that lies costs no memory, whatever the field", () => {
   assert(process.memoryUsage().heapUsed - before < 32 * 2 ** 20);
 });
 
-test("a frame full of tiny elements is refused before it fills the heap", () => {
+test("rejects a frame full of tiny elements before it fills the heap", () => {
   const Tiny = message(
     { name: "Tiny", apiKey: 1, versions: [0, 0], flexibleFrom: 0 },
     { elements: arrayOf({ flag: int8 }) },
   );
   const frame = new Uint8Array(9 * 2 ** 20);
-  // Four million elements of two bytes: possible by the bytes left, but not in one message.
+  // Four million two-byte elements fit the frame, but exceed the element limit.
   frame.set([0x81, 0x80, 0x80, 0x02]);
   assert.throws(() => Tiny.at(0).decode(new Reader(frame)), { message: /too many elements/ });
-  // Unknown tags, each a hundred times as large in memory as its four bytes.
+  // Each four-byte unknown tag takes a hundred times as much memory.
   const tags = new Writer();
   tags.compactCount(0);
   tags.uvarint(2 ** 20);

@@ -12,7 +12,7 @@ import { isWide, loadVectors, valueOf } from "./support/vectors.ts";
 const topicId = "ABEiM0RVZneImaq7zN3u_w";
 
 describe("a metadata record", () => {
-  it("stands in Kafka's frame: frame version, type, version, body", () => {
+  it("uses Kafka's framing: frame version, type, version, body", () => {
     const record = { kind: "TopicRecord", value: { name: "t", topicId } } as const;
     const bytes = encodeMetadataRecord(record);
     const hex = "01" + "02" + "00" + "0274" + "00112233445566778899aabbccddeeff" + "00";
@@ -20,7 +20,7 @@ describe("a metadata record", () => {
     assert.deepEqual(decodeMetadataRecord(bytes), record);
   });
 
-  it("of every type and version comes back as it was", () => {
+  it("round-trips for every type and version", () => {
     const kinds = new Set<string>();
     for (const vector of loadVectors()) {
       const { message, version, json } = vector;
@@ -34,7 +34,7 @@ describe("a metadata record", () => {
     assert.equal(kinds.size, 26);
   });
 
-  it("of an unknown type or a newer version is told as such", () => {
+  it("is reported as unknown if its type or version is newer", () => {
     assert.deepEqual(decodeMetadataRecord(new Uint8Array([1, 99, 3, 0xff])), {
       kind: "unknown",
       type: 99,
@@ -47,7 +47,7 @@ describe("a metadata record", () => {
     });
   });
 
-  it("is refused when its bytes are no record", () => {
+  it("is rejected if its bytes are malformed", () => {
     const whole = encodeMetadataRecord({ kind: "TopicRecord", value: { name: "t", topicId } });
     for (let end = 0; end < whole.length; end++) {
       assert.throws(() => decodeMetadataRecord(whole.subarray(0, end)), WireError);
@@ -58,7 +58,7 @@ describe("a metadata record", () => {
   });
 });
 
-/** Names of metadata records that say so in their files' place. */
+/** True for the names of metadata log records. */
 function isMetadata(name: string): boolean {
   return name.endsWith("Record") && !/^(KRaft|Remote|Snapshot|Voters)/.test(name);
 }

@@ -1,5 +1,5 @@
-// Every declared message at every version, with values that fast-check draws: the compiled codecs
-// and the walker write the same bytes and read the same values.
+// For every message at every version, with random values, the compiled codecs and the walker must
+// write the same bytes and read the same values.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// The registry against what is declared, and against what Kafka has.
+// Checks the registry against our declarations and against Kafka's message list.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -6,12 +6,12 @@ import { test } from "node:test";
 import { messagesByName } from "../../src/kafka/registry.ts";
 import { declared, versionsOf } from "./support/declared.ts";
 
-test("whatever is declared is there by its name", () => {
+test("every declaration is registered under its name", () => {
   assert.deepEqual([...messagesByName.keys()].sort(), [...declared.keys()].sort());
   for (const [name, message] of declared) assert.equal(messagesByName.get(name), message);
 });
 
-test("every message of Kafka 4.3.1 is there in every version", () => {
+test("every version of every Kafka 4.3.1 message is registered", () => {
   const text = readFileSync(new URL("kafka-versions.txt", import.meta.url), "utf8");
   const missing: string[] = [];
   let pairs = 0;
@@ -28,7 +28,7 @@ test("every message of Kafka 4.3.1 is there in every version", () => {
   assert.equal(pairs, 728);
 });
 
-test("beyond Kafka 4.3.1 there are the two APIs of 4.4 that are known", () => {
+test("the only additions to Kafka 4.3.1 are two APIs from 4.4", () => {
   const pairs = [...messagesByName.values()].flatMap(versionsOf).length;
   assert.equal(pairs, 728 + 4);
   for (const name of ["StreamsGroupTopologyDescriptionUpdate", "UnregisterController"]) {

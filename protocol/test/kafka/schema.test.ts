@@ -51,7 +51,7 @@ function decoded(version: number, hex: string): Sample {
   return value;
 }
 
-/** The reason a draft is refused. */
+/** Returns the error message from encoding a draft. */
 function refusal(version: number, draft: object): string {
   try {
     encoded(version, draft as Draft<typeof Sample>);
@@ -62,7 +62,7 @@ function refusal(version: number, draft: object): string {
   return "taken";
 }
 
-/** The reason bytes are refused. */
+/** Returns the error message from decoding bytes. */
 function complaint(version: number, hex: string): string {
   try {
     decoded(version, hex);
@@ -74,14 +74,14 @@ function complaint(version: number, hex: string): string {
 }
 
 describe("a declared message", () => {
-  it("is written as its version says", () => {
+  it("is encoded according to its version", () => {
     assert.equal(encoded(0, plain), "00026162" + "00000000" + "00");
     assert.equal(encoded(1, plain), "00026162" + "00000007" + "00000000" + "ffff" + "00");
     assert.equal(encoded(2, plain), "036162" + "00000007" + "01" + "00" + "00");
     assert.equal(encoded(3, plain), "036162" + "00000007" + "01" + "00" + "ff" + "00");
   });
 
-  it("shows fallbacks where the version lacks a field", () => {
+  it("decodes to fallbacks for fields that the version lacks", () => {
     assert.deepEqual(decoded(0, "00026162 00000000 01"), {
       name: "ab",
       count: 7,
@@ -94,7 +94,7 @@ describe("a declared message", () => {
     });
   });
 
-  it("writes tagged fields in ascending order, and only those that say something", () => {
+  it("writes tagged fields in ascending order, omitting defaults", () => {
     const leader = { id: 5 };
     const tagged = encoded(3, { ...plain, leader, extra: new Uint8Array([9]), cursor: { at: 1 } });
     const head = "036162" + "00000007" + "01" + "00" + "01" + "00000001" + "00";
@@ -107,7 +107,7 @@ describe("a declared message", () => {
     assert.equal(silent, encoded(3, plain));
   });
 
-  it("keeps tagged fields it does not know, at every level, and writes them back", () => {
+  it("preserves unknown tagged fields at every level", () => {
     const hex =
       "036162 00000007 02 05 0000000000000001 01 07 00 00 02 01 09 00000005 ffffffff 00 63 02 abcd";
     const value = decoded(2, hex);
@@ -117,7 +117,7 @@ describe("a declared message", () => {
     assert.equal(encoded(2, value), hex.replaceAll(" ", ""));
   });
 
-  it("takes tagged fields in ascending order only, and writes those of a draft so", () => {
+  it("requires ascending tags when decoding, and sorts them when encoding", () => {
     const [leader, extra, unknown] = ["01 09 00000005 ffffffff 00", "02 01 ff", "63 00"];
     const refused = (...tags: string[]) => {
       assert.throws(() => decoded(2, `036162 00000007 01 00 03 ${tags.join(" ")}`), {
@@ -137,7 +137,7 @@ describe("a declared message", () => {
     );
   });
 
-  it("refuses an unknown tag that is known after all", () => {
+  it("rejects an unknown tag that collides with a known one", () => {
     const unknownTags = [{ tag: 1, bytes: new Uint8Array(0) }];
     assert.equal(
       refusal(2, { ...plain, leader: { id: 1 }, unknownTags }),
@@ -146,7 +146,7 @@ describe("a declared message", () => {
     assert.match(refusal(0, { ...plain, unknownTags }), /unknownTags: is set, but version 0/);
   });
 
-  it("refuses what the version cannot carry, unless it may be ignored", () => {
+  it("rejects a field that the version lacks, unless it's ignorable", () => {
     const reason = "Sample v0 count: is set, but version 0 has no such field";
     assert.equal(refusal(0, { ...plain, count: 8 }), reason);
     assert.equal(refusal(0, { ...plain, count: 7 }), "taken", "the fallback says nothing");
@@ -156,7 +156,7 @@ describe("a declared message", () => {
     assert.match(refusal(2, { ...plain, old: true }), /^Sample v2 old: is set/);
   });
 
-  it("says which field of a draft is wrong", () => {
+  it("names the invalid field of a draft", () => {
     const items = [
       { id: 1, offset: 2 },
       { id: 128, offset: 2 },
@@ -174,7 +174,7 @@ describe("a declared message", () => {
     assert.match(refusal(2, { ...plain, items: [null] }), /^Sample v2 items\[0\]\.?/);
   });
 
-  it("says which field of the bytes is wrong, and where", () => {
+  it("names the malformed field and its byte position", () => {
     assert.equal(
       complaint(0, "00026162 00000002 01 0000000000000001 02 00"),
       "Sample v0 items: an array of 2 elements does not fit the 11 bytes that are left (at byte 8)",
@@ -197,7 +197,7 @@ describe("a declared message", () => {
     );
   });
 
-  it("bounds the elements of one message", () => {
+  it("limits the number of elements per message", () => {
     const hex = "036162 00000007 03 05 0000000000000001 00 06 0000000000000002 00 00 00";
     const reader = new Reader(new Uint8Array(Buffer.from(hex.replaceAll(" ", ""), "hex")));
     reader.elementsLeft = 1;
@@ -207,13 +207,13 @@ describe("a declared message", () => {
     });
   });
 
-  it("takes asking for a version it does not have for a bug", () => {
+  it("fails an assertion for a version that it doesn't have", () => {
     for (const version of [-1, 4, 0.5]) {
       assert.throws(() => Sample.at(version), AssertionFailed);
     }
   });
 
-  it("does not let odd names become source code", () => {
+  it("keeps unsafe names out of generated code", () => {
     const odd = { "a; b": int32 };
     const head = { name: "Odd", apiKey: 1, versions: [0, 0], flexibleFrom: 0 } as const;
     assert.throws(() => message(head, odd).at(0), AssertionFailed);
@@ -234,7 +234,7 @@ describe("64-bit integers", () => {
   );
   const beyond = "0020000000000000";
 
-  it("are numbers up to 2^53, and refused beyond", () => {
+  it("decode to numbers up to 2^53, and are rejected beyond that", () => {
     const read = (hex: string) =>
       Wide.at(0).decode(new Reader(new Uint8Array(Buffer.from(hex, "hex"))));
     assert.deepEqual(read(`001fffffffffffff${beyond}`), {
@@ -249,7 +249,7 @@ describe("64-bit integers", () => {
     }
   });
 
-  it("are bigints where every digit counts", () => {
+  it("decode to bigints in exact mode", () => {
     const bytes8 = new Uint8Array(Buffer.from(`7fffffffffffffff${beyond}00`, "hex"));
     const value = Wide.exactly(1).decode(new Reader(bytes8));
     assert.deepEqual(value, { at: 2n ** 63n - 1n, exact: 2n ** 53n, inner: { epoch: -1n } });
@@ -270,7 +270,7 @@ describe("64-bit integers", () => {
 });
 
 describe("an array", () => {
-  it("takes room for its elements and no more", () => {
+  it("allocates only the space that its elements need", () => {
     const Replicas = message(
       { name: "Replicas", apiKey: 1, versions: [0, 0], flexibleFrom: 0 },
       { partitions: arrayOf({ replicas: arrayOf(int32), racks: arrayOf(string) }) },
@@ -284,18 +284,19 @@ describe("an array", () => {
     assert.deepEqual(decode(), { partitions });
     const [never, always] = [0, Infinity].map((most) => ({ bytes: most, ms: most }));
     const { bytes: taken } = measure(decode, never!, always!);
-    // An object of two arrays, and their four elements: 208. Grown arrays have room for seventeen.
+    // An object with two arrays and four elements takes 208 bytes. Grown arrays would have 17 slots
+    // each.
     assert(taken < 260 * count, `${taken} bytes`);
   });
 });
 
 describe("the types of a declaration", () => {
-  it("are those of its fields", () => {
+  it("are inferred from its fields", () => {
     const Typed = message(
       { name: "Typed", apiKey: 1, versions: [0, 1], flexibleFrom: 0 },
       { id: uuid, maybe: string.nullable(), late: arrayOf(int32).from(1), at: exactInt64 },
     );
-    // A plain field must be given, a versioned one need not be.
+    // A plain field is required, and a versioned one is optional.
     const draft: Draft<typeof Typed> = { id: "AAAAAAAAAAAAAAAAAAAAAA", maybe: null, at: 1n };
     const whole: Infer<typeof Typed> = { ...draft, late: [1] };
     const writer = new Writer();

@@ -1,5 +1,5 @@
-// Kafka's own generated classes are the oracle: every message at every version, both ways, byte for
-// byte.
+// Checks every message at every version against Kafka's own generated classes, in both directions
+// and byte for byte.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -10,7 +10,7 @@ import { isWide, loadVectors, valueOf, withoutUnknownTags } from "./support/vect
 
 const vectors = loadVectors();
 
-/** Runs `check` on each vector of a declared message, and says which one failed. */
+/** Runs `check` on each vector, and names the vector if it fails. */
 function checkAll(check: (vector: Vector, bytes: Uint8Array) => void): void {
   for (const vector of vectors) {
     try {
@@ -29,7 +29,7 @@ function messageOf({ message }: Vector) {
   return found;
 }
 
-test("there are three instances and more of every version of every message of Kafka", () => {
+test("has at least three instances of every version of every Kafka message", () => {
   const counts = new Map<string, number>();
   for (const { message, version } of vectors) {
     const pair = `${message} v${version}`;
@@ -39,7 +39,7 @@ test("there are three instances and more of every version of every message of Ka
   assert(Math.min(...counts.values()) >= 3);
 });
 
-test("every version of every message of Kafka is declared", () => {
+test("every version of every Kafka message is declared", () => {
   const missing = new Set<string>();
   for (const { message, version } of vectors) {
     const versions = declared.get(message)?.versions;
@@ -64,7 +64,7 @@ test("the exact codecs read and write what Kafka writes", () => {
   });
 });
 
-test("the ordinary codecs agree, or refuse what a number cannot hold", () => {
+test("the ordinary codecs agree, or reject values that don't fit a number", () => {
   let refused = 0;
   checkAll((vector, bytes) => {
     const message = messageOf(vector);

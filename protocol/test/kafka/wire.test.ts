@@ -15,7 +15,7 @@ function written(write: (writer: Writer) => void, initialBytes = 16): string {
   return Buffer.from(writer.finish()).toString("hex");
 }
 
-/** Everything that reads, with an example of what it reads. */
+/** Every Reader method, with sample input and the expected value. */
 const examples: readonly [
   name: string,
   hex: string,
@@ -60,11 +60,11 @@ describe("Reader", () => {
     assert.equal(reader("00").compactCount(4), -1);
   });
 
-  it("refuses to read what is cut off, at every byte", () => {
+  it("rejects input that is cut off at any byte", () => {
     for (const [name, hex, read] of examples) {
       const bytes = new Uint8Array(Buffer.from(hex, "hex"));
       for (let end = 0; end < bytes.length; end++) {
-        // The bytes behind `end` are there, but not this reader's to read.
+        // The bytes after `end` exist, but are outside this reader's range.
         for (const short of [new Reader(bytes.subarray(0, end)), new Reader(bytes, 0, end)]) {
           assert.throws(() => read(short), WireError, `${name} of ${end} bytes`);
         }
@@ -72,7 +72,7 @@ describe("Reader", () => {
     }
   });
 
-  it("refuses text that is not UTF-8", () => {
+  it("rejects invalid UTF-8", () => {
     for (const hex of [
       "000261ff",
       "0002c080",
@@ -84,7 +84,7 @@ describe("Reader", () => {
     }
   });
 
-  it("refuses null where null may not be", () => {
+  it("rejects null for non-nullable types", () => {
     assert.throws(() => reader("ffff").string(), WireError);
     assert.throws(() => reader("00").compactString(), WireError);
     assert.throws(() => reader("ffffffff").bytes32(), WireError);
@@ -92,7 +92,7 @@ describe("Reader", () => {
     assert.throws(() => reader("").some(-1), WireError);
   });
 
-  it("refuses negative and impossible lengths before it allocates", () => {
+  it("rejects negative and impossible lengths before allocating", () => {
     assert.throws(() => reader("fffe 6161").nullableString(), WireError);
     assert.throws(() => reader("8000").nullableString(), WireError);
     assert.throws(() => reader("7fff 61").string(), WireError);
@@ -110,7 +110,7 @@ describe("Reader", () => {
     assert.throws(() => reader("02").taggedPresent(), WireError);
   });
 
-  it("refuses compact strings longer than any string may be", () => {
+  it("rejects compact strings above the maximum string length", () => {
     const bytes = new Uint8Array(40_000).fill(0x61);
     bytes.set([0x81, 0x80, 0x02]);
     assert.throws(() => new Reader(bytes).compactString(), WireError);
@@ -127,7 +127,7 @@ describe("Reader", () => {
     assert.throws(() => reader("ffffffffffffffffff01").uvarint(), WireError);
   });
 
-  it("gives views of plain bytes that share the frame, even of a Buffer", () => {
+  it("returns bytes as plain Uint8Array views into the frame, even for a Buffer", () => {
     const frame = Buffer.from("00000002abcd", "hex");
     const bytes = new Reader(frame).bytes32();
     assert.equal(bytes.buffer, frame.buffer);
@@ -135,7 +135,7 @@ describe("Reader", () => {
     assert.deepEqual(bytes, new Uint8Array([0xab, 0xcd]));
   });
 
-  it("says where it was", () => {
+  it("reports the position of an error", () => {
     const r = reader("0102030405");
     r.int16();
     assert.throws(() => r.int32(), {
@@ -147,7 +147,7 @@ describe("Reader", () => {
 });
 
 describe("Writer", () => {
-  it("grows at any point, whatever is being written", () => {
+  it("grows correctly in the middle of any value", () => {
     const write = (w: Writer): void => {
       for (let i = 0; i < 40; i++) {
         w.int8(i);
@@ -165,7 +165,7 @@ describe("Writer", () => {
     for (let size = 1; size < 300; size += 7) assert.equal(written(write, size), roomy);
   });
 
-  it("hands large blobs on without copying them", () => {
+  it("passes large blobs by reference", () => {
     const blob = new Uint8Array(5000).fill(7);
     const writer = new Writer(64);
     writer.int32(0);
@@ -181,7 +181,7 @@ describe("Writer", () => {
     assert.deepEqual(new Uint8Array(whole), writer.finish());
   });
 
-  it("puts sizes in front of what they measure, nested and grown", () => {
+  it("writes size prefixes correctly when nested and after growing", () => {
     for (const size of [0, 1, 126, 127, 128, 16_383, 16_384, 100_000]) {
       const content = new Uint8Array(size).fill(9);
       const writer = new Writer(8);
@@ -202,7 +202,7 @@ describe("Writer", () => {
     }
   });
 
-  it("refuses what does not fit its type", () => {
+  it("rejects values that don't fit their type", () => {
     const bad: ((w: Writer) => void)[] = [
       (w) => w.int8(128),
       (w) => w.int16(-32769),
@@ -223,7 +223,7 @@ describe("Writer", () => {
     for (const write of bad) assert.throws(() => write(new Writer()), DraftError, String(write));
   });
 
-  it(`writes what the reader reads (seed ${seed})`, () => {
+  it(`round-trips through the Reader (seed ${seed})`, () => {
     const cases: [
       fc.Arbitrary<unknown>,
       (w: Writer, value: never) => void,

@@ -1,6 +1,6 @@
-// A record batch as JSON and back: the fields of its header (DefaultRecordBatch of Kafka) and its
-// records as they are stored, deltas and all. Nothing is left out but what follows from the rest: the
-// lengths, the count. 64-bit values keep all their bits.
+// Converts a record batch to and from JSON: the header fields (Kafka's DefaultRecordBatch) and the
+// records as stored, with their deltas. Only derived values are omitted, namely lengths and the
+// record count. 64-bit values keep full precision.
 
 import { VarintReader, writeExactVarlong, writeVarint } from "../../base/varint.ts";
 import { codecNames, compress } from "../../codec/compression.ts";
@@ -25,11 +25,11 @@ import type { Json, JsonObject } from "./text.ts";
 
 const header = {
   baseOffset: int64,
-  /** Of what follows this field. */
+  /** Number of bytes after this field. */
   batchLength: int32,
   partitionLeaderEpoch: int32,
   magic: int8,
-  /** CRC-32C of what follows this field. */
+  /** CRC-32C of the bytes after this field. */
   crc: uint32,
   attributes: int16,
   lastOffsetDelta: int32,
@@ -46,7 +46,7 @@ const Header = message(
   header,
 );
 
-/** A header's key is text; as bytes it is shown for those who want what is no UTF-8 as well. */
+/** Header keys are strings, but can be shown as bytes to preserve invalid UTF-8. */
 const headerKeys = { text: string, bytes };
 export type HeaderKeys = keyof typeof headerKeys;
 
@@ -77,7 +77,7 @@ type RecordValue = {
   readonly headers: readonly HeaderValue[];
 };
 
-/** The batch that is the whole of `batch`; throws a WireError when it is none. */
+/** Throws a WireError unless `batch` is exactly one valid batch. */
 export function batchToJson(batch: Uint8Array, keys: HeaderKeys = "text"): JsonObject {
   const size = batchSizeAt(batch, 0);
   if (batch.byteLength > magicAt && magicOf(batch) !== 2) {
@@ -100,7 +100,7 @@ export function batchToJson(batch: Uint8Array, keys: HeaderKeys = "text"): JsonO
 }
 
 function readRecords(batch: Uint8Array, count: number, keys: HeaderKeys): RecordValue[] {
-  // Compaction leaves empty batches, and then nothing is compressed.
+  // Compaction can leave an empty batch, which has no compressed payload.
   if (count === 0 && batch.byteLength === recordsAt) return [];
   const inflated = recordBytesOf(batch);
   if (!inflated.ok) throw new WireError(inflated.detail, recordsAt, "RecordBatch records");
@@ -154,7 +154,7 @@ function readBytes(reader: VarintReader, end: number): Uint8Array | null {
   return reader.bad ? null : reader.bytes.subarray(from, reader.at);
 }
 
-/** The batch's bytes, its checksum computed: that of the JSON is not looked at. */
+/** Encodes a batch. Computes the checksum, ignoring the one in the JSON. */
 export function batchFromJson(json: Json, keys: HeaderKeys = "text"): Uint8Array {
   const value = codecs[keys].fromJson(json);
   const records = value["records"] as readonly RecordValue[];
@@ -162,7 +162,8 @@ export function batchFromJson(json: Json, keys: HeaderKeys = "text"): Uint8Array
   const writer = new Writer();
   Header.exactly(2).encode(writer, headerFor(value, records.length, stored.byteLength));
   writer.raw(stored);
-  // A large blob is handed on by reference, and the checksum is to be of one piece.
+  // Copy, because the writer may return a large blob by reference and the checksum is written in
+  // place.
   const batch = new Uint8Array(writer.finish());
   stampCrc(batch);
   return batch;
@@ -199,7 +200,7 @@ function writeRecords(records: readonly RecordValue[]): Uint8Array {
   return all.written();
 }
 
-/** Room for any single varint. */
+/** Maximum size of a varint or varlong. */
 const VARINT_BYTES_MAX = 10;
 
 class RecordWriter {

@@ -1,8 +1,8 @@
-// The values of a declaration as JSON and back, in the shape of Kafka's generated JsonConverter
-// classes: the fields of one version under their names, bytes as base64, tagged fields left out at
-// their default. Kafka prints records as ""; here they are their bytes.
+// Converts message values to and from JSON, in the format of Kafka's generated JsonConverter
+// classes: one version's fields by name, bytes as base64, and tagged fields omitted at their
+// default. Kafka prints records as "", whereas this prints their bytes.
 //
-// Unlike Kafka's, this refuses names that the version does not have: most are slips of the pen.
+// Unlike Kafka's converters, it rejects names that the version doesn't have, since most are typos.
 
 import type { AnyField, Message, Shape, Spec, UnknownTag } from "../schema.ts";
 import type { Target } from "../schema/target.ts";
@@ -15,15 +15,15 @@ import { doubleJson, integerJson, isJsonObject, isRawNumber, isWhole } from "./t
 export type Value = Record<string, unknown>;
 
 export type ShownJson = {
-  /** Also tagged fields that are not known here, as `unknownTags: [{tag, bytes}]`. */
+  /** Includes unknown tagged fields, as `unknownTags: [{tag, bytes}]`. */
   readonly unknownTags?: boolean;
-  /** How record batches are shown, instead of as base64. */
+  /** Formats record batches. Default: base64. */
   readonly batches?: (bytes: Uint8Array) => Json;
 };
 
 export type JsonCodec = {
   readonly toJson: (value: Value, shown?: ShownJson) => JsonObject;
-  /** Throws a JsonError. The value is whole: what may be left out has its default. */
+  /** Returns a complete value, with defaults for omitted fields. Throws a JsonError. */
   readonly fromJson: (json: Json) => Value;
 };
 
@@ -42,7 +42,10 @@ type Field = {
 
 const plainly: ShownJson = {};
 
-/** The JSON of one version, with every int64 a bigint: what `exactly(version)` of it reads. */
+/**
+ * Returns the JSON codec for the values of `message.exactly(version)`, where every int64 is a
+ * bigint.
+ */
 export function exactJson(message: Message<Shape>, version: number): JsonCodec {
   const flexible = version >= message.flexibleFrom;
   return jsonCodec(message.shape, { name: message.name, version, flexible, mode: "bigint" });

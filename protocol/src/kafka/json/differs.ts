@@ -1,9 +1,10 @@
-// Where two JSON values part: for tools that compare what they made with what they were given.
+// Finds the first difference between two JSON values, for tools that compare their output with an
+// expected value.
 
 import type { Json, JsonObject } from "./text.ts";
 import { isJsonObject, isRawNumber, isWhole, printJson } from "./text.ts";
 
-/** The first different field: its path, and what stands there on either side. */
+/** The path of the first differing field, and its value on each side. */
 export type Difference = { readonly path: string; readonly ours: string; readonly theirs: string };
 
 export function firstDifference(ours: Json, theirs: Json, path = ""): Difference | undefined {
@@ -38,7 +39,7 @@ function inObjects(ours: JsonObject, theirs: JsonObject, path: string): Differen
 
 function isSame(ours: Json, theirs: Json): boolean {
   if (Object.is(ours, theirs)) return true;
-  // Of integers only: a double of ours that could be mistaken stands in its own characters.
+  // Treat 0 and -0 as equal for integers. Our doubles are raw numbers when the sign could matter.
   if (ours === 0 && theirs === 0) return true;
   if (isRawNumber(ours) && isRawNumber(theirs) && ours.rawJSON === theirs.rawJSON) return true;
   if (isRawNumber(ours) && isWhole(ours)) return false;

@@ -1,4 +1,4 @@
-// JSON that does not fit a declaration: what is wrong with it, and in which field.
+// The error for JSON that doesn't match a declaration, with the path of the field.
 
 import type { Json } from "./text.ts";
 import { printJson } from "./text.ts";
@@ -7,7 +7,9 @@ const SHOWN_CHARACTERS_MAX = 40;
 
 export class JsonError extends Error {
   override readonly name = "JsonError";
-  /** `topics[3].partitions[0].offset`; known once the error has come all the way up. */
+  /**
+   * A path such as `topics[3].partitions[0].offset`. Complete once the error reaches the top level.
+   */
   path = "";
   readonly what: string;
 
@@ -17,7 +19,7 @@ export class JsonError extends Error {
     this.message = this.what;
   }
 
-  /** The same error, seen from one level further up. */
+  /** Prepends a step to the path. */
   under(step: string): this {
     const between = this.path === "" || this.path.startsWith("[") ? "" : ".";
     this.path = `${step}${between}${this.path}`;
@@ -25,7 +27,7 @@ export class JsonError extends Error {
     return this;
   }
 
-  /** What `read` answers; its error comes out under `step`. */
+  /** Returns the result of `read`. If it throws, prepends `step` to the error's path. */
   static within<T>(step: string, read: () => T): T {
     try {
       return read();

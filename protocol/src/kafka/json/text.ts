@@ -1,5 +1,5 @@
-// JSON as text without losing a digit: what a number cannot hold (an int64 beyond 2^53), or would not
-// be printed as (a whole float64, which keeps its fraction), stands as it is written.
+// Parses and prints JSON without losing precision. An int64 beyond 2^53, or a whole float64 that
+// must keep its `.0`, is held as a raw number with its original text.
 
 import type { RawNumber } from "../../base/exact-json.ts";
 import { isRawNumber, parseExactJson, rawNumber } from "../../base/exact-json.ts";
@@ -10,7 +10,7 @@ export type { RawNumber };
 export type JsonObject = { readonly [name: string]: Json };
 export type Json = null | boolean | number | string | RawNumber | readonly Json[] | JsonObject;
 
-/** Whether it is an integer by its characters. */
+/** True if the number is written as an integer. */
 export function isWhole({ rawJSON }: RawNumber): boolean {
   return wholeNumber.test(rawJSON);
 }
@@ -21,7 +21,7 @@ export function isJsonObject(json: Json | undefined): json is JsonObject {
 
 const wholeNumber = /^-?\d+$/;
 
-/** No declaration comes near it; whoever walks a value need not fear for the stack. */
+/** Protects recursive code from stack overflows. No declaration nests nearly this deep. */
 const DEPTH_MAX = 64;
 
 function checkDepth(text: string): void {
@@ -35,7 +35,7 @@ function checkDepth(text: string): void {
   }
 }
 
-/** Where the text ends that begins at `from`: at the first quote that is not escaped. */
+/** Returns the index of the unescaped quote that ends the string starting at `from`. */
 function endOfText(text: string, from: number): number {
   for (let at = text.indexOf('"', from + 1); at >= 0; at = text.indexOf('"', at + 1)) {
     let escapes = 0;
@@ -45,7 +45,7 @@ function endOfText(text: string, from: number): number {
   return text.length;
 }
 
-/** Throws a SyntaxError for what is no JSON, or nested too deep. */
+/** Throws a SyntaxError if the JSON is invalid or nested too deeply. */
 export function parseJson(text: string): Json {
   checkDepth(text);
   return parseExactJson(text, keepInteger) as Json;
@@ -65,9 +65,11 @@ export function integerJson(value: bigint): number | RawNumber {
   return Number.isSafeInteger(near) ? near : rawNumber(String(value));
 }
 
-/** Always with a fraction or an exponent, so that -0.0 stays apart and Java takes it for a double. */
+/**
+ * Always includes a fraction or an exponent, so that -0.0 is preserved and Java parses a double.
+ */
 export function doubleJson(value: number): number | RawNumber | string {
-  // Jackson quotes them, JSON has no others.
+  // JSON has no NaN or Infinity, so quote them like Jackson does.
   if (!Number.isFinite(value)) return String(value);
   if (Object.is(value, -0)) return rawNumber("-0.0");
   const text = String(value);

@@ -1,10 +1,10 @@
 // Produce (key 0): appends record batches to partitions.
 //
-// v3 batches are in format 2, and carry a transactional id; v5 logStartOffset; v7 zstd allowed;
-// v8 recordErrors (KIP-467); v9 flexible; v10 who leads now (KIP-951); v11 TRANSACTION_ABORTABLE;
-// v12 adds partitions to a transaction by itself (KIP-890); v13 topic ids instead of names
-// (KIP-516). A node advertises 0-13, because librdkafka before 2.11.1 looks for version 0
-// (KAFKA-18659), but 0-2 are never served and so not declared.
+// v3 format 2 batches and a transactional id; v5 logStartOffset; v7 zstd; v8 recordErrors
+// (KIP-467); v9 flexible; v10 current leader (KIP-951); v11 TRANSACTION_ABORTABLE; v12 adds
+// partitions to a transaction implicitly (KIP-890); v13 topic ids instead of names (KIP-516). A
+// node advertises 0-13, because librdkafka before 2.11.1 looks for version 0 (KAFKA-18659), but 0-2
+// are never served and aren't declared.
 
 import type { Infer } from "../schema.ts";
 import {
@@ -25,9 +25,11 @@ export const ProduceRequest = message(
   { name: "ProduceRequest", apiKey: 0, versions: [3, 13], flexibleFrom: 9 },
   {
     transactionalId: string.nullable().orElse(null),
-    /** -1: all in-sync replicas; 0: nobody, there is no answer; 1: the leader. */
+    /**
+     * Acknowledgements to wait for: -1 all in-sync replicas, 1 the leader, 0 none (no response).
+     */
     acks: int16,
-    /** How long the acks may take. */
+    /** Time to wait for the acknowledgements. */
     timeoutMs: int32,
     topicData: arrayOf({
       name: string.upTo(12).ignorable(),
@@ -55,7 +57,7 @@ export const ProduceResponse = message(
         /** -1 unless the topic stamps records itself (LogAppendTime). */
         logAppendTimeMs: wideInt64.orElse(-1).ignorable(),
         logStartOffset: int64.from(5).orElse(-1).ignorable(),
-        /** The records for which the whole batch was refused. */
+        /** The records that caused the batch to be rejected. */
         recordErrors: arrayOf({
           /** Index of the record in its batch. */
           batchIndex: int32,
@@ -64,7 +66,7 @@ export const ProduceResponse = message(
           .from(8)
           .ignorable(),
         errorMessage: string.from(8).nullable().orElse(null).ignorable(),
-        /** Told together with NOT_LEADER_OR_FOLLOWER. */
+        /** Set with NOT_LEADER_OR_FOLLOWER. */
         currentLeader: struct(leaderIdAndEpoch).from(10).tagged(0),
       }),
     }),

@@ -1,10 +1,10 @@
-// Fetch (key 1): reads record batches, for consumers and followers alike.
+// Fetch (key 1): reads record batches, for both consumers and followers.
 //
 // v4 isolation level, last stable offset, aborted transactions; v5 logStartOffset; v7 sessions
 // (KIP-227); v9 currentLeaderEpoch (KIP-320); v10 zstd; v11 racks and preferred replicas (KIP-392);
-// v12 flexible, diverging epochs instead of OffsetForLeaderEpoch; v13 topic ids (KIP-516);
-// v14 OFFSET_MOVED_TO_TIERED_STORAGE; v15 replicaState (KIP-903); v16 who leads now (KIP-951);
-// v17 replica directories (KIP-853); v18 the fetcher's high watermark (KIP-1166).
+// v12 flexible, diverging epochs instead of OffsetForLeaderEpoch; v13 topic ids (KIP-516); v14
+// OFFSET_MOVED_TO_TIERED_STORAGE; v15 replicaState (KIP-903); v16 current leader (KIP-951); v17
+// replica directories (KIP-853); v18 the fetcher's high watermark (KIP-1166).
 
 import type { Infer } from "../schema.ts";
 import {
@@ -36,12 +36,12 @@ export const FetchRequest = message(
       .tagged(1),
     maxWaitMs: int32,
     minBytes: int32,
-    /** Soft: the first batch is answered whatever its size (KIP-74). */
+    /** A soft limit: the first batch is returned regardless of its size (KIP-74). */
     maxBytes: int32.orElse(0x7fff_ffff).ignorable(),
     /** 0: read uncommitted; 1: read committed. */
     isolationLevel: int8.orElse(0).ignorable(),
     sessionId: int32.from(7).orElse(0).ignorable(),
-    /** -1: no session; 0: a new one, or with an id, its replacement. */
+    /** -1 means no session. 0 creates one, replacing the session with the given id. */
     sessionEpoch: int32.from(7).orElse(-1).ignorable(),
     topics: arrayOf({
       topic: string.upTo(12).ignorable(),
@@ -51,17 +51,17 @@ export const FetchRequest = message(
         /** -1: do not check. */
         currentLeaderEpoch: int32.from(9).orElse(-1).ignorable(),
         fetchOffset: int64,
-        /** Of the last record fetched; -1: not known, do not look for divergence. */
+        /** Epoch of the last fetched record. -1 skips the divergence check. */
         lastFetchedEpoch: int32.from(12).orElse(-1),
-        /** Of the follower; -1 from consumers. */
+        /** The follower's log start offset, or -1 from consumers. */
         logStartOffset: int64.from(5).orElse(-1).ignorable(),
         partitionMaxBytes: int32,
         replicaDirectoryId: uuid.from(17).tagged(0).ignorable(),
-        /** Of the follower; the default says that it has none to tell. */
+        /** The follower's high watermark. The default means that it doesn't report one. */
         highWatermark: exactInt64.from(18).tagged(1).orElse(0x7fff_ffff_ffff_ffffn).ignorable(),
       }),
     }),
-    /** To be taken out of the session. */
+    /** Partitions to remove from the session. */
     forgottenTopicsData: arrayOf({
       topic: string.upTo(12).ignorable(),
       topicId: uuid.from(13).ignorable(),
@@ -77,7 +77,7 @@ export const FetchResponse = message(
   {
     throttleTimeMs: int32.ignorable(),
     errorCode: int16.from(7).ignorable(),
-    /** 0: no session was made. */
+    /** 0 if no session was created. */
     sessionId: int32.from(7).orElse(0),
     responses: arrayOf({
       topic: string.upTo(12).ignorable(),
@@ -88,7 +88,7 @@ export const FetchResponse = message(
         highWatermark: int64,
         lastStableOffset: int64.orElse(-1).ignorable(),
         logStartOffset: int64.from(5).orElse(-1).ignorable(),
-        /** Where the fetcher's log leaves ours. Its presence alone means: truncate. */
+        /** The point where the fetcher's log diverges. If it's set, the fetcher must truncate. */
         divergingEpoch: struct({
           epoch: int32.orElse(-1),
           endOffset: int64.orElse(-1),
@@ -96,7 +96,7 @@ export const FetchResponse = message(
           .from(12)
           .tagged(0),
         currentLeader: struct(leaderIdAndEpoch).from(12).tagged(1),
-        /** Raft logs: fetch this snapshot instead. */
+        /** Raft logs only: the snapshot to fetch instead. */
         snapshotId: struct({
           endOffset: int64.orElse(-1),
           epoch: int32.orElse(-1),
@@ -110,9 +110,9 @@ export const FetchResponse = message(
         })
           .nullable()
           .ignorable(),
-        /** -1: go on here. */
+        /** Replica to fetch from next, or -1 to stay with this broker. */
         preferredReadReplica: int32.from(11).orElse(-1),
-        /** Whole batches; the last may be cut off. */
+        /** Record batches. The last one may be incomplete. */
         records: records.nullable(),
       }),
     }),

@@ -1,9 +1,8 @@
-// ListOffsets (key 2): the offset that belongs to a point in time, or to one of the special values
-// -1 latest, -2 earliest, -3 maximal timestamp, -4 earliest local, -5 last tiered, -6 earliest that
-// waits for its upload.
+// ListOffsets (key 2): looks up the offset for a timestamp or a special value: -1 latest, -2
+// earliest, -3 largest timestamp, -4 earliest local, -5 latest tiered, -6 earliest pending upload.
 //
-// v1 one offset per partition; v2 isolation level; v4 leader epochs; v5 OFFSET_NOT_AVAILABLE;
-// v6 flexible; v7 -3 (KIP-734); v8 -4 (KIP-405); v9 -5 (KIP-1005); v10 timeoutMs (KIP-1075); v11 -6
+// v1 one offset per partition; v2 isolation level; v4 leader epochs; v5 OFFSET_NOT_AVAILABLE; v6
+// flexible; v7 -3 (KIP-734); v8 -4 (KIP-405); v9 -5 (KIP-1005); v10 timeoutMs (KIP-1075); v11 -6
 // (KIP-1023).
 
 import type { Infer } from "../schema.ts";
@@ -30,11 +29,11 @@ export const ListOffsetsRequest = message(
       partitions: arrayOf({
         partitionIndex: int32,
         currentLeaderEpoch: int32.from(4).orElse(-1).ignorable(),
-        /** Milliseconds, or a special value. Exact: "the end of time" is a time one may ask for. */
+        /** Milliseconds, or a special value. Exact, because clients may send the largest int64. */
         timestamp: exactInt64,
       }),
     }),
-    /** For what has to be looked up in remote storage. */
+    /** Timeout for lookups in remote storage. */
     timeoutMs: int32.from(10).ignorable(),
   },
 );
@@ -49,9 +48,9 @@ export const ListOffsetsResponse = message(
       partitions: arrayOf({
         partitionIndex: int32,
         errorCode: int16,
-        /** Of the record found; -1 for latest and earliest. */
+        /** Timestamp of the record found, or -1 for latest and earliest. */
         timestamp: wideInt64.orElse(-1),
-        /** -1: there is none. */
+        /** -1 if no record matches. */
         offset: int64.orElse(-1),
         leaderEpoch: int32.from(4).orElse(-1),
       }),

@@ -1,7 +1,7 @@
-// OffsetCommit (key 8): stores how far a group has read.
+// OffsetCommit (key 8): stores a group's offsets.
 //
-// v2-4 a retention time of its own; v6 leader epochs; v7 static members; v8 flexible; v9 members of
-// the consumer protocol (KIP-848); v10 topic ids instead of names.
+// v2-4 custom retention time; v6 leader epochs; v7 static members; v8 flexible; v9 consumer
+// protocol members (KIP-848); v10 topic ids instead of names.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, exactInt64, int16, int32, int64, message, string, uuid } from "../schema.ts";
@@ -10,11 +10,11 @@ export const OffsetCommitRequest = message(
   { name: "OffsetCommitRequest", apiKey: 8, versions: [2, 10], flexibleFrom: 8 },
   {
     groupId: string,
-    /** -1: not as a member of the group. */
+    /** -1 for a commit from outside the group. */
     generationIdOrMemberEpoch: int32.orElse(-1).ignorable(),
     memberId: string.ignorable(),
     groupInstanceId: string.from(7).nullable().orElse(null),
-    /** -1: as the broker is configured. */
+    /** -1 uses the broker's setting. */
     retentionTimeMs: int64.upTo(4).orElse(-1).ignorable(),
     topics: arrayOf({
       name: string.upTo(9).ignorable(),

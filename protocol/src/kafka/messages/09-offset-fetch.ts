@@ -1,8 +1,8 @@
-// OffsetFetch (key 9): how far a group has read.
+// OffsetFetch (key 9): returns a group's committed offsets.
 //
-// v2 null asks for all topics, an error for the group; v5 leader epochs; v6 flexible;
-// v7 requireStable (KIP-447); v8 several groups at once; v9 members of the consumer protocol
-// (KIP-848); v10 topic ids instead of names.
+// v2 null requests all topics, group-level error; v5 leader epochs; v6 flexible; v7 requireStable
+// (KIP-447); v8 multiple groups; v9 consumer protocol members (KIP-848); v10 topic ids instead of
+// names.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, exactInt64, int16, int32, message, string, uuid } from "../schema.ts";

@@ -1,7 +1,7 @@
-// JoinGroup (key 11): enters a classic group and waits for its next generation.
+// JoinGroup (key 11): joins a classic group and waits for its next generation.
 //
-// v1 rebalance timeout; v4 a first join is told its member id (KIP-394); v5 static members;
-// v6 flexible; v7 protocol type in answers (KIP-559); v8 reason (KIP-800); v9 skipAssignment.
+// v1 rebalance timeout; v4 the first join only returns a member id (KIP-394); v5 static members; v6
+// flexible; v7 protocol type in responses (KIP-559); v8 reason (KIP-800); v9 skipAssignment.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, bytes, int16, int32, message, string } from "../schema.ts";
@@ -17,7 +17,7 @@ export const JoinGroupRequest = message(
     protocolType: string,
     protocols: arrayOf({
       name: string,
-      /** For consumers a ConsumerProtocolSubscription. */
+      /** For consumers, a ConsumerProtocolSubscription. */
       metadata: bytes,
     }),
     reason: string.from(8).nullable().orElse(null).ignorable(),
@@ -36,7 +36,7 @@ export const JoinGroupResponse = message(
     leader: string,
     skipAssignment: boolean.from(9).orElse(false),
     memberId: string,
-    /** For the leader only; empty for all others. */
+    /** Empty except in the leader's response. */
     members: arrayOf({
       memberId: string,
       groupInstanceId: string.from(5).nullable().orElse(null).ignorable(),

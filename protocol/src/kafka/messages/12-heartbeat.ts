@@ -1,4 +1,4 @@
-// Heartbeat (key 12): a member of a classic group is alive, and hears of rebalances.
+// Heartbeat (key 12): keeps a classic group member's session alive, and notifies it of rebalances.
 //
 // v3 static members; v4 flexible.
 

@@ -1,4 +1,5 @@
-// SyncGroup (key 14): the leader of a classic group hands out assignments, all fetch theirs.
+// SyncGroup (key 14): a classic group's leader submits the assignments, and each member receives
+// its own.
 //
 // v3 static members; v4 flexible; v5 protocol type and name are checked (KIP-559).
 
@@ -16,7 +17,7 @@ export const SyncGroupRequest = message(
     protocolName: string.from(5).nullable().orElse(null).ignorable(),
     assignments: arrayOf({
       memberId: string,
-      /** For consumers a ConsumerProtocolAssignment. */
+      /** For consumers, a ConsumerProtocolAssignment. */
       assignment: bytes,
     }),
   },

@@ -1,7 +1,7 @@
 // SaslHandshake (key 17): chooses the SASL mechanism.
 //
-// v1 is followed by SaslAuthenticate, v0 by bare SASL frames. Never flexible, and never to go
-// beyond v1: clients up to 2.4 would negotiate it wrongly (KAFKA-9577).
+// v1 is followed by SaslAuthenticate, v0 by raw SASL frames. It will never be flexible or go beyond
+// v1, because clients up to 2.4 would negotiate it incorrectly (KAFKA-9577).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, message, string } from "../schema.ts";

@@ -1,7 +1,8 @@
-// ApiVersions (key 18): which APIs and versions a node serves, asked before all else.
+// ApiVersions (key 18): lists the APIs and versions that a node serves. Clients send it first.
 //
-// v3 flexible, who the client is; v4 lets a supported feature begin at level 0 (KAFKA-17011). The
-// answer's header is always v0, and an unknown version is answered in v0 form (KIP-511).
+// v3 flexible, client software name and version; v4 allows a supported feature to start at level 0
+// (KAFKA-17011). The response header is always v0, and an unsupported version gets a v0 response
+// (KIP-511).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int64, message, string } from "../schema.ts";
@@ -26,7 +27,7 @@ export const ApiVersionsResponse = message(
       maxVersion: int16,
     }),
     throttleTimeMs: int32.from(1).ignorable(),
-    /** Ranges of feature levels that this node could follow. */
+    /** Feature level ranges that this node supports. */
     supportedFeatures: arrayOf({
       name: string,
       minVersion: int16,
@@ -35,9 +36,9 @@ export const ApiVersionsResponse = message(
       .from(3)
       .tagged(0)
       .ignorable(),
-    /** Offset of the metadata that the finalized features are from; -1: not known. */
+    /** Metadata offset of the finalized features, or -1 if unknown. */
     finalizedFeaturesEpoch: int64.from(3).tagged(1).orElse(-1).ignorable(),
-    /** What the cluster has settled on; levels of 0 are left out. */
+    /** The cluster's finalized feature levels. Level 0 is omitted. */
     finalizedFeatures: arrayOf({
       name: string,
       maxVersionLevel: int16,
@@ -46,7 +47,7 @@ export const ApiVersionsResponse = message(
       .from(3)
       .tagged(2)
       .ignorable(),
-    /** Of the past: a controller ready for a migration from ZooKeeper. */
+    /** Obsolete: true if a controller is ready to migrate from ZooKeeper. */
     zkMigrationReady: boolean.from(3).tagged(3).orElse(false).ignorable(),
   },
 );

@@ -1,7 +1,8 @@
 // CreateTopics (key 19).
 //
-// v4 -1 takes the broker's default for partitions and replication (KIP-464); v5 flexible, answers
-// hold the configs (KIP-525); v6 THROTTLING_QUOTA_EXCEEDED (KIP-599); v7 answers hold the topic id.
+// v4 -1 selects the broker's default partition count and replication factor (KIP-464); v5 flexible,
+// responses include configs (KIP-525); v6 THROTTLING_QUOTA_EXCEEDED (KIP-599); v7 responses include
+// the topic id.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int8, message, string, uuid } from "../schema.ts";
@@ -11,11 +12,11 @@ export const CreateTopicsRequest = message(
   {
     topics: arrayOf({
       name: string,
-      /** -1: the broker's default, or as the assignments say. */
+      /** -1 uses `assignments` or the broker's default. */
       numPartitions: int32,
-      /** -1: the broker's default, or as the assignments say. */
+      /** -1 uses `assignments` or the broker's default. */
       replicationFactor: int16,
-      /** By hand; empty: the controller places the replicas. */
+      /** Manual replica placement. If empty, the controller places the replicas. */
       assignments: arrayOf({
         partitionIndex: int32,
         brokerIds: arrayOf(int32),
@@ -26,7 +27,7 @@ export const CreateTopicsRequest = message(
       }),
     }),
     timeoutMs: int32.orElse(60000),
-    /** Checks everything, creates nothing. */
+    /** Validates the request without creating anything. */
     validateOnly: boolean.orElse(false),
   },
 );
@@ -41,11 +42,11 @@ export const CreateTopicsResponse = message(
       topicId: uuid.from(7).ignorable(),
       errorCode: int16,
       errorMessage: string.nullable().ignorable(),
-      /** Why configs, partition count and replication factor are not told. */
+      /** The reason that configs, partition count and replication factor are missing. */
       topicConfigErrorCode: int16.from(5).tagged(0).ignorable(),
-      /** -1: not told. */
+      /** -1 if not reported. */
       numPartitions: int32.from(5).orElse(-1).ignorable(),
-      /** -1: not told. */
+      /** -1 if not reported. */
       replicationFactor: int16.from(5).orElse(-1).ignorable(),
       configs: arrayOf({
         name: string,

@@ -26,7 +26,7 @@ export const DeleteTopicsResponse = message(
   {
     throttleTimeMs: int32.ignorable(),
     responses: arrayOf({
-      /** null: no topic has the id that was asked for. */
+      /** Null if no topic has the requested id. */
       name: string.nullable(6),
       topicId: uuid.from(6).ignorable(),
       errorCode: int16,

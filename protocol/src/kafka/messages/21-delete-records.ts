@@ -1,4 +1,4 @@
-// DeleteRecords (key 21): moves the start of partitions' logs forward.
+// DeleteRecords (key 21): advances the log start offset of partitions.
 //
 // v2 flexible.
 
@@ -29,7 +29,7 @@ export const DeleteRecordsResponse = message(
       name: string,
       partitions: arrayOf({
         partitionIndex: int32,
-        /** The log's start now. */
+        /** The resulting log start offset. */
         lowWatermark: int64,
         errorCode: int16,
       }),

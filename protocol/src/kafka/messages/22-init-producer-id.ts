@@ -1,7 +1,7 @@
-// InitProducerId (key 22): a producer id and epoch, for idempotent and transactional producers.
+// InitProducerId (key 22): assigns an id and epoch to an idempotent or transactional producer.
 //
-// v2 flexible; v3 a producer may go on from the id and epoch it has (KIP-360); v4 PRODUCER_FENCED;
-// v5 TRANSACTION_ABORTABLE; v6 two-phase commit (KIP-939), which is not stable yet in Kafka 4.3.
+// v2 flexible; v3 a producer can send its current id and epoch (KIP-360); v4 PRODUCER_FENCED; v5
+// TRANSACTION_ABORTABLE; v6 two-phase commit (KIP-939), which is not yet stable in Kafka 4.3.
 
 import type { Infer } from "../schema.ts";
 import { boolean, int16, int32, int64, message, string } from "../schema.ts";
@@ -11,9 +11,9 @@ export const InitProducerIdRequest = message(
   {
     /** null: idempotent only. */
     transactionalId: string.nullable(),
-    /** How long a transaction may go without a word. */
+    /** Time after which the coordinator aborts an open transaction. */
     transactionTimeoutMs: int32,
-    /** The id to go on with; -1: a new one. */
+    /** The producer's current id, or -1 to request a new one. */
     producerId: int64.from(3).orElse(-1),
     producerEpoch: int16.from(3).orElse(-1),
     enable2Pc: boolean.from(6).orElse(false),

@@ -1,4 +1,5 @@
-// OffsetForLeaderEpoch (key 23): where the log of a leader epoch ends, to find where logs diverge.
+// OffsetForLeaderEpoch (key 23): returns the end offset of a leader epoch, to find where logs
+// diverge.
 //
 // v2 currentLeaderEpoch; v3 replicaId; v4 flexible.
 

@@ -1,7 +1,7 @@
-// AddPartitionsToTxn (key 24): partitions that a transaction is going to write.
+// AddPartitionsToTxn (key 24): registers the partitions that a transaction will write to.
 //
-// v3 flexible; v4 several transactions at once and verifyOnly, meant for brokers (KIP-890);
-// v5 TRANSACTION_ABORTABLE. The fields of v0-3 carry `v3AndBelow` in their names, as in Kafka.
+// v3 flexible; v4 multiple transactions and verifyOnly, for use by brokers (KIP-890); v5
+// TRANSACTION_ABORTABLE. As in Kafka, the fields of v0-3 have `v3AndBelow` in their names.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int64, message, string } from "../schema.ts";

@@ -1,4 +1,4 @@
-// AddOffsetsToTxn (key 25): a transaction is going to commit offsets of a group.
+// AddOffsetsToTxn (key 25): registers a group whose offsets a transaction will commit.
 //
 // v3 flexible; v4 TRANSACTION_ABORTABLE (KIP-890).
 

@@ -1,6 +1,6 @@
 // EndTxn (key 26): commits or aborts a transaction.
 //
-// v3 flexible; v4 TRANSACTION_ABORTABLE; v5 answers the producer's next id and epoch (KIP-890).
+// v3 flexible; v4 TRANSACTION_ABORTABLE; v5 returns the producer's next id and epoch (KIP-890).
 
 import type { Infer } from "../schema.ts";
 import { boolean, int16, int32, int64, message, string } from "../schema.ts";

@@ -1,4 +1,4 @@
-// WriteTxnMarkers (key 27): a coordinator has brokers write the outcome of transactions.
+// WriteTxnMarkers (key 27): a coordinator asks partition leaders to write commit or abort markers.
 //
 // v1 flexible; v2 transactionVersion (KIP-1228).
 

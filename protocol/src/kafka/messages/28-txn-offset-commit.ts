@@ -1,7 +1,7 @@
-// TxnOffsetCommit (key 28): offsets that count once the transaction commits.
+// TxnOffsetCommit (key 28): stores offsets that take effect when the transaction commits.
 //
 // v2 leader epochs; v3 flexible, member and generation (KIP-447); v4 TRANSACTION_ABORTABLE; v5 adds
-// the group to the transaction by itself (KIP-890).
+// the group to the transaction implicitly (KIP-890).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, exactInt64, int16, int32, int64, message, string } from "../schema.ts";

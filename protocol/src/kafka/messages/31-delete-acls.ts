@@ -1,4 +1,4 @@
-// DeleteAcls (key 31): removes the access rules that match filters, and tells which.
+// DeleteAcls (key 31): deletes the ACLs that match the filters, and returns them.
 //
 // v1 pattern types; v2 flexible; v3 user resources.
 

@@ -38,7 +38,7 @@ export const DescribeConfigsResponse = message(
         /** 1 topic, 2 this broker, 3 all brokers, 4 file, 5 default, 6 logger, 7 client metrics, 8 group. */
         configSource: int8.orElse(-1).ignorable(),
         isSensitive: boolean,
-        /** All places the value could come from, the strongest first. */
+        /** Every source that could supply the value, highest precedence first. */
         synonyms: arrayOf({
           name: string,
           value: string.nullable(),

@@ -1,5 +1,5 @@
-// AlterConfigs (key 33): replaces all configs of a resource; what is not named goes back to its
-// default.
+// AlterConfigs (key 33): replaces all configs of a resource. Omitted configs return to their
+// defaults.
 //
 // v2 flexible.
 

@@ -1,7 +1,7 @@
-// DescribeLogDirs (key 35): log directories of a broker and what lies in them.
+// DescribeLogDirs (key 35): lists a broker's log directories and their replicas.
 //
-// v2 flexible; v3 an error for the whole answer; v4 size and free space of the volume; v5 cordoned
-// directories (KIP-1066).
+// v2 flexible; v3 a top-level error; v4 volume size and free space; v5 cordoned directories
+// (KIP-1066).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int64, message, string } from "../schema.ts";
@@ -31,13 +31,13 @@ export const DescribeLogDirsResponse = message(
         partitions: arrayOf({
           partitionIndex: int32,
           partitionSize: int64,
-          /** How far a replica that is being moved is behind the one in use. */
+          /** Number of offsets by which a replica that is being moved lags the current one. */
           offsetLag: int64,
           /** The replica is being moved here and not in use yet. */
           isFutureKey: boolean,
         }),
       }),
-      /** Of the volume; -1: not known. */
+      /** Size of the volume, or -1 if unknown. */
       totalBytes: int64.from(4).orElse(-1).ignorable(),
       usableBytes: int64.from(4).orElse(-1).ignorable(),
       isCordoned: boolean.from(5).orElse(false).ignorable(),

@@ -10,7 +10,7 @@ export const CreatePartitionsRequest = message(
   {
     topics: arrayOf({
       name: string,
-      /** In all, not in addition. */
+      /** The new total, not the number to add. */
       count: int32,
       /** Replicas of the new partitions, in order; null: the controller places them. */
       assignments: arrayOf({

@@ -1,4 +1,4 @@
-// RenewDelegationToken (key 39): gives a token more time.
+// RenewDelegationToken (key 39): extends a token's expiry time.
 //
 // v2 flexible.
 

@@ -1,4 +1,4 @@
-// ExpireDelegationToken (key 40): sets, or ends, the time of a token.
+// ExpireDelegationToken (key 40): changes a token's expiry time, or expires it now.
 //
 // v2 flexible.
 
@@ -9,7 +9,7 @@ export const ExpireDelegationTokenRequest = message(
   { name: "ExpireDelegationTokenRequest", apiKey: 40, versions: [1, 2], flexibleFrom: 2 },
   {
     hmac: bytes,
-    /** Negative: at once. */
+    /** A negative value expires the token immediately. */
     expiryTimePeriodMs: int64,
   },
 );

@@ -1,6 +1,6 @@
 // DescribeDelegationToken (key 41).
 //
-// v2 flexible; v3 who asked for the token.
+// v2 flexible; v3 the token's requester.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, bytes, int16, int32, int64, message, string } from "../schema.ts";

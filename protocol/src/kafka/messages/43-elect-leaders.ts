@@ -1,6 +1,6 @@
-// ElectLeaders (key 43): has partitions choose a leader again.
+// ElectLeaders (key 43): triggers leader elections for partitions.
 //
-// v1 type of election (KIP-460) and an error for the whole answer; v2 flexible.
+// v1 election type (KIP-460) and a top-level error; v2 flexible.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int8, message, string } from "../schema.ts";
@@ -8,7 +8,7 @@ import { arrayOf, int16, int32, int8, message, string } from "../schema.ts";
 export const ElectLeadersRequest = message(
   { name: "ElectLeadersRequest", apiKey: 43, versions: [0, 2], flexibleFrom: 2 },
   {
-    /** 0: the preferred replica; 1: any live one, uncleanly. */
+    /** 0 for a preferred election, 1 for an unclean one. */
     electionType: int8.from(1),
     topicPartitions: arrayOf({
       topic: string,

@@ -1,7 +1,7 @@
-// AlterPartitionReassignments (key 45): moves partitions to other brokers, or calls that off
+// AlterPartitionReassignments (key 45): starts or cancels moving partitions to other brokers
 // (KIP-455).
 //
-// v1 whether the replication factor may change.
+// v1 allowReplicationFactorChange.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, message, string } from "../schema.ts";

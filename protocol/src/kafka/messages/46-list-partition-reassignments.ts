@@ -1,4 +1,4 @@
-// ListPartitionReassignments (key 46): the moves under way (KIP-455).
+// ListPartitionReassignments (key 46): lists the reassignments in progress (KIP-455).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string } from "../schema.ts";

@@ -1,4 +1,4 @@
-// OffsetDelete (key 47): forgets offsets of a group. Never flexible.
+// OffsetDelete (key 47): deletes a group's committed offsets. No version is flexible.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string } from "../schema.ts";

@@ -14,7 +14,7 @@ export const DescribeClientQuotasRequest = message(
       matchType: int8,
       match: string.nullable(),
     }),
-    /** true: entities that have further types do not match. */
+    /** If true, entities with additional components don't match. */
     strict: boolean,
   },
 );

@@ -1,4 +1,4 @@
-// DescribeUserScramCredentials (key 50): who has SCRAM credentials of which kind (KIP-554).
+// DescribeUserScramCredentials (key 50): lists users and their SCRAM mechanisms (KIP-554).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int8, message, string } from "../schema.ts";

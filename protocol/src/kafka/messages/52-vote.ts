@@ -1,6 +1,6 @@
-// Vote (key 52): a Raft candidate asks for a vote (KIP-595).
+// Vote (key 52): a Raft candidate requests a vote (KIP-595).
 //
-// v1 voters are told apart by directory (KIP-853); v2 pre-votes (KIP-996).
+// v1 voter directory ids (KIP-853); v2 pre-votes (KIP-996).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int64, message, string, uint16, uuid } from "../schema.ts";
@@ -36,7 +36,7 @@ export const VoteResponse = message(
       partitions: arrayOf({
         partitionIndex: int32,
         errorCode: int16,
-        /** -1: none known. */
+        /** -1 if the leader is unknown. */
         leaderId: int32,
         leaderEpoch: int32,
         voteGranted: boolean,

@@ -1,7 +1,8 @@
-// DescribeQuorum (key 55): voters and observers of the Raft log and how far they are (KIP-595).
+// DescribeQuorum (key 55): lists the Raft log's voters and observers, with their progress
+// (KIP-595).
 //
-// v1 times of the last fetch (KIP-836); v2 nodes, directories, messages (KIP-853). One tagged field is
-// Gofka's own, under a tag far from those that Kafka gives out; clients that do not know it pass over it.
+// v1 last fetch times (KIP-836); v2 nodes, directories, error messages (KIP-853). One tagged field
+// is specific to Gofka. Its tag is far above Kafka's, and other clients ignore it.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int64, message, string, uint16, uuid } from "../schema.ts";
@@ -26,7 +27,7 @@ const replicaState = {
   replicaDirectoryId: uuid.from(2),
   logEndOffset: int64,
   lastFetchTimestamp: int64.from(1).orElse(-1).ignorable(),
-  /** When it last had all that the leader has; -1: not known. */
+  /** Time when the replica was last caught up with the leader, or -1 if unknown. */
   lastCaughtUpTimestamp: int64.from(1).orElse(-1).ignorable(),
 };
 
@@ -46,7 +47,7 @@ export const DescribeQuorumResponse = message(
         highWatermark: int64,
         currentVoters: arrayOf(replicaState),
         observers: arrayOf(replicaState),
-        /** When the leader was elected; -1: not told, as by Kafka. */
+        /** Time of the leader's election. -1 from Kafka, which doesn't report it. */
         leaderSinceTimestamp: int64.tagged(OWN_TAG).orElse(-1).ignorable(),
       }),
     }),

@@ -1,6 +1,6 @@
-// UpdateFeatures (key 57): raises or lowers finalized features (KIP-584).
+// UpdateFeatures (key 57): raises or lowers finalized feature levels (KIP-584).
 //
-// v1 validateOnly and kinds of downgrade; v2 answers no longer list each feature.
+// v1 validateOnly and downgrade types; v2 responses no longer list each feature.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, int8, message, string } from "../schema.ts";

@@ -1,6 +1,6 @@
-// FetchSnapshot (key 59): reads a piece of a Raft snapshot (KIP-630).
+// FetchSnapshot (key 59): reads a chunk of a Raft snapshot (KIP-630).
 //
-// v1 replica directories, who leads now (KIP-853).
+// v1 replica directories and the leader's endpoints (KIP-853).
 
 import type { Infer } from "../schema.ts";
 import {
@@ -31,7 +31,7 @@ export const FetchSnapshotRequest = message(
           endOffset: int64,
           epoch: int32,
         }),
-        /** Of the first byte asked for. */
+        /** Byte position to read from. */
         position: int64,
         replicaDirectoryId: uuid.from(1).tagged(0).ignorable(),
       }),
@@ -58,7 +58,7 @@ export const FetchSnapshotResponse = message(
           leaderId: int32,
           leaderEpoch: int32,
         }).tagged(0),
-        /** Of the whole snapshot. */
+        /** Total size of the snapshot. */
         size: int64,
         position: int64,
         unalignedRecords: records,

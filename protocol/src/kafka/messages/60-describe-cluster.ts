@@ -14,7 +14,7 @@ export const DescribeClusterRequest = message(
     /** 1 brokers, 2 controllers. */
     endpointType: int8.from(1).orElse(1),
     includeFencedBrokers: boolean.from(2),
-    /** Known to Gofka alone: a question about this node's history, as JSON (docs/HISTORY.md). */
+    /** Gofka only: a JSON query for this node's history (docs/HISTORY.md). */
     history: bytes.nullable().tagged(OWN_TAG).orElse(null).ignorable(),
   },
 );
@@ -37,7 +37,7 @@ export const DescribeClusterResponse = message(
       isFenced: boolean.from(2),
     }),
     clusterAuthorizedOperations: int32.orElse(-0x8000_0000),
-    /** The answer, as JSON; null: not asked for, or not known, as by Kafka. */
+    /** The query's result as JSON. Null if there was no query, or the broker is Kafka. */
     history: bytes.nullable().tagged(OWN_TAG).orElse(null).ignorable(),
   },
 );

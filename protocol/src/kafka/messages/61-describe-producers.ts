@@ -1,4 +1,4 @@
-// DescribeProducers (key 61): the producers that partitions remember (KIP-664).
+// DescribeProducers (key 61): lists the active producers of partitions (KIP-664).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int64, message, string, wideInt64 } from "../schema.ts";

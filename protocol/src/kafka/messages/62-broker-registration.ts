@@ -27,7 +27,7 @@ export const BrokerRegistrationRequest = message(
     rack: string.nullable(),
     isMigratingZkBroker: boolean.from(1).orElse(false),
     logDirs: arrayOf(uuid).from(2).ignorable(),
-    /** That of its last clean shutdown; -1: none (KIP-966). */
+    /** Broker epoch at the last clean shutdown, or -1 (KIP-966). */
     previousBrokerEpoch: int64.from(3).orElse(-1).ignorable(),
   },
 );

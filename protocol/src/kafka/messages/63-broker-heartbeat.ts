@@ -11,7 +11,7 @@ export const BrokerHeartbeatRequest = message(
   {
     brokerId: int32,
     brokerEpoch: int64.orElse(-1),
-    /** Up to where the broker has applied the metadata log. */
+    /** Offset up to which the broker has applied the metadata log. */
     currentMetadataOffset: int64,
     wantFence: boolean,
     wantShutDown: boolean,

@@ -1,4 +1,4 @@
-// UnregisterBroker (key 64): a broker that will not come back is forgotten.
+// UnregisterBroker (key 64): removes a permanently retired broker.
 
 import type { Infer } from "../schema.ts";
 import { int16, int32, message, string } from "../schema.ts";

@@ -10,7 +10,9 @@ export const ListTransactionsRequest = message(
   {
     stateFilters: arrayOf(string),
     producerIdFilters: arrayOf(int64),
-    /** Those that have run longer than so many ms; negative: all. */
+    /**
+     * Matches transactions open longer than this, in milliseconds. A negative value matches all.
+     */
     durationFilter: int64.from(1).orElse(-1),
     transactionalIdPattern: string.from(2).nullable().orElse(null),
   },

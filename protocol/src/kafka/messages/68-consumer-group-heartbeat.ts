@@ -1,7 +1,7 @@
-// ConsumerGroupHeartbeat (key 68): the whole of the consumer protocol: join, reconcile, leave
-// (KIP-848).
+// ConsumerGroupHeartbeat (key 68): handles joining, reconciling and leaving in the consumer
+// protocol (KIP-848).
 //
-// v1 subscription by regular expression; clients make their own member id (KIP-1082).
+// v1 subscription by regular expression; clients generate their own member id (KIP-1082).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string, struct, uuid } from "../schema.ts";
@@ -11,7 +11,7 @@ export const ConsumerGroupHeartbeatRequest = message(
   {
     groupId: string,
     memberId: string,
-    /** 0: join; -1: leave; -2: a static member leaves for a while. */
+    /** 0 joins, -1 leaves, and -2 leaves temporarily as a static member. */
     memberEpoch: int32,
     instanceId: string.nullable().orElse(null),
     rackId: string.nullable().orElse(null),
@@ -19,7 +19,7 @@ export const ConsumerGroupHeartbeatRequest = message(
     subscribedTopicNames: arrayOf(string).nullable().orElse(null),
     subscribedTopicRegex: string.from(1).nullable().orElse(null),
     serverAssignor: string.nullable().orElse(null),
-    /** What the member owns; null: as before. */
+    /** Partitions that the member owns, or null if unchanged. */
     topicPartitions: arrayOf({
       topicId: uuid,
       partitions: arrayOf(int32),
@@ -44,7 +44,7 @@ export const ConsumerGroupHeartbeatResponse = message(
     memberId: string.nullable().orElse(null),
     memberEpoch: int32,
     heartbeatIntervalMs: int32,
-    /** null: as before. */
+    /** Null if unchanged. */
     assignment: struct({
       topicPartitions: arrayOf(topicPartitions),
     })

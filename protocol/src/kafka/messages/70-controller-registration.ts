@@ -1,5 +1,5 @@
-// ControllerRegistration (key 70): a controller tells the active one its endpoints and features
-// (KIP-919).
+// ControllerRegistration (key 70): a controller registers its endpoints and features with the
+// active controller (KIP-919).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, boolean, int16, int32, message, string, uint16, uuid } from "../schema.ts";

@@ -21,7 +21,7 @@ export const GetTelemetrySubscriptionsResponse = message(
     acceptedCompressionTypes: arrayOf(int8),
     pushIntervalMs: int32,
     telemetryMaxBytes: int32,
-    /** true: what has come since the last push; false: since the start (KIP-714). */
+    /** True for deltas since the last push, false for cumulative values (KIP-714). */
     deltaTemporality: boolean,
     requestedMetrics: arrayOf(string),
   },

@@ -1,5 +1,4 @@
-// AssignReplicasToDirs (key 73): a broker tells which log directories its replicas are in
-// (KIP-858).
+// AssignReplicasToDirs (key 73): a broker reports the log directories of its replicas (KIP-858).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int64, message, uuid } from "../schema.ts";

@@ -1,6 +1,6 @@
-// ListConfigResources (key 74): names of resources that have configs.
+// ListConfigResources (key 74): lists the resources that have configs.
 //
-// v0 knows client metrics only (KIP-714); v1 all types (KIP-1142).
+// v0 client metrics only (KIP-714); v1 all types (KIP-1142).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int8, message, string } from "../schema.ts";

@@ -10,9 +10,9 @@ export const DescribeTopicPartitionsRequest = message(
     topics: arrayOf({
       name: string,
     }),
-    /** Partitions in one answer, at most. */
+    /** Maximum number of partitions in the response. */
     responsePartitionLimit: int32.orElse(2000),
-    /** Where to go on; null: at the first. */
+    /** Position to resume at, or null for the first page. */
     cursor: struct({
       topicName: string,
       partitionIndex: int32,
@@ -45,7 +45,7 @@ export const DescribeTopicPartitionsResponse = message(
       }),
       topicAuthorizedOperations: int32.orElse(-0x8000_0000),
     }),
-    /** null: this was all. */
+    /** Null on the last page. */
     nextCursor: struct({
       topicName: string,
       partitionIndex: int32,

@@ -31,9 +31,9 @@ export const ShareFetchRequest = message(
     maxBytes: int32.orElse(0x7fff_ffff),
     maxRecords: int32,
     batchSize: int32,
-    /** 0: whole batches; 1: no more records than asked for (KIP-1206). */
+    /** 0 acquires whole batches; 1 enforces the record limit strictly (KIP-1206). */
     shareAcquireMode: int8.from(2).orElse(0).ignorable(),
-    /** Some of its acknowledgements are renewals (KIP-1222). */
+    /** True if any acknowledgement is a renewal (KIP-1222). */
     isRenewAck: boolean.from(2).orElse(false),
     topics: arrayOf({
       topicId: uuid,

@@ -1,4 +1,4 @@
-// ShareAcknowledge (key 79): what became of acquired records (KIP-932).
+// ShareAcknowledge (key 79): acknowledges acquired records (KIP-932).
 //
 // v0 was early access only; v2 renewals (KIP-1222).
 
@@ -24,7 +24,7 @@ export const ShareAcknowledgeRequest = message(
     memberId: string.nullable(),
     /** 0 opens a session, -1 closes it. */
     shareSessionEpoch: int32,
-    /** Some of its acknowledgements are renewals (KIP-1222). */
+    /** True if any acknowledgement is a renewal (KIP-1222). */
     isRenewAck: boolean.from(2).orElse(false),
     topics: arrayOf({
       topicId: uuid,

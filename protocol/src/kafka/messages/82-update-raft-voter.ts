@@ -1,4 +1,4 @@
-// UpdateRaftVoter (key 82): a voter tells the leader its endpoints and versions (KIP-853).
+// UpdateRaftVoter (key 82): a voter reports its endpoints and versions to the leader (KIP-853).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string, struct, uint16, uuid } from "../schema.ts";

@@ -1,4 +1,4 @@
-// DeleteShareGroupState (key 86): forgets share partitions (KIP-932).
+// DeleteShareGroupState (key 86): deletes the state of share partitions (KIP-932).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string, uuid } from "../schema.ts";

@@ -1,5 +1,5 @@
-// ReadShareGroupStateSummary (key 87): where share partitions start, without their batches
-// (KIP-932).
+// ReadShareGroupStateSummary (key 87): returns the start offsets of share partitions, without their
+// state batches (KIP-932).
 //
 // v1 deliveryCompleteCount (KIP-1226).
 

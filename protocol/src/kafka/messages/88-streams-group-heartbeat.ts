@@ -1,4 +1,5 @@
-// StreamsGroupHeartbeat (key 88): the streams protocol: topology, tasks, membership (KIP-1071).
+// StreamsGroupHeartbeat (key 88): carries the topology, tasks and membership of a streams group
+// (KIP-1071).
 
 import type { Infer } from "../schema.ts";
 import {
@@ -47,7 +48,7 @@ export const StreamsGroupHeartbeatRequest = message(
   {
     groupId: string,
     memberId: string,
-    /** 0 joins, -1 leaves, -2 leaves for a while as a static member (KIP-1071). */
+    /** 0 joins, -1 leaves, and -2 leaves temporarily as a static member (KIP-1071). */
     memberEpoch: int32,
     endpointInformationEpoch: int32,
     instanceId: string.nullable().orElse(null),

@@ -1,4 +1,4 @@
-// DescribeShareGroupOffsets (key 90): where share groups stand (KIP-932).
+// DescribeShareGroupOffsets (key 90): returns the start offsets of share groups (KIP-932).
 //
 // v1 lag (KIP-1226).
 

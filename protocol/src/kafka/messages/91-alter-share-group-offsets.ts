@@ -1,4 +1,4 @@
-// AlterShareGroupOffsets (key 91): moves where an empty share group starts (KIP-932).
+// AlterShareGroupOffsets (key 91): sets the start offsets of an empty share group (KIP-932).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int64, message, string, uuid } from "../schema.ts";

@@ -1,4 +1,5 @@
-// DeleteShareGroupOffsets (key 92): forgets topics of an empty share group (KIP-932).
+// DeleteShareGroupOffsets (key 92): deletes an empty share group's offsets for some topics
+// (KIP-932).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, message, string, uuid } from "../schema.ts";

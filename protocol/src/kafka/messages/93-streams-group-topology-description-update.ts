@@ -1,5 +1,5 @@
-// StreamsGroupTopologyDescriptionUpdate (key 93): a member of a streams group pushes the text of its
-// topology, for describing tools (KIP-1331).
+// StreamsGroupTopologyDescriptionUpdate (key 93): a streams group member uploads its topology
+// description, for tools to display (KIP-1331).
 //
 // New in Kafka 4.4, which had not been released when this was declared.
 

@@ -1,4 +1,4 @@
-// UnregisterController (key 94): a controller that will not come back is forgotten.
+// UnregisterController (key 94): removes a permanently retired controller.
 //
 // New in Kafka 4.4, which had not been released when this was declared.
 

@@ -2,7 +2,7 @@
 
 import { int32, string } from "../schema.ts";
 
-/** Where a broker is reached, told beside a change of leader (KIP-951). */
+/** A broker's address, sent along with a leader change (KIP-951). */
 export const nodeEndpoint = {
   nodeId: int32,
   host: string,
@@ -10,7 +10,7 @@ export const nodeEndpoint = {
   rack: string.nullable().orElse(null),
 };
 
-/** Who leads a partition now; -1 when nothing is told. */
+/** A partition's current leader, or -1 if not reported. */
 export const leaderIdAndEpoch = {
   leaderId: int32.orElse(-1),
   leaderEpoch: int32.orElse(-1),

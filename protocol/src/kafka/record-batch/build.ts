@@ -1,7 +1,7 @@
-// Makes record batches: for clients, for the node's own logs and for tests. Records are written one
-// after the other into one buffer that grows; nothing is kept of them but their bytes.
+// Builds record batches for clients, the node's internal logs and tests. Records are encoded
+// straight into one growing buffer, and only their bytes are kept.
 //
-// Hot in clients.
+// Hot path in clients.
 
 import { sizeOfVarint, writeVarint, writeVarlong } from "../../base/varint.ts";
 import type { CodecName } from "../../codec/compression.ts";
@@ -53,26 +53,26 @@ export type BatchOptions = {
   readonly logAppendTimeMs?: number;
 };
 
-/** Texts become UTF-8. */
+/** Strings are encoded as UTF-8. */
 export type Content = string | Uint8Array | null;
 
 /** Room for the header and a few records. */
 const FIRST_BYTES = 512;
-/** Length, attributes, timestamp, index, and the lengths of key, value and headers, at their longest. */
+/** Maximum size of a record's length, attributes, deltas, and key, value and header lengths. */
 const FRAME_BYTES_MAX = 5 + 1 + 10 + 5 + 3 * 5;
-/** Of UTF-8 for one UTF-16 unit. */
+/** Maximum UTF-8 bytes per UTF-16 code unit. */
 const BYTES_OF_UNIT_MAX = 3;
 
 export class BatchBuilder {
   readonly #options: BatchOptions;
-  /** The header's place is left free; it is written last. */
+  /** Starts with space for the header, which is written last. */
   #bytes: Buffer;
   #at = recordsAt;
   #count = 0;
   #baseTimestamp = 0;
   #maxTimestamp = 0;
 
-  /** `memory`: to begin in, if there is enough of it for a header. */
+  /** Uses `memory` as the initial buffer if it's large enough. */
   constructor(options: BatchOptions = {}, memory?: Buffer) {
     this.#options = options;
     const isEnough = memory !== undefined && memory.byteLength >= FIRST_BYTES;
@@ -83,12 +83,12 @@ export class BatchBuilder {
     return this.#count;
   }
 
-  /** Where it stands; of `seal`'s answer, too, as a rule. */
+  /** The current buffer. An uncompressed result of `seal` is a view into it. */
   get memory(): Buffer {
     return this.#bytes;
   }
 
-  /** What the batch would have without compression. */
+  /** Uncompressed size of the batch. */
   get sizeBytes(): number {
     return this.#at;
   }
@@ -97,7 +97,7 @@ export class BatchBuilder {
     this.write(key, value, headers, timestampMs);
   }
 
-  /** Like `append`, without an object for the record. */
+  /** Like `append`, without a record object. */
   write(key: Content, value: Content, headers: Headers | undefined, timestampMs: number): void {
     if (this.#count === 0) this.#baseTimestamp = this.#maxTimestamp = timestampMs;
     else if (timestampMs > this.#maxTimestamp) this.#maxTimestamp = timestampMs;
@@ -109,7 +109,8 @@ export class BatchBuilder {
     if (this.#at + frame + mostBytesOf(key) + mostBytesOf(value) > bytes.length) {
       bytes = this.#room(frame + bytesOf(key) + bytesOf(value));
     }
-    // As if texts had a byte a letter, which they mostly have; else the record moves when its size is known.
+    // Assume one byte per character, which is usually right. Otherwise the record is moved
+    // afterward.
     const likely = 3 + headerBytes + sizeOfLikely(key) + sizeOfLikely(value);
     const start = this.#at;
     const body = start + sizeOfVarint(likely);
@@ -127,15 +128,15 @@ export class BatchBuilder {
     this.#at = moved + size;
   }
 
-  /** The whole batch with its checksum, in memory of its own. At least one record. */
+  /** Returns the batch with its checksum, in its own memory. Requires at least one record. */
   build(): Uint8Array<ArrayBuffer> {
     const batch = this.seal(this.#options);
     return isOwn(batch) ? batch : new Uint8Array(batch);
   }
 
   /**
-   * Like `build`, where it can in the builder's memory: the bytes change when it is sealed again, as it may be with
-   * other options.
+   * Like `build`, but avoids the copy where possible. Sealing again, for example with other
+   * options, overwrites the returned bytes.
    */
   seal(options: BatchOptions): Uint8Array {
     if (this.#count === 0) throw new RangeError("a batch needs at least one record");
@@ -162,7 +163,7 @@ export class BatchBuilder {
   }
 }
 
-/** A whole batch with its checksum. At least one record. */
+/** Builds a batch with its checksum. Requires at least one record. */
 export function buildBatch(
   records: readonly RecordDraft[],
   options: BatchOptions = {},
@@ -172,7 +173,7 @@ export function buildBatch(
   return builder.build();
 }
 
-/** Has its memory for itself. */
+/** True if the array spans its whole buffer. */
 function isOwn(bytes: Uint8Array): bytes is Uint8Array<ArrayBuffer> {
   return bytes.constructor === Uint8Array && bytes.buffer.byteLength === bytes.byteLength;
 }
@@ -216,7 +217,7 @@ function writeBytes(bytes: Uint8Array, at: number, value: Uint8Array | null): nu
   if (value === null) return writeVarint(bytes, at, -1);
   const length = value.byteLength;
   at = writeVarint(bytes, at, length);
-  // A call to `set` costs as much as this many bytes in a loop.
+  // A call to `set` costs about as much as copying 24 bytes in a loop.
   if (length > 24) bytes.set(value, at);
   else for (let i = 0; i < length; i++) bytes[at + i] = value[i]!;
   return at + length;
@@ -249,7 +250,7 @@ function writeContent(bytes: Buffer, at: number, content: Content): number {
   return moved + length;
 }
 
-/** Up to this length a loop is faster than the call. */
+/** Up to this length, a loop is faster than `Buffer.write`. */
 const LOOP_LETTERS_MAX = 20;
 
 function writeText(bytes: Buffer, from: number, text: string): number {
@@ -284,7 +285,9 @@ function writeHeaders(bytes: Uint8Array, at: number, headers: Headers): number {
 
 const utf8 = new TextEncoder();
 
-/** Keys of headers are short and plain nearly always: a loop is faster than the encoder then. */
+/**
+ * True for ASCII. Header keys almost always are, and a loop encodes them faster than TextEncoder.
+ */
 function isPlain(text: string): boolean {
   for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) >= 0x80) return false;
   return true;

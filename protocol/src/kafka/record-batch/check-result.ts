@@ -3,21 +3,24 @@
 import { ErrorCode } from "../error-codes.ts";
 import type { Timestamp } from "./header.ts";
 
-/** Plain numbers, strings and booleans, so that they can go to a job as they are. */
+/** Holds only numbers, strings and booleans, so that it can be passed to a job as is. */
 export type ProduceRules = {
   readonly maxMessageBytes: number;
   readonly segmentBytes: number;
-  /** Every record needs a key. */
+  /** If true, every record needs a key. */
   readonly compacted: boolean;
   readonly timestampType: "CreateTime" | "LogAppendTime";
   readonly beforeMaxMs: number;
   readonly afterMaxMs: number;
   readonly nowMs: number;
-  /** Since Produce version 7. */
+  /** True for Produce version 7 and later. */
   readonly zstdAllowed: boolean;
-  /** What a compressed batch may become at most. */
+  /** Maximum size of a batch after decompression. */
   readonly inflatedBytesMax: number;
-  /** Offsets that a coordinator writes for a transaction have a producer and no sequence numbers. */
+  /**
+   * Set for a coordinator's transactional offsets, which have a producer id but no sequence
+   * numbers.
+   */
   readonly mayLackSequence?: boolean;
 };
 
@@ -33,7 +36,10 @@ export type BatchRefusal = {
 export type BatchAccepted = {
   readonly ok: true;
   readonly recordCount: number;
-  /** The largest of all records, and which record has it first. -1 and 0: none has one. */
+  /**
+   * Largest record timestamp, and the first record that has it. -1 and 0 if no record has a
+   * timestamp.
+   */
   readonly maxTimestamp: Timestamp;
   readonly maxTimestampIndex: number;
 };
@@ -48,7 +54,7 @@ export function refuse(
   return { ok: false, errorCode, message, recordErrors };
 }
 
-/** Never to be taken, however often it is sent. */
+/** Builds a non-retriable refusal. */
 export function invalid(message: string): BatchRefusal {
   return refuse(ErrorCode.INVALID_RECORD, message);
 }

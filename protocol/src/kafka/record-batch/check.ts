@@ -31,12 +31,12 @@ import {
 import { codecNameOf, recordBytesOf } from "./inflate.ts";
 import { walkRecords } from "./walk.ts";
 
-/** All checks on one produced batch. */
+/** Runs all checks on a produced batch. */
 export function checkProducedBatch(batch: Uint8Array, rules: ProduceRules): BatchCheck {
   return checkHeader(batch, rules) ?? checkRecords(batch, rules);
 }
 
-/** Everything that the header and the checksum can tell. */
+/** Checks the header and the checksum. */
 export function checkHeader(batch: Uint8Array, rules: ProduceRules): BatchRefusal | undefined {
   if (batch.byteLength > magicAt && magicOf(batch) < 2) {
     return invalid(
@@ -72,7 +72,7 @@ function checkCodec(batch: Uint8Array, rules: ProduceRules): BatchRefusal | unde
   return undefined;
 }
 
-/** The bounds of the topic; also for a batch that was compressed anew. */
+/** Checks the topic's size limits. Also used after recompression. */
 export function checkSize(
   size: number,
   { maxMessageBytes, segmentBytes }: Pick<ProduceRules, "maxMessageBytes" | "segmentBytes">,
@@ -115,11 +115,11 @@ function checkFields(batch: Uint8Array, rules: ProduceRules): BatchRefusal | und
   return undefined;
 }
 
-/** What the records tell. The header has been checked. */
+/** Checks the records. The header must have been checked already. */
 export function checkRecords(batch: Uint8Array, rules: ProduceRules): BatchCheck {
   const codec = codecNameOf(batch);
   if (codec === "none") return walkRecords(batch, recordsAt, batch, rules);
-  // No Java client could read these, nor would Kafka have taken them (Lz4BlockInputStream).
+  // Java clients can't read linked blocks, and Kafka rejects them too (Lz4BlockInputStream).
   if (codec === "lz4" && isLinkedLz4(batch.subarray(recordsAt))) {
     return invalid(
       "the lz4 blocks of the batch depend on one another, which Kafka's format does not allow",
@@ -128,7 +128,8 @@ export function checkRecords(batch: Uint8Array, rules: ProduceRules): BatchCheck
   const inflated = recordBytesOf(batch, 0, rules.inflatedBytesMax, decompressBriefly);
   if (inflated.ok) return walkRecords(inflated.value, 0, batch, rules);
   if (inflated.fault === "tooLarge") return refuse(ErrorCode.MESSAGE_TOO_LARGE, tooMuch(rules));
-  // The checksum was right: sending it again would bring the same, so this is no CORRUPT_MESSAGE.
+  // Not CORRUPT_MESSAGE, which is retriable: the checksum matched, so a retry would send the same
+  // bytes.
   return invalid(inflated.detail);
 }
 

@@ -1,11 +1,11 @@
-// The two things that compaction does to the records inside batches (`MemoryRecords.filterTo` and
-// `Cleaner` of Kafka): it takes a digest of every key, and it makes batches anew without the records
-// that nobody needs any more. What is to go is decided in between, elsewhere.
+// The two record-level steps of compaction (Kafka's `MemoryRecords.filterTo` and `Cleaner`):
+// hashing every key, and rebuilding batches without their obsolete records. The caller decides in
+// between which records to remove.
 //
-// A batch that is made anew keeps its base and last offset, its sequences, its producer, its codec, and
-// the offsets and timestamps of the records that stay. Control batches have no keys to be looked at.
+// A rebuilt batch keeps its base and last offset, sequence numbers, producer and codec, as well as
+// the offsets and timestamps of its remaining records. Control batches have no keys to compact.
 //
-// What is compressed is inflated on a job thread (jobs.ts).
+// Compressed batches are decompressed on a job thread (jobs.ts).
 
 import { joined } from "../../base/bytes.ts";
 import type { HashKey } from "../../base/half-sip-hash.ts";
@@ -45,25 +45,25 @@ import { readRecordTime } from "./records.ts";
 /** Length, attributes, two deltas, two empty fields and no headers. */
 const RECORD_BYTES_MIN = 7;
 const DELTA_BYTES_MAX = 10;
-/** What another timestamp delta can add to a record: to the delta, and to the record's length. */
+/** Maximum growth of a record when its timestamp delta changes, including its length prefix. */
 const DELTA_BYTES_MORE_MAX = DELTA_BYTES_MAX;
 
-/** Whether compaction looks at the keys of a batch. */
+/** True if compaction considers the batch's keys. */
 export function hasKeys(batch: Uint8Array, at = 0): boolean {
   return !isControl(batch, at);
 }
 
-// ---------------------------------------------------------------- digests of keys
+// ---------------------------------------------------------------- key digests
 
 export const WORDS_PER_DIGEST = 4;
 const BYTES_PER_ENTRY = WORDS_PER_DIGEST * 4 + 4 + 1;
 export const HAS_KEY = 1;
 export const HAS_VALUE = 2;
 
-/** What there is to know of every record of some batches, in order; nothing of those not looked into. */
+/** One entry per record, in order. Control batches are skipped. */
 export type KeyDigests = {
   readonly words: Int32Array;
-  /** The record's offset less the base offset of its batch. */
+  /** Each record's offset relative to its batch's base offset. */
   readonly offsetDeltas: Int32Array;
   readonly flags: Uint8Array;
 };
@@ -79,7 +79,7 @@ export function readKeyDigests(answer: Uint8Array): KeyDigests {
   };
 }
 
-/** May be used again and again; what was written before is overwritten then. */
+/** Reusable. Each use overwrites the previous contents. */
 export class DigestWriter implements KeyDigests {
   words = new Int32Array(0);
   offsetDeltas = new Int32Array(0);
@@ -110,7 +110,7 @@ export class DigestWriter implements KeyDigests {
   }
 }
 
-/** Of whole batches in a row, whose checksums are checked on the way. */
+/** Hashes the keys in a sequence of complete batches, verifying their checksums. */
 export function digestKeys(
   batches: Uint8Array,
   keys: readonly [HashKey, HashKey],
@@ -161,7 +161,7 @@ function digestBatch(
   if (reader.at !== bytes.length) corrupt(count);
 }
 
-/** Keys alone matter here, and a timestamp may be anything. */
+/** Skips the timestamp without decoding it, since it may have any value. */
 function skipVarlong(reader: VarintReader): void {
   const { bytes, end } = reader;
   let { at } = reader;
@@ -169,7 +169,7 @@ function skipVarlong(reader: VarintReader): void {
   reader.at = at + 1;
 }
 
-/** Where the record that the reader stands at ends; the reader then stands behind its length. */
+/** Reads a record's length and returns its end position. */
 function endOfRecord(reader: VarintReader, index: number): number {
   const length = reader.varint();
   const end = reader.at + length;
@@ -199,23 +199,23 @@ function corrupt(index: number): never {
   throw new FaultRaised(failure("corrupt", `record ${index} of a batch cannot be read`));
 }
 
-// ---------------------------------------------------------------- batches made anew
+// ---------------------------------------------------------------- rebuilding batches
 
-/** What becomes of a batch. */
+/** The action to take on a batch. */
 export const Fate = {
-  /** Byte for byte as it is. */
+  /** Keep it unchanged. */
   asItIs: 0,
   gone: 1,
-  /** Its header stays, for the sake of its last offset or of its producer's last sequence. */
+  /** Keep only the header, to preserve its last offset or its producer's last sequence number. */
   empty: 2,
-  /** Some of its records stay: one bit for each of them follows. */
+  /** Keep some records. A bitmap with one bit per record follows. */
   fewer: 3,
-  /** The same, and its tombstones may go from a time on that is told (KIP-534). */
+  /** Like `fewer`, and also set the delete horizon for its tombstones (KIP-534). */
   fewerWithHorizon: 4,
 } as const;
 export type Fate = (typeof Fate)[keyof typeof Fate];
 
-/** `fates`: for each of the batches one byte, then its bits where some of its records stay. */
+/** `fates` has one byte per batch, followed by a bitmap if only some of its records are kept. */
 export function rebuildBatches(
   batches: Uint8Array,
   fates: Uint8Array,
@@ -247,7 +247,7 @@ export function hasBit(bits: Uint8Array, index: number): boolean {
   return ((bits[index >>> 3]! >>> (index & 7)) & 1) === 1;
 }
 
-/** As `DefaultRecordBatch.writeEmptyHeader` of Kafka: uncompressed, and without a first timestamp. */
+/** Like Kafka's `DefaultRecordBatch.writeEmptyHeader`: uncompressed, with no base timestamp. */
 function emptied(batch: Uint8Array): Uint8Array {
   const header = batch.slice(0, recordsAt);
   const low = attributesAt + 1;
@@ -271,7 +271,7 @@ function withFewer(
   horizonMs: number | undefined,
   inflatedBytesMax: number,
 ): Uint8Array {
-  // There is one: its records have been inflated.
+  // The codec is valid, because the records were already decompressed once.
   const codec = codecNameOf(batch)!;
   const baseTimestamp = horizonMs ?? baseTimestampOf(batch);
   const kept = keepRecords(batch, bits, baseTimestamp, inflatedBytesMax);
@@ -282,14 +282,14 @@ function withFewer(
   if (horizonMs !== undefined) made[attributesAt + 1]! |= deleteHorizonBit;
   writeInt32(made, batchLengthAt, made.byteLength - lengthOverhead);
   writeTimestamp(made, baseTimestampAt, baseTimestamp);
-  // With LogAppendTime readers take it for every record.
+  // With LogAppendTime, keep `maxTimestamp`, because readers use it for every record.
   if (!isLogAppendTime(batch)) writeTimestamp(made, maxTimestampAt, kept.maxTimestamp);
   writeInt32(made, recordCountAt, kept.count);
   stampCrc(made);
   return made;
 }
 
-/** The records with a bit, as they stand in a batch with that base timestamp. */
+/** Returns the records whose bit is set, encoded relative to `baseTimestamp`. */
 function keepRecords(
   batch: Uint8Array,
   bits: Uint8Array,

@@ -1,5 +1,5 @@
-// The control batch with which a transaction ends in a partition: one record that says commit or abort, and how
-// old the coordinator's word is (`EndTransactionMarker` of Kafka, KIP-98).
+// The control batch that ends a transaction in a partition. Its single record holds the outcome and
+// the coordinator epoch (Kafka's `EndTransactionMarker`, KIP-98).
 //
 //   key    version int16, type int16: 0 abort, 1 commit
 //   value  version int16, coordinator epoch int32
@@ -40,7 +40,10 @@ export function buildEndMarker(draft: EndMarkerDraft): Uint8Array<ArrayBuffer> {
   return buildBatch([{ key, value, timestampMs }], options);
 }
 
-/** What the control batch at `at`, which is whole, says. Undefined: compaction has emptied it, or it is of another kind. */
+/**
+ * Reads the complete control batch at `at`. Returns undefined if compaction emptied it or it's not
+ * an end marker.
+ */
 export function endMarkerAt(bytes: Uint8Array, at = 0): EndMarker | undefined {
   if (recordCountOf(bytes, at) !== 1 || codecOf(bytes, at) !== 0) return undefined;
   const reader = new VarintReader(bytes, at + recordsAt, at + batchSizeOf(bytes, at));
@@ -56,7 +59,7 @@ export function endMarkerAt(bytes: Uint8Array, at = 0): EndMarker | undefined {
   return { isCommit: type === COMMIT, coordinatorEpoch: readInt32(bytes, valueAt + 2) };
 }
 
-/** Where a field begins that has at least so many bytes; -1 when it has not. */
+/** Returns the start of the next field, or -1 if it's shorter than `bytesMin`. */
 function fieldAt(reader: VarintReader, bytesMin: number): number {
   const length = reader.varint();
   const { at } = reader;

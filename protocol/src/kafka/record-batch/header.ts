@@ -1,6 +1,6 @@
-// The header of a record batch of magic 2: where its fields stand, how to read them and which ones
-// a broker may rewrite (`DefaultRecordBatch` of Kafka, KIP-98). A batch is bytes at a place in a
-// larger buffer; nothing here copies or allocates.
+// The header of a v2 record batch: field positions, accessors, and the fields that a broker may
+// rewrite (Kafka's `DefaultRecordBatch`, KIP-98). A batch is addressed by its position in a larger
+// buffer. Nothing here copies or allocates.
 //
 //   0 baseOffset int64      16 magic int8               35 maxTimestamp int64   57 record count int32
 //   8 length int32          17 CRC-32C of [21, end)     43 producerId int64     61 records
@@ -8,11 +8,11 @@
 //                           23 lastOffsetDelta int32    53 baseSequence int32
 //                           27 baseTimestamp int64
 //
-// 64-bit fields come as numbers. A timestamp may be anything that fits 64 bits, and comes as a bigint where a
-// number would not be exact. Offsets and producer ids beyond 2^53 come rounded, so whoever takes bytes
-// from outside asks `hasExactNumbers` first.
+// 64-bit fields are returned as numbers. A timestamp can be any 64-bit value, and is a bigint if a
+// number would lose precision. Offsets and producer ids beyond 2^53 are rounded, so call
+// `hasExactNumbers` first on untrusted bytes.
 //
-// Hot.
+// Hot path.
 
 import { crc32c } from "../../codec/crc32c.ts";
 
@@ -29,12 +29,12 @@ export const producerIdAt = 43;
 export const producerEpochAt = 51;
 export const baseSequenceAt = 53;
 export const recordCountAt = 57;
-/** Where the records begin: the size of the header. */
+/** Start of the records, which is also the header size. */
 export const recordsAt = 61;
 
-/** What the length field does not count: the base offset and itself. */
+/** Bytes that the length field excludes: the base offset and the field itself. */
 export const lengthOverhead = 12;
-/** The smallest thing in a log that tells its magic, of any format. */
+/** Bytes needed to read the magic, in any record format. */
 const bytesUpToMagic = 17;
 
 export const codecMask = 0x07;
@@ -50,8 +50,9 @@ export const noTimestamp = -1;
 const two32 = 0x1_0000_0000;
 
 /**
- * A number where that is exact, else a bigint: clients write what they like, nanoseconds among it. The two
- * compare with each other by `<`; for arithmetic take `Number(timestamp)`, which is off by 1,024 at most.
+ * A number if that is exact, otherwise a bigint, since clients may write anything, including
+ * nanoseconds. The two types can be compared with `<`. For arithmetic, use `Number(timestamp)`,
+ * which is off by at most 1,024.
  */
 export type Timestamp = number | bigint;
 
@@ -63,7 +64,7 @@ export function readInt32(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!;
 }
 
-/** The nearest number to a 64-bit value. */
+/** Reads a 64-bit value, rounded to the nearest number. */
 export function readInt64(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at) * two32 + (readInt32(bytes, at + 4) >>> 0);
 }
@@ -87,7 +88,7 @@ export function readTimestamp(bytes: Uint8Array, at: number): Timestamp {
   return (high << 32n) | BigInt(readInt32(bytes, at + 4) >>> 0);
 }
 
-/** The timestamp of 64 bits that `value` comes to; what is beyond them is cut off, as in Java. */
+/** Converts a bigint to a timestamp, wrapping at 64 bits like Java. */
 export function timestampOf(value: bigint): Timestamp {
   const wrapped = BigInt.asIntN(64, value);
   const near = Number(wrapped);
@@ -100,19 +101,20 @@ export function writeTimestamp(bytes: Uint8Array, at: number, value: Timestamp):
   writeInt32(bytes, at + 4, Number(BigInt.asIntN(32, value)));
 }
 
-/** `value`: a safe integer. */
+/** `value` must be a safe integer. */
 export function writeInt64(bytes: Uint8Array, at: number, value: number): void {
   writeInt32(bytes, at, Math.floor(value / two32) | 0);
   writeInt32(bytes, at + 4, value | 0);
 }
 
-// ---------------------------------------------------------------- reading; `at` is where the batch begins
+// ---------------------------------------------------------------- reading (`at` is the batch's
+// start)
 
 export function baseOffsetOf(bytes: Uint8Array, at = 0): number {
   return readInt64(bytes, at + baseOffsetAt);
 }
 
-/** All the bytes of the batch, from its base offset to its last record. */
+/** Total size of the batch in bytes, including the header. */
 export function batchSizeOf(bytes: Uint8Array, at = 0): number {
   return lengthOverhead + readInt32(bytes, at + batchLengthAt);
 }
@@ -121,12 +123,12 @@ export function leaderEpochOf(bytes: Uint8Array, at = 0): number {
   return readInt32(bytes, at + leaderEpochAt);
 }
 
-/** Of every format, also the old ones. */
+/** Works for all record formats. */
 export function magicOf(bytes: Uint8Array, at = 0): number {
   return bytes[at + magicAt]!;
 }
 
-/** As it stands in the header, unsigned. */
+/** The stored checksum, unsigned. */
 export function crcOf(bytes: Uint8Array, at = 0): number {
   return readInt32(bytes, at + crcAt) >>> 0;
 }
@@ -135,7 +137,7 @@ export function attributesOf(bytes: Uint8Array, at = 0): number {
   return readInt16(bytes, at + attributesAt);
 }
 
-/** The codec's id (codec/codec.ts); ids 5 to 7 mean nothing. */
+/** The codec id (codec/codec.ts). Ids 5 to 7 are unassigned. */
 export function codecOf(bytes: Uint8Array, at = 0): number {
   return bytes[at + attributesAt + 1]! & codecMask;
 }
@@ -152,7 +154,7 @@ export function isControl(bytes: Uint8Array, at = 0): boolean {
   return (bytes[at + attributesAt + 1]! & controlBit) !== 0;
 }
 
-/** Whether `baseTimestampOf` is the time from which tombstones may go (KIP-534). */
+/** True if `baseTimestampOf` holds the time after which tombstones may be removed (KIP-534). */
 export function hasDeleteHorizon(bytes: Uint8Array, at = 0): boolean {
   return (bytes[at + attributesAt + 1]! & deleteHorizonBit) !== 0;
 }
@@ -178,12 +180,12 @@ export function maxTimestampOf(bytes: Uint8Array, at = 0): Timestamp {
   return readTimestamp(bytes, at + maxTimestampAt);
 }
 
-/** Of the records that are there: compaction may have left a header alone, which has kept its times. */
+/** Like `maxTimestampOf`, but ignores the stale timestamp of a batch that compaction emptied. */
 export function latestTimestampOf(bytes: Uint8Array, at = 0): Timestamp {
   return recordCountOf(bytes, at) === 0 ? noTimestamp : maxTimestampOf(bytes, at);
 }
 
-/** -1: the producer is not idempotent. */
+/** -1 if the producer isn't idempotent. */
 export function producerIdOf(bytes: Uint8Array, at = 0): number {
   return readInt64(bytes, at + producerIdAt);
 }
@@ -192,37 +194,37 @@ export function producerEpochOf(bytes: Uint8Array, at = 0): number {
   return readInt16(bytes, at + producerEpochAt);
 }
 
-/** -1: without sequence. */
+/** -1 if the batch has no sequence numbers. */
 export function baseSequenceOf(bytes: Uint8Array, at = 0): number {
   return readInt32(bytes, at + baseSequenceAt);
 }
 
-/** The sequence number of the last record. After 2^31 - 1 comes 0. */
+/** The sequence number of the last record. Wraps to 0 after 2^31 - 1. */
 export function lastSequenceOf(bytes: Uint8Array, at = 0): number {
   const base = baseSequenceOf(bytes, at);
   return base < 0 ? base : (base + lastOffsetDeltaOf(bytes, at)) % 0x8000_0000;
 }
 
-/** Records in the batch. Compaction leaves fewer than there are offsets, down to none. */
+/** Number of records. After compaction it can be less than the number of offsets, or zero. */
 export function recordCountOf(bytes: Uint8Array, at = 0): number {
   return readInt32(bytes, at + recordCountAt);
 }
 
-/** Whether a number holds both the base offset and the producer id exactly. */
+/** True if both the base offset and the producer id fit a number exactly. */
 export function hasExactNumbers(bytes: Uint8Array, at = 0): boolean {
   return (
     Number.isSafeInteger(baseOffsetOf(bytes, at)) && Number.isSafeInteger(producerIdOf(bytes, at))
   );
 }
 
-// ---------------------------------------------------------------- many batches in a row
+// ---------------------------------------------------------------- sequences of batches
 
-/** What `batchSizeAt` says of a length that no batch can have. */
+/** Returned by `batchSizeAt` for an invalid length or magic. */
 export const impossibleBatch = -1;
 
 /**
- * The size of the batch that begins at `at`: 0 when it does not end before `end` (more bytes are
- * needed, or the tail is torn), `impossibleBatch` when its length or its magic cannot be right.
+ * Returns the size of the batch at `at`. Returns 0 if it extends past `end` (more bytes are needed,
+ * or the tail is torn), and `impossibleBatch` if its length or magic is invalid.
  */
 export function batchSizeAt(bytes: Uint8Array, at: number, end = bytes.length): number {
   if (end - at < bytesUpToMagic) return 0;
@@ -231,7 +233,7 @@ export function batchSizeAt(bytes: Uint8Array, at: number, end = bytes.length): 
   return size > end - at ? 0 : size;
 }
 
-/** The checksum that the batch ought to have. The whole batch must be there. */
+/** Computes the expected checksum. The batch must be complete. */
 export function computeCrc(bytes: Uint8Array, at = 0): number {
   return crc32c(bytes, at + attributesAt, at + batchSizeOf(bytes, at));
 }
@@ -242,19 +244,19 @@ export function isCrcRight(bytes: Uint8Array, at = 0): boolean {
 
 // ---------------------------------------------------------------- stamping in place
 
-/** Outside the checksum. */
+/** The checksum doesn't cover this field. */
 export function stampBaseOffset(bytes: Uint8Array, at: number, baseOffset: number): void {
   writeInt64(bytes, at + baseOffsetAt, baseOffset);
 }
 
-/** Outside the checksum. */
+/** The checksum doesn't cover this field. */
 export function stampLeaderEpoch(bytes: Uint8Array, at: number, leaderEpoch: number): void {
   writeInt32(bytes, at + leaderEpochAt, leaderEpoch);
 }
 
 /**
- * Sets what the batch says of its timestamps and computes the checksum anew; does nothing when the
- * header says so already. With LogAppendTime readers take `maxTimestamp` for every record.
+ * Sets the timestamp type and `maxTimestamp`, and recomputes the checksum. Does nothing if they
+ * already match. With LogAppendTime, readers use `maxTimestamp` for every record.
  */
 export function stampTimestamps(
   bytes: Uint8Array,
@@ -266,14 +268,14 @@ export function stampTimestamps(
   if (isLogAppendTime(bytes, at) === isAppendTime && maxTimestampOf(bytes, at) === maxTimestamp) {
     return;
   }
-  // Bits that mean nothing go, as in Kafka.
+  // Clear unassigned bits, as Kafka does.
   const known = attributesOf(bytes, at) & knownBits;
   writeInt16(bytes, at + attributesAt, isAppendTime ? known | logAppendTimeBit : known);
   writeTimestamp(bytes, at + maxTimestampAt, maxTimestamp);
   stampCrc(bytes, at);
 }
 
-/** Computes the checksum anew. */
+/** Recomputes the checksum. */
 export function stampCrc(bytes: Uint8Array, at = 0): void {
   writeInt32(bytes, at + crcAt, computeCrc(bytes, at));
 }

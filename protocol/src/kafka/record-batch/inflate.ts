@@ -7,24 +7,32 @@ import type { CodecName } from "../../codec/compression.ts";
 import { codecNames, decompress } from "../../codec/compression.ts";
 import { batchSizeOf, codecOf, recordsAt } from "./header.ts";
 
-/** More than any stored batch may hold: for whoever reads what a broker has taken. */
+/** Decompression limit for readers. It's at least as high as any limit that a broker applies. */
 export const INFLATED_BYTES_MAX = 1024 * 1024 * 1024;
-/** What a compressed batch may hold, by the bytes that it may have itself. Real data shrinks to a tenth or so. */
+/**
+ * Maximum ratio of decompressed size to `max.message.bytes`. Real data compresses about tenfold.
+ */
 const EXPANSION_MAX = 128;
 const INFLATED_BYTES_MIN = 64 * 1024 * 1024;
 
-/** What a produced batch may hold; more is taken for a bomb. One at a time is inflated (jobs.ts). */
+/**
+ * Decompression limit for a produced batch, to stop decompression bombs. Batches are decompressed
+ * one at a time (jobs.ts).
+ */
 export function inflatedBytesMaxFor(maxMessageBytes: number): number {
   const wanted = Math.max(INFLATED_BYTES_MIN, maxMessageBytes * EXPANSION_MAX);
   return Math.min(INFLATED_BYTES_MAX, wanted);
 }
 
-/** `undefined` for the numbers that name no codec. */
+/** Returns undefined for an unassigned codec id. */
 export function codecNameOf(batch: Uint8Array, at = 0): CodecName | undefined {
   return codecNames[codecOf(batch, at)];
 }
 
-/** The bytes of a batch's records; a view of the batch where they are not compressed. */
+/**
+ * Returns the batch's record bytes, decompressed. For an uncompressed batch, it's a view without a
+ * copy.
+ */
 export function recordBytesOf(
   batch: Uint8Array,
   at = 0,

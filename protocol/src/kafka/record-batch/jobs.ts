@@ -1,4 +1,4 @@
-// Work on whole batches as jobs: what may run in the job pool instead of on a host's thread.
+// Batch operations packaged as jobs, so that they can run in the job pool instead of on a worker.
 
 import { failure, FaultRaised, need } from "../../base/outcome.ts";
 import { codecNames } from "../../codec/compression.ts";
@@ -11,7 +11,7 @@ type JobOptions = Readonly<Record<string, number | string | boolean>>;
 
 const utf8 = new TextEncoder();
 
-/** Reads what the job `checkRecords` answered. */
+/** Decodes the result of the `checkRecords` job. */
 export function readBatchCheck(answer: Uint8Array): BatchCheck {
   return JSON.parse(new TextDecoder().decode(answer), (name, value: unknown) =>
     name === "maxTimestamp" && typeof value === "string" ? BigInt(value) : value,
@@ -27,13 +27,13 @@ function writeBatchCheck(check: BatchCheck): Uint8Array {
 
 export const recordBatchJobs = {
   /**
-   * Inflates and walks a batch whose header has been checked; the options are its `ProduceRules`.
-   * Only the result comes back (`readBatchCheck`), not the bytes.
+   * Decompresses and checks the records of a batch whose header is already checked. The options are
+   * its `ProduceRules`. Returns only the result (see `readBatchCheck`), not the bytes.
    */
   checkRecords: (input: Uint8Array, options: JobOptions): Uint8Array =>
     writeBatchCheck(checkRecords(input, options as ProduceRules)),
 
-  /** `codec`: the one wanted; `bytesMax`: what the records may inflate to; `level`: may be left out. */
+  /** Options: the target `codec`, the decompression limit `bytesMax`, and an optional `level`. */
   recompress: (input: Uint8Array, { codec, bytesMax, level }: JobOptions): Uint8Array => {
     const name = codecNames.find((known) => known === codec);
     if (name === undefined || typeof bytesMax !== "number") {
@@ -43,7 +43,10 @@ export const recordBatchJobs = {
     return need(recompress(input, name, bytesMax, typeof level === "number" ? level : undefined));
   },
 
-  /** `key0` to `key3`: of the hash; `bytesMax`: what a batch may inflate to. See `readKeyDigests`. */
+  /**
+   * Options: the hash keys `key0` to `key3`, and the decompression limit `bytesMax`. See
+   * `readKeyDigests`.
+   */
   digestKeys: (input: Uint8Array, options: JobOptions): Uint8Array => {
     const [key0, key1, key2, key3, bytesMax] = numbersOf(options, [
       "key0",
@@ -61,7 +64,7 @@ export const recordBatchJobs = {
     return writer.finish();
   },
 
-  /** The batches are the first `batchesBytes` of the input; behind them is what becomes of each. */
+  /** The input is `batchesBytes` bytes of batches, followed by their fates. */
   rebuildBatches: (input: Uint8Array, options: JobOptions): Uint8Array => {
     const names = ["batchesBytes", "deleteHorizonMs", "bytesMax"];
     const [batchesBytes, deleteHorizonMs, bytesMax] = numbersOf(options, names);

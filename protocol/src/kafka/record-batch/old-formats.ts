@@ -1,10 +1,11 @@
-// Records in formats 0 and 1, which Kafka wrote before 0.11 and still returns from old segments. The client rewrites
-// them as batches of format 2 when they arrive, so no other code has to know them (`LegacyRecord` of Kafka).
+// Records in formats 0 and 1, which Kafka wrote before 0.11 and still returns from old segments
+// (Kafka's `LegacyRecord`). The client converts them to format 2 on arrival, so no other code has
+// to handle them.
 //
 //   offset int64 | size int32 | CRC-32 int32 | magic int8 | attributes int8 | timestamp int64, in format 1
 //   key and value: each an int32 length, -1 for null, and the bytes
 //
-// A compressed message has other messages as its value, and the offset of the last of them.
+// A compressed message wraps other messages in its value, and has the offset of the last one.
 
 import { crc32 } from "../../codec/built-in.ts";
 import { codecNames, decompress } from "../../codec/compression.ts";
@@ -36,14 +37,15 @@ type OldMessage = {
 /** Size of a message in format 0 with neither key nor value. */
 const MESSAGE_BYTES_MIN = 26;
 
-/** Whether a message in format 0 or 1 begins there. It may be cut off. */
+/** True if a message in format 0 or 1 starts at `at`. It may be incomplete. */
 export function isOldMessage(bytes: Uint8Array, at = 0): boolean {
   return (bytes[at + magicAt] ?? 2) < 2 && batchSizeOf(bytes, at) >= MESSAGE_BYTES_MIN;
 }
 
 /**
- * Returns the same bytes if they have no old message. An old message that is cut off at the end is dropped. A damaged
- * one stays as it is with all that follows, so that readers report its offset.
+ * Converts old messages to batches, or returns the same bytes if there are none. An incomplete old
+ * message at the end is dropped. A corrupt one is kept along with everything after it, so that
+ * readers report its offset.
  */
 export function withoutOldFormats(bytes: Uint8Array): Uint8Array {
   let at = endOfBatches(bytes, 0);
@@ -61,13 +63,13 @@ export function withoutOldFormats(bytes: Uint8Array): Uint8Array {
   return Buffer.concat([...parts, bytes.subarray(at)]);
 }
 
-/** End of the whole batches of format 2 from `at` on. */
+/** Returns the end of the run of complete format 2 batches starting at `at`. */
 function endOfBatches(bytes: Uint8Array, at: number): number {
   for (let size = batchSizeAt(bytes, at); size > 0; size = batchSizeAt(bytes, at)) at += size;
   return at;
 }
 
-/** Reads old messages until one is damaged or cut off, or something else comes. */
+/** Reads old messages until it reaches a corrupt or incomplete one, or a newer format. */
 function readRun(bytes: Uint8Array, from: number) {
   const messages: OldMessage[] = [];
   let end = from;
@@ -83,7 +85,7 @@ function readRun(bytes: Uint8Array, from: number) {
   return { messages, end, isCutOff: false };
 }
 
-/** Undefined if the message is damaged. */
+/** Returns undefined if the message is corrupt. */
 function readMessage(bytes: Uint8Array): OldMessage | undefined {
   if (crc32(bytes.subarray(magicAt)) !== readInt32(bytes, lengthOverhead) >>> 0) return undefined;
   const [magic, attributes] = [bytes[magicAt]!, bytes[magicAt + 1]!];
@@ -101,12 +103,15 @@ function readMessage(bytes: Uint8Array): OldMessage | undefined {
   return { offset: baseOffsetOf(bytes), magic, attributes, timestamp, key, value };
 }
 
-/** The messages inside a compressed one, or the message itself. Undefined if they are damaged. */
+/**
+ * Returns the messages inside a compressed one, or the message itself. Returns undefined if they're
+ * corrupt.
+ */
 function unpack(outer: OldMessage): readonly OldMessage[] | undefined {
   const codec = codecNames[outer.attributes & codecMask];
   if (codec === "none") return [outer];
   if (codec === undefined || outer.value === null) return undefined;
-  // Producers of format 0 computed the checksum of an LZ4 frame's header wrongly (KIP-57).
+  // Format 0 producers computed the LZ4 frame header checksum incorrectly (KIP-57).
   const isFlawed = codec === "lz4" && outer.magic === 0;
   const packed = isFlawed ? withLz4HeaderChecksum(outer.value) : outer.value;
   const inflated = decompress(codec, packed, INFLATED_BYTES_MAX);
@@ -123,7 +128,8 @@ function unpack(outer: OldMessage): readonly OldMessage[] | undefined {
   const last = messages.at(-1);
   if (last === undefined) return undefined;
   if (outer.magic === 0) return messages;
-  // Format 1 counts offsets from the start of the set (KIP-31), and has the broker's time outside only (KIP-32).
+  // In format 1, inner offsets are relative (KIP-31), and only the wrapper has the append time
+  // (KIP-32).
   const base = outer.offset - last.offset;
   const hasAppendTime = (outer.attributes & logAppendTimeBit) !== 0;
   return messages.map((message) => ({
@@ -133,7 +139,7 @@ function unpack(outer: OldMessage): readonly OldMessage[] | undefined {
   }));
 }
 
-/** One batch for each run of consecutive offsets: compaction leaves gaps. */
+/** Builds one batch per run of consecutive offsets, since compaction leaves gaps. */
 function* batchesOf(messages: readonly OldMessage[]): Generator<Uint8Array> {
   let builder: BatchBuilder | undefined;
   for (const [at, { offset, key, value, timestamp }] of messages.entries()) {

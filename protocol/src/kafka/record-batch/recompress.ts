@@ -16,7 +16,10 @@ import {
 } from "./header.ts";
 import { codecNameOf, recordBytesOf } from "./inflate.ts";
 
-/** The batch under `codec`, in new bytes; the same bytes when it has that codec already. */
+/**
+ * Returns a copy of the batch compressed with `codec`, or the batch itself if it already is. Used
+ * when the topic's compression.type requires it. The records don't change.
+ */
 export function recompress(
   batch: Uint8Array,
   codec: CodecName,

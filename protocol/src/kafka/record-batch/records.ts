@@ -1,5 +1,5 @@
-// The records inside a batch, for those who have to look: clients, tools, lookups by time. Views of
-// the batch's bytes, made one at a time and only for records that are asked for.
+// Decodes the records in a batch, for clients, tools and lookups by timestamp. Records are created
+// lazily, as views into the batch's bytes.
 
 import type { Outcome } from "../../base/outcome.ts";
 import { failure, success } from "../../base/outcome.ts";
@@ -20,14 +20,17 @@ export type RecordHeader = { readonly key: string; readonly value: Uint8Array | 
 
 export type RecordView = {
   readonly offset: number;
-  /** Milliseconds; of what is beyond 2^53 the nearest number. */
+  /** Milliseconds since 1970. Values beyond 2^53 are rounded. */
   readonly timestamp: number;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
 };
 
-/** Every record of the batch at `at`; stops at the first that is not one. */
+/**
+ * Yields the records of the batch at `at`. Stops at the first malformed one and returns the
+ * failure.
+ */
 export function* recordsOf(
   batch: Uint8Array,
   at = 0,
@@ -57,13 +60,13 @@ export function* recordsOf(
   return success(null);
 }
 
-/** The time of the record at whose timestamp delta the reader stands. */
+/** Reads a record's timestamp delta and returns its absolute timestamp. */
 export function readRecordTime(reader: VarintReader, baseTimestamp: Timestamp): Timestamp {
   const { at } = reader;
   if (typeof baseTimestamp === "number") {
     const timestamp = baseTimestamp + reader.varlong();
     if (!reader.bad && Number.isSafeInteger(timestamp)) return timestamp;
-    // Beyond 2^53, or cut short, which it then still is.
+    // The value exceeds 2^53 or is incomplete. Reread it exactly; an incomplete one fails again.
     reader.bad = false;
     reader.at = at;
   }
@@ -71,8 +74,8 @@ export function readRecordTime(reader: VarintReader, baseTimestamp: Timestamp): 
 }
 
 /**
- * The first record of the batch that is neither older than `timestamp` nor below `leastOffset`. Undefined also
- * where a record before it cannot be read.
+ * Finds the first record at or after both `timestamp` and `leastOffset`. Returns undefined if there
+ * isn't one, or if an earlier record is malformed.
  */
 export function firstRecordSince(
   batch: Uint8Array,
@@ -98,7 +101,9 @@ export function firstRecordSince(
   return undefined;
 }
 
-/** Every record of several batches in a row, from `fromOffset` on: what a fetch answered. */
+/**
+ * Yields the records at or after `fromOffset` in a sequence of batches, such as a fetch response.
+ */
 export function* recordsFrom(batches: Uint8Array, fromOffset: number): Generator<RecordView> {
   for (let at = 0; ;) {
     const size = batchSizeAt(batches, at);
@@ -124,7 +129,7 @@ function readBytes(reader: VarintReader, end: number): Uint8Array | null {
   return bytes;
 }
 
-/** A mark at the beginning is part of the text, as in Java. */
+/** Keep a leading byte order mark, as Java does. */
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
 const noHeaders: readonly RecordHeader[] = [];
 
@@ -142,7 +147,7 @@ function readHeaders(reader: VarintReader, end: number): readonly RecordHeader[]
   return headers;
 }
 
-/** Keys of headers are short and plain nearly always: a loop is faster than the decoder then. */
+/** Header keys are almost always short ASCII, for which a loop is faster than TextDecoder. */
 function textOf(bytes: Uint8Array): string {
   if (bytes.byteLength > 32) return utf8.decode(bytes);
   let text = "";

@@ -25,12 +25,12 @@ import {
 } from "./header.ts";
 import { readRecordTime } from "./records.ts";
 
-/** Faults told one by one; a batch with more of them is refused all the same. */
+/** Maximum number of record errors to report. A batch with more is still rejected. */
 const RECORD_FAULTS_MAX = 100;
-/** What a varint of two bytes stays below, before its sign is taken off. */
+/** Upper bound (exclusive) of a two-byte varint, before zigzag decoding. */
 const twoBytes = 0x4000;
 
-/** Walks over the records that stand in `bytes` from `at` on; `batch` is the header they belong to. */
+/** Checks the records in `bytes`, starting at `at`. `batch` supplies their header. */
 export function walkRecords(
   bytes: Uint8Array,
   at: number,
@@ -68,13 +68,14 @@ export function walkRecords(
 }
 
 /**
- * Where the record at `at` ends; -1 when it is not a simple one. Tells `walk` its timestamp delta and
- * whether it has a key. Reads past the end give `undefined`, which no comparison lets through.
+ * Fast path: returns the end of the record at `at`, or -1 if it's not a simple record. Stores its
+ * timestamp delta and key presence in `walk`. Out-of-bounds reads yield `undefined`, which makes
+ * the checks fail.
  */
 function skipSimple(bytes: Uint8Array, at: number, index: number, walk: Walk): number {
   let byte = bytes[at++]!;
   if (byte >= 0x80) byte = (byte & 0x7f) | (bytes[at++]! << 7);
-  // Raw values that are even are not negative.
+  // In zigzag encoding, even values are non-negative.
   if (byte >= twoBytes || (byte & 1) !== 0) return -1;
   const end = at + (byte >>> 1);
   if (end > bytes.length) return -1;
@@ -85,7 +86,7 @@ function skipSimple(bytes: Uint8Array, at: number, index: number, walk: Walk): n
   if (byte >= twoBytes) return -1;
   walk.delta = (byte >>> 1) ^ -(byte & 1);
 
-  // The offset delta can have one value only, so its bytes can only be these.
+  // The offset delta must equal the index, so compare its bytes directly.
   const offset = index << 1;
   if (offset < 0x80) {
     if (bytes[at++] !== offset) return -1;
@@ -112,19 +113,22 @@ function skipSimple(bytes: Uint8Array, at: number, index: number, walk: Walk): n
     if (byte >= twoBytes || (byte & 1) !== 0) return -1;
     at += byte >>> 1;
   }
-  // What is left must be the count of headers: none.
+  // The only remaining byte must be a header count of zero.
   return at === end - 1 && bytes[at] === 0 ? end : -1;
 }
 
-/** The state of one walk; the only object it makes, but for what it finds wrong. */
+/**
+ * The state of one pass over a batch. Apart from errors, it's the only object that the pass
+ * allocates.
+ */
 class Walk {
   readonly count: number;
   readonly needsKeys: boolean;
-  /** Bounds of the timestamps as deltas from the base timestamp. */
+  /** Allowed timestamp range, as deltas from the base timestamp. */
   readonly earliest: number;
   readonly latest: number;
 
-  /** Of the record read last; 0 where no number holds it. */
+  /** Timestamp delta of the last record read, or 0 if it doesn't fit a number. */
   delta = 0;
   hasKey = false;
   refusal: BatchRefusal | undefined;
@@ -132,9 +136,9 @@ class Walk {
   readonly #reader: VarintReader;
   readonly #rules: ProduceRules;
   readonly #baseTimestamp: Timestamp;
-  /** All records have this timestamp; `undefined`: each has its own. */
+  /** The timestamp of all records with LogAppendTime, otherwise undefined. */
   readonly #appendTime: Timestamp | undefined;
-  /** What the topic takes of timestamps that are the producer's. */
+  /** The topic's allowed range for producer timestamps. */
   readonly #earliestMs: number;
   readonly #latestMs: number;
   readonly #hasOwnTimes: boolean;
@@ -159,12 +163,15 @@ class Walk {
     this.latest = isJudgedByDelta ? this.#latestMs - baseTimestamp : Infinity;
   }
 
-  /** Whether there are timestamps that numbers do not hold: known when all records have been read. */
+  /** True if some timestamp doesn't fit a number. Valid once all records have been read. */
   isWideAt(maxDelta: number): boolean {
     return this.#hasWideDelta || Number(this.#baseTimestamp) + maxDelta > Number.MAX_SAFE_INTEGER;
   }
 
-  /** Reads any record at all. Where it ends; -1 when it is none, and `refusal` says why. */
+  /**
+   * Slow path: reads any record and returns its end. Returns -1 and sets `refusal` if it's
+   * malformed.
+   */
   record(at: number, index: number): number {
     const reader = this.#reader;
     reader.at = at;
@@ -199,7 +206,9 @@ class Walk {
     return 0;
   }
 
-  /** Something about the record read last is not as the topic wants it. */
+  /**
+   * Records the error for the last record read, which lacks a key or has an out-of-range timestamp.
+   */
   judge(index: number): void {
     if (this.needsKeys && !this.hasKey) {
       return this.#fault(index, "the topic is compacted, and the record has no key");
@@ -208,7 +217,10 @@ class Walk {
     if (timestamp !== noTimestamp) this.#outOfBounds(index, timestamp);
   }
 
-  /** The records from `at` on have been read; what is left are their timestamps. */
+  /**
+   * Checks the timestamps in 64-bit arithmetic. The records starting at `at` are known to be well
+   * formed.
+   */
   wideResult(at: number): BatchCheck {
     const reader = this.#reader;
     reader.at = at;
@@ -250,7 +262,10 @@ class Walk {
     return { ok: true, recordCount, maxTimestamp: found, maxTimestampIndex };
   }
 
-  /** By Java's arithmetic, which wraps (`LogValidator.recordHasInvalidTimestamp`): far too early is too late. */
+  /**
+   * Wraps like Java (`LogValidator.recordHasInvalidTimestamp`), so an extremely early timestamp is
+   * rejected as too late.
+   */
   #isOut(timestamp: Timestamp): boolean {
     const { nowMs, beforeMaxMs, afterMaxMs } = this.#rules;
     const ageMs = BigInt.asIntN(64, BigInt(nowMs) - BigInt(timestamp));
@@ -259,7 +274,9 @@ class Walk {
     return isTooEarly || isTooLate;
   }
 
-  /** A producer may mark its batch with LogAppendTime only where the node takes the mark off again. */
+  /**
+   * A producer may set LogAppendTime only on a CreateTime topic, where the node clears the flag.
+   */
   #judgeAppendTime(timestamp: Timestamp): void {
     const isRefused = this.#rules.timestampType === "LogAppendTime" || timestamp === noTimestamp;
     if (!isRefused && !this.#isOut(timestamp)) return;
@@ -292,7 +309,9 @@ class Walk {
   }
 }
 
-/** Moves past a length and its bytes. Gives the length, -1 for null, -2 for one that cannot be. */
+/**
+ * Skips a length-prefixed field. Returns its length, -1 for null, or -2 if the length is invalid.
+ */
 function skipBytes(reader: VarintReader, end: number): number {
   const length = reader.varint();
   if (reader.bad || length < -1 || length > end - reader.at) return -2;
@@ -302,7 +321,7 @@ function skipBytes(reader: VarintReader, end: number): number {
 
 function skipHeaders(reader: VarintReader, end: number): boolean {
   const count = reader.varint();
-  // A header takes two bytes at least.
+  // A header takes at least two bytes.
   if (reader.bad || count < 0 || count * 2 > end - reader.at) return false;
   for (let i = 0; i < count; i++) {
     if (skipBytes(reader, end) < 0) return false;

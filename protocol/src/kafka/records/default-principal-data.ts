@@ -1,5 +1,5 @@
-// Who a forwarded request came from: the principal inside an Envelope request (KIP-590), two bytes of
-// version in front.
+// DefaultPrincipalData: the principal of a forwarded request inside an Envelope (KIP-590), prefixed
+// with an int16 version.
 
 import type { Infer } from "../schema.ts";
 import { boolean, message, string } from "../schema.ts";

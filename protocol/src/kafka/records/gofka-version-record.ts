@@ -1,11 +1,12 @@
-// How a level of gofka.version above 1 stands in the metadata log: as the removal of a topic that there never was.
-// Gofka 0.1.0 would misread what such a cluster may hold. It does not know the topic, and ends before it has done
-// anything, with the topic's id in its last words. Today's nodes find the level behind the id (ADR 0018).
+// A gofka.version level above 1 is stored in the metadata log as the removal of a topic that never
+// existed. Gofka 0.1.0 would misread such a cluster's data, but the unknown topic makes it exit
+// first, with the topic id in its error message. Current nodes read the level that follows the id
+// (ADR 0018).
 
 import { int16, message, uuid } from "../schema.ts";
 import { RemoveTopicRecord } from "./metadata/09-remove-topic-record.ts";
 
-/** 16 bytes, as any id. */
+/** Decodes to 16 bytes, like any topic id. */
 export const noTopicId = "upgrade-this-Gofka-now";
 
 /** Kafka has no record of this name. */

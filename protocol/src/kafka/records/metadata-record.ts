@@ -1,6 +1,6 @@
-// The records of the metadata log, in Kafka's frame: unsigned varints of frame version, record type and
-// record version, then the body in that version. One union, so that whoever applies records can see
-// that it has thought of each.
+// Metadata log records in Kafka's framing: the frame version, record type and record version as
+// unsigned varints, then the body. They form one union, so the compiler can check that a switch
+// handles every type.
 
 import type { Draft, Infer } from "../schema.ts";
 import { Reader, WireError, Writer } from "../wire.ts";
@@ -66,11 +66,11 @@ export type MetadataRecordKind = keyof Types;
 export type MetadataRecord = {
   [K in MetadataRecordKind]: { readonly kind: K; readonly value: Infer<Types[K]> };
 }[MetadataRecordKind];
-/** As a writer may give it: fields with a default left out. */
+/** A record to encode. Fields that have a default may be omitted. */
 export type MetadataRecordDraft = {
   [K in MetadataRecordKind]: { readonly kind: K; readonly value: Draft<Types[K]> };
 }[MetadataRecordKind];
-/** A record of a type or version that is not known here: written by a newer Kafka. */
+/** A record with an unknown type or version, written by a newer Kafka. */
 export type UnknownMetadataRecord = {
   readonly kind: "unknown";
   readonly type: number;
@@ -83,15 +83,15 @@ const kindsByType = new Map<number, MetadataRecordKind>(
   Object.entries(types).map(([kind, { apiKey }]) => [apiKey, kind as MetadataRecordKind]),
 );
 
-/** Undefined for types that are not known here. */
+/** Returns undefined for an unknown type. */
 export function metadataRecordKindOf(type: number): MetadataRecordKind | undefined {
   return kindsByType.get(type);
 }
 
-/** In the newest version known here, unless told otherwise. */
+/** `version` defaults to the newest one known. */
 export function encodeMetadataRecord(record: MetadataRecordDraft, version?: number): Uint8Array {
   const { kind, value } = record;
-  // Level 1 is that of Gofka 0.1.0 itself.
+  // Gofka 0.1.0 supports level 1, so that level needs no special encoding.
   if (kind === "FeatureLevelRecord" && value.name === GOFKA_VERSION && value.featureLevel > 1) {
     const { featureLevel } = value;
     const writer = framed(types.RemoveTopicRecord.apiKey, 0);
@@ -114,7 +114,7 @@ function framed(type: number, version: number): Writer {
   return writer;
 }
 
-/** Throws a `WireError` for bytes that are no metadata record. */
+/** Throws a `WireError` if the bytes aren't a valid metadata record. */
 export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord | UnknownMetadataRecord {
   const reader = new Reader(bytes);
   const frame = reader.uvarint();

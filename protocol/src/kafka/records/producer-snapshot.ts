@@ -1,5 +1,5 @@
-// ProducerSnapshot: the file beside a segment that says what was known of producers where the segment
-// begins.
+// ProducerSnapshot: the file next to a segment that holds the producer state at the segment's base
+// offset.
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int16, int32, int64, message, uint32 } from "../schema.ts";
@@ -7,17 +7,17 @@ import { arrayOf, int16, int32, int64, message, uint32 } from "../schema.ts";
 export const ProducerSnapshot = message(
   { name: "ProducerSnapshot", apiKey: -1, versions: [1, 1], flexibleFrom: Infinity },
   {
-    /** CRC-32C of everything behind it. */
+    /** CRC-32C of the bytes after this field. */
     crc: uint32,
     producerEntries: arrayOf({
       producerId: int64,
       epoch: int16,
       lastSequence: int32,
       lastOffset: int64,
-      /** From the first to the last sequence of the last batch. */
+      /** Last offset minus first offset of the producer's last batch. */
       offsetDelta: int32,
       timestamp: int64,
-      /** Of the last marker. */
+      /** Coordinator epoch of the last marker. */
       coordinatorEpoch: int32,
       /** -1: no transaction is open. */
       currentTxnFirstOffset: int64,

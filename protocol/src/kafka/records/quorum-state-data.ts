@@ -1,6 +1,7 @@
-// QuorumStateData: what Kafka's Raft client keeps of its vote, as JSON in the file quorum-state.
+// QuorumStateData: the election state that Kafka's Raft client stores as JSON in the quorum-state
+// file.
 //
-// v1 the directory voted for; the voters have moved into the log (KIP-853).
+// v1 adds the voted directory id, and moves the voters into the log (KIP-853).
 
 import type { Infer } from "../schema.ts";
 import { arrayOf, int32, int64, message, string, uuid } from "../schema.ts";
@@ -11,7 +12,7 @@ export const QuorumStateData = message(
     clusterId: string.upTo(0),
     leaderId: int32.orElse(-1),
     leaderEpoch: int32.orElse(-1),
-    /** -1: nobody yet in this epoch. */
+    /** -1 if the node hasn't voted in this epoch. */
     votedId: int32.orElse(-1),
     votedDirectoryId: uuid.from(1),
     appliedOffset: int64.upTo(0),

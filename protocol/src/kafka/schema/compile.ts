@@ -1,6 +1,6 @@
-// The compiler of declarations: turns the shape of one message at one version into the source of a
-// decoder and an encoder, and that into functions. The generated code holds no version test, no
-// lookup and no loop over fields. Names in it come from our own declarations, never from input.
+// The schema compiler: generates the source of a decoder and an encoder for one version of a
+// message, and turns it into functions. The generated code has no version checks, lookups or loops
+// over fields. All names in it come from our own declarations, never from input.
 
 import { assert } from "../../base/assert.ts";
 import type { Shape } from "../schema.ts";
@@ -22,14 +22,14 @@ export type AnyCodec = {
   encode(writer: Writer, value: any): void;
 };
 
-/** Where the traced form is, kept by the generated code. */
+/** The field path that traced code is currently at. */
 type Trace = { path: string };
 type Compiled = {
   readonly read: (reader: Reader, path?: string) => unknown;
   readonly write: (writer: Writer, value: unknown, path?: string) => void;
 };
 
-/** The source of the whole codec; for reading, and for the tests' sake. */
+/** Returns the generated source of a codec, for debugging and tests. */
 export function sourceOf(shape: Shape, target: Target, traced = false): string {
   return generate(shape, target, traced).source;
 }
@@ -55,8 +55,7 @@ function generate(
 
 function compile(shape: Shape, target: Target, trace?: Trace): Compiled {
   const { source, fallbacks } = generate(shape, target, trace !== undefined);
-  // Its text is made of our own declarations and nothing else.
-  // eslint-disable-next-line typescript/no-implied-eval
+  // Safe, because the source is built only from our own declarations.
   const build = new Function("h", "d", "t", source) as (
     h: typeof support,
     d: unknown[],
@@ -100,7 +99,7 @@ export function compileShape(shape: Shape, target: Target): AnyCodec {
   };
 }
 
-/** Goes the way of a failed codec again, in the traced form, to say which field it was. */
+/** Reruns a failed codec in its traced form to find the field at fault. */
 class FieldFinder {
   private readonly trace: Trace = { path: "" };
   private readonly traced: Compiled;

@@ -1,5 +1,5 @@
-// Generates the source of decoders. Fields of fixed size that follow one another are read after one
-// check of the bytes left; everything else is one call of the Reader.
+// Generates decoder source. Consecutive fixed-size fields share one bounds check. Every other field
+// is one call to the Reader.
 //
 //   function readPartitions(r) {
 //     const a0 = r.take(12), v0 = r.view;
@@ -15,7 +15,7 @@ import type { Generator } from "./generator.ts";
 import { capitalized, fieldsOf, presence } from "./generator.ts";
 import { elementBytesMin, fixedBytesOf, isBigInt, isField, isHere, isNullable } from "./target.ts";
 
-/** Adds the function that reads `shape`, and those it calls; answers its name. */
+/** Generates the function that reads `shape`, along with its helpers, and returns its name. */
 export function addReader(g: Generator, shape: Shape, stem: string): string {
   const name = g.name(`read${capitalized(stem)}`);
   const values = new Map<string, string>();
@@ -41,14 +41,14 @@ export function addReader(g: Generator, shape: Shape, stem: string): string {
     }
   }
   endRun();
-  // Every version builds the same keys in the same order: one hidden class for V8.
+  // Every version creates the same keys in the same order, so V8 uses one hidden class.
   const entries = [...values].map(([key, value]) => `${key}: ${value}`);
   lines.push(`const o = { ${entries.join(", ")} };`, ...readTags(g, shape), "return o;");
   g.functions.push(`function ${name}(r${g.passPath("p")}) {\n${lines.join("\n")}\n}`);
   return name;
 }
 
-/** Fewer are read by themselves: many messages then need no DataView at all. */
+/** Shorter runs are read field by field, so that many messages need no DataView at all. */
 const VIEW_FIELDS_MIN = 3;
 
 type FixedField = {
@@ -77,7 +77,7 @@ function readRun(g: Generator, run: readonly FixedField[]): string[] {
   return lines;
 }
 
-/** The value of fixed size that stands at `at` in the view `v`. */
+/** Returns an expression that reads a fixed-size value at `at` in the view `v`. */
 function fixedAt(g: Generator, spec: Spec, v: string, at: string): string {
   if (spec.wire === "boolean") return `${v}.getInt8(${at}) !== 0`;
   if (spec.wire === "uuid") return `uuidText(r.bytes, ${at})`;
@@ -86,7 +86,7 @@ function fixedAt(g: Generator, spec: Spec, v: string, at: string): string {
   return `${spec.mayBeWide ? "wideInt64At" : "int64At"}(${v}, ${at})`;
 }
 
-/** Statements after which the constant `into` holds the value. */
+/** Returns statements that read a value into the constant `into`. */
 function readValue(g: Generator, spec: Spec, into: string, key: string): string[] {
   switch (spec.wire) {
     case "string":
@@ -115,15 +115,16 @@ function readArray(g: Generator, spec: Spec, into: string, key: string): string[
   const fill = isField(element)
     ? readFields(g, element.spec, { into, count, key })
     : readStructs(g, element, { into, count, key });
-  // The count has been checked against the bytes left. Room for just as many: an array that grows
-  // takes room for seventeen with its first element, and most here have three.
+  // The count was already checked against the remaining bytes. Allocate exactly that size: a
+  // growing array reserves 17 slots on its first push, and most of these arrays have three
+  // elements.
   const room = `${count} > 0 ? new Array(${count}) : []`;
   if (!isNullable(spec, g.target)) {
     return [`const ${count} = r.some(${counted}), ${into} = ${room};`, ...fill];
   }
   return [
     `const ${count} = ${counted}, ${into} = ${count} < 0 ? null : ${room};`,
-    // A count of -1 runs no loop below.
+    // The loop doesn't run for a count of -1.
     ...fill,
   ];
 }
@@ -163,7 +164,7 @@ function readFields(g: Generator, spec: Spec, { into, count, key }: Filling): st
   ];
 }
 
-/** The tagged fields at the end of every struct of a flexible version (KIP-482). */
+/** Reads the tagged fields that end every struct in a flexible version (KIP-482). */
 function readTags(g: Generator, shape: Shape): string[] {
   if (!g.target.flexible) return [];
   const known = fieldsOf(shape).filter(([, spec]) => spec.tag >= 0 && isHere(spec, g.target));
@@ -171,12 +172,12 @@ function readTags(g: Generator, shape: Shape): string[] {
     const value = g.name("f");
     return [
       `case ${spec.tag}: {`,
-      // Nothing in the field reaches beyond the field.
+      // Keep the value from reading past the end of its field.
       "r.end = end;",
       ...readValue(g, spec, value, key),
       `o.${key} = ${value};`,
       "r.end = whole;",
-      // Where the field ends is checked below, and is again a matter of this field.
+      // Attribute a failure of the end check below to this field.
       ...g.mark(key),
       "break;",
       "}",
@@ -201,7 +202,7 @@ function readTags(g: Generator, shape: Shape): string[] {
   ];
 }
 
-/** Notes, in the traced form, which field `tag` is about. */
+/** In traced code, records which field `tag` refers to. */
 function markTag(g: Generator, known: readonly (readonly [key: string, spec: Spec])[]): string[] {
   if (!g.traced) return [];
   const names = known.map(([key, spec]) => [spec.tag, key] as const);

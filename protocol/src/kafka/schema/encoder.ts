@@ -1,13 +1,13 @@
-// Generates the source of encoders. Fields of fixed size that follow one another ask for room once.
-// Tagged fields that hold their fallback are left out (KIP-482), and a field that the version lacks
-// may only be set when it is ignorable.
+// Generates encoder source. Consecutive fixed-size fields reserve their space together. Tagged
+// fields with their default value are omitted (KIP-482). A field that the version lacks may be set
+// only if it's ignorable.
 
 import type { AnyField, Shape, Spec } from "../schema.ts";
 import type { Generator } from "./generator.ts";
 import { capitalized, fieldsOf, presence } from "./generator.ts";
 import { fixedBytesOf, isBigInt, isField, isHere, isNullable } from "./target.ts";
 
-/** Adds the function that writes `shape`, and those it calls; answers its name. */
+/** Generates the function that writes `shape`, along with its helpers, and returns its name. */
 export function addWriter(g: Generator, shape: Shape, stem: string): string {
   const name = g.name(`write${capitalized(stem)}`);
   const lines: string[] = [];
@@ -57,7 +57,7 @@ function refuseTags(g: Generator): string[] {
   ];
 }
 
-/** Takes the field out of the draft, or its fallback where a draft may leave it out. */
+/** Reads the field from the draft, using the fallback if an optional field is omitted. */
 function takeValue(g: Generator, key: string, spec: Spec, value: string): string[] {
   if (spec.optional) {
     return [
@@ -82,7 +82,7 @@ function writeRun(g: Generator, run: readonly FixedField[]): string[] {
   return lines;
 }
 
-/** Puts a value of fixed size at `at` of the view `v`, checking that it is one. */
+/** Returns a statement that validates a fixed-size value and writes it at `at` in the view `v`. */
 function setFixed(
   g: Generator,
   spec: Spec,
@@ -146,7 +146,7 @@ function writeArray(g: Generator, spec: Spec, value: string, key: string): strin
   return [`if (${value} === null) w.${count}(-1);`, "else {", ...all, "}"];
 }
 
-/** Elements of fixed size ask for room once. */
+/** Writes an array of fixed-size elements, reserving the space once. */
 function writeFixed(g: Generator, spec: Spec, values: string): string[] {
   const size = fixedBytesOf(spec)!;
   const [a, v] = [g.name("a"), g.name("v")];
@@ -158,7 +158,7 @@ function writeFixed(g: Generator, spec: Spec, values: string): string[] {
   ];
 }
 
-/** An expression that tells whether a value that is there is not the fallback. */
+/** Returns an expression that is true if a defined value differs from the fallback. */
 function differs(g: Generator, spec: Spec, value: string): string {
   if (spec.fallback === null) return `${value} !== null`;
   switch (spec.wire) {
@@ -175,7 +175,7 @@ function differs(g: Generator, spec: Spec, value: string): string {
   }
 }
 
-/** Adds the function that tells whether a struct holds anything but fallbacks. */
+/** Generates a function that tests whether any field of a struct differs from its fallback. */
 function addDiffers(g: Generator, shape: Shape): string {
   const name = g.name("differs");
   const tests = fieldsOf(shape).map(
@@ -186,7 +186,7 @@ function addDiffers(g: Generator, shape: Shape): string {
   return name;
 }
 
-/** Tagged fields and the unknown ones kept from decoding, in ascending order of their tags. */
+/** Writes the tagged fields, including preserved unknown ones, in ascending tag order. */
 function writeTags(g: Generator, shape: Shape): string[] {
   const tagged = fieldsOf(shape)
     .filter(([, spec]) => spec.tag >= 0 && isHere(spec, g.target))

@@ -1,26 +1,28 @@
-// Counts the error codes of a response, wherever its declaration has them: its own, and those of the topics,
-// partitions or groups that it lists, as Kafka does (`AbstractResponse.errorCounts`). Compiled from the
-// declaration like the codecs, at the first response, since it runs for every one.
+// Counts the error codes in a response: the top-level one and those of its topics, partitions or
+// groups, like Kafka's `AbstractResponse.errorCounts`. It runs for every response, so it's compiled
+// from the declaration on first use, like the codecs.
 //
-// Hot.
+// Hot path.
 
 import type { Shape } from "../schema.ts";
 import { isField } from "./target.ts";
 
-/** `at` is where the count of code 0 stands; that of -1 is before it. */
+/** `at` is the index of the count for code 0. The count for -1 is just before it. */
 export type ErrorCounter = (response: unknown, counts: Float64Array, at: number) => void;
 
 export function errorCounter(shape: Shape): ErrorCounter {
   let compiled: ErrorCounter | undefined;
   return (response, counts, at) => {
-    // Its text is made of our own declarations and nothing else.
-    // eslint-disable-next-line typescript/no-implied-eval
+    // Safe, because the source is built only from our own declarations.
     compiled ??= new Function("v0", "counts", "at", statements(shape, 0)) as ErrorCounter;
     compiled(response, counts, at);
   };
 }
 
-/** For the struct `v<depth>`. A draft may leave out what its version lacks. */
+/**
+ * Generates the counting code for the struct `v<depth>`. A draft may omit fields that its version
+ * lacks.
+ */
 function statements(shape: Shape, depth: number): string {
   const struct = `v${depth}`;
   const own = `if (${struct}.errorCode !== undefined) counts[at + ${struct}.errorCode] += 1;\n`;

@@ -1,7 +1,6 @@
-// What the generators of decoders and encoders share: names, fallbacks, and the functions collected
-// so far. In the traced form the generated code keeps the path of the field it is at; it is only
-// compiled, and run again, when something has gone wrong, so that the ordinary form pays nothing for
-// good error messages.
+// State shared by the decoder and encoder generators: unique names, fallbacks and generated
+// functions. The traced form of a codec tracks the path of the current field. It's compiled and run
+// only after a failure, so good error messages cost the normal form nothing.
 
 import type { Shape, Spec } from "../schema.ts";
 import { assert } from "../../base/assert.ts";
@@ -13,7 +12,7 @@ const NAME = /^[a-z][a-zA-Z0-9]*$/;
 export class Generator {
   readonly target: Target;
   readonly traced: boolean;
-  /** Fallbacks that are no literals; the generated code knows them as `d`. */
+  /** Fallbacks that can't be written as literals. Generated code refers to this array as `d`. */
   readonly fallbacks: unknown[] = [];
   readonly functions: string[] = [];
   private readonly fallbackNames = new Map<Spec, string>();
@@ -24,33 +23,34 @@ export class Generator {
     this.traced = traced;
   }
 
-  /** A name that nothing else in the generated code has. */
+  /** Returns an identifier that is unique in the generated code. */
   name(stem: string): string {
     return `${stem}${this.names++}`;
   }
 
-  /** The field's fallback as an expression. */
+  /** Returns the field's fallback as an expression. */
   fallback(spec: Spec): string {
     const value = fallbackOf(spec, this.target);
     if (typeof value === "bigint") return `${value}n`;
     if (value === null || typeof value !== "object") return JSON.stringify(value);
-    // One object for decoder and encoder: what was decoded as left out is seen at once to be it.
+    // Decoder and encoder share one object, so the encoder recognizes a decoded default by
+    // identity.
     const name = this.fallbackNames.get(spec) ?? `d[${this.fallbacks.push(value) - 1}]`;
     this.fallbackNames.set(spec, name);
     return name;
   }
 
-  /** Notes, in the traced form, which field comes next; `p` is the path of the struct. */
+  /** In traced code, records the next field. `p` is the path of the enclosing struct. */
   mark(key: string): string[] {
     return this.traced ? [`t.path = p + "${key}";`] : [];
   }
 
-  /** `, path` as a further argument of the traced form. */
+  /** Returns the extra `, path` argument for traced code. */
   passPath(path: string): string {
     return this.traced ? `, ${path}` : "";
   }
 
-  /** `compactNullableString` and the like. */
+  /** Returns the Reader or Writer method for a field, such as `compactNullableString`. */
   method(spec: Spec): string {
     const flexible = this.target.flexible && !spec.inflexible;
     const type = spec.wire === "bytes" && !flexible ? "bytes32" : spec.wire;
@@ -60,7 +60,7 @@ export class Generator {
   }
 }
 
-/** The fields of a shape, whose names are about to become source code. */
+/** Returns a shape's fields, after checking that their names are safe to use in source code. */
 export function fieldsOf(shape: Shape): readonly [key: string, spec: Spec][] {
   return Object.entries(shape).map(([key, { spec }]) => {
     assert(NAME.test(key), `${key} is no field name`);
@@ -68,7 +68,7 @@ export function fieldsOf(shape: Shape): readonly [key: string, spec: Spec][] {
   });
 }
 
-/** The method that carries whether a nullable struct is there. */
+/** Returns the Reader or Writer method for a nullable struct's presence marker. */
 export function presence(spec: Spec): string {
   return spec.tag < 0 ? "present" : "taggedPresent";
 }

@@ -1,4 +1,4 @@
-// What generated code calls, apart from the methods of Reader and Writer.
+// Helpers that generated code calls in addition to the methods of Reader and Writer.
 
 import { uuidText } from "../../base/uuid.ts";
 import type { UnknownTag } from "../schema.ts";
@@ -20,10 +20,13 @@ import {
   setWideInt64,
 } from "../wire/writer.ts";
 
-/** Nobody sends many of them, and each costs far more than its two bytes. */
+/**
+ * Cost of an unknown tag against the element limit. They're rare, and take far more memory than
+ * their two bytes.
+ */
 const UNKNOWN_TAG_ELEMENTS = 64;
 
-/** Keeps a tagged field that is not known here, so that it can be written back. */
+/** Preserves an unknown tagged field so that it can be written back. */
 function keepUnknown(r: Reader, o: { unknownTags?: UnknownTag[] }, tag: number, end: number): void {
   r.spend(UNKNOWN_TAG_ELEMENTS);
   const { buffer, byteOffset } = r.bytes;
@@ -36,7 +39,7 @@ function badTagEnd(r: Reader, tag: number, end: number): never {
   throw new WireError(`tagged field ${tag} should end at byte ${end}`, r.at);
 }
 
-/** KIP-482: in ascending order, each at most once. */
+/** KIP-482 requires tags to be ascending and unique. */
 function badTagOrder(r: Reader, tag: number, before: number): never {
   const what = tag === before ? "is there twice" : `comes after ${before}`;
   throw new WireError(`tagged field ${tag} ${what}`, r.at);
@@ -50,13 +53,13 @@ function refuseMissing(): never {
   throw new DraftError("is missing");
 }
 
-/** As they came when they were decoded; a draft may hold them in any order. */
+/** Sorts tags. Decoded ones are already sorted, but a draft may list them in any order. */
 function inOrder(tags: readonly UnknownTag[]): readonly UnknownTag[] {
   const isSorted = tags.every(({ tag }, i) => i === 0 || tags[i - 1]!.tag <= tag);
   return isSorted ? tags : tags.toSorted((a, b) => a.tag - b.tag);
 }
 
-/** Writes those from index `from` on whose tag is below `before`; answers where to go on. */
+/** Writes the tags from index `from` that are lower than `before`. Returns the next index. */
 function writeUnknown(
   w: Writer,
   tags: readonly UnknownTag[],

@@ -1,13 +1,13 @@
-// What a declaration is compiled for, and what follows from that for a single field: whether it is
-// there, its fallback, and the least bytes it takes on the wire.
+// The version and mode that a declaration is compiled for, and what they imply for a field: whether
+// it's present, its fallback and its minimum size.
 
 import type { AnyField, Shape, Spec } from "../schema.ts";
 
-/** Whether an int64 that is not declared exact becomes a number or a bigint. */
+/** The type that an int64 decodes to, unless it's declared exact. */
 export type IntegerMode = "number" | "bigint";
 
 export type Target = {
-  /** Of the message. */
+  /** Message name. */
   readonly name: string;
   readonly version: number;
   readonly flexible: boolean;
@@ -31,7 +31,7 @@ export function isBigInt(spec: Spec, { mode }: Target): boolean {
   return spec.exact || mode === "bigint";
 }
 
-/** What application code sees where the version lacks the field or a tag is left out. */
+/** Returns the value that applications see if the version lacks the field or its tag is omitted. */
 export function fallbackOf(spec: Spec, target: Target): unknown {
   if (spec.wire === "int64" && isBigInt(spec, target)) return BigInt(spec.fallback as number);
   if (spec.wire !== "struct" || spec.fallback === null) return spec.fallback;
@@ -41,7 +41,7 @@ export function fallbackOf(spec: Spec, target: Target): unknown {
   );
 }
 
-/** Bytes of the types whose size does not depend on the value. */
+/** Sizes of the fixed-size types, in bytes. */
 const fixedBytes: Readonly<Partial<Record<Spec["wire"], number>>> = {
   boolean: 1,
   int8: 1,
@@ -58,10 +58,10 @@ export function fixedBytesOf(spec: Spec): number | undefined {
   return fixedBytes[spec.wire];
 }
 
-/** What a count of elements is checked against before a single one is read. */
+/** Returns an element's minimum size, used to validate an array's count before reading it. */
 export function elementBytesMin(element: Shape | AnyField, target: Target): number {
   const least = isField(element) ? bytesMin(element.spec, target) : shapeBytesMin(element, target);
-  // An element of no bytes at all would make any count possible.
+  // A zero-byte element would make any count valid.
   return Math.max(1, least);
 }
 

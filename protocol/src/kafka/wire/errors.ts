@@ -1,12 +1,11 @@
-// The two ways in which bytes and values may not meet: bytes that are not what the protocol says,
-// and a value of ours that the wire cannot carry.
+// Errors for malformed input (decoding) and for values that can't be represented (encoding).
 
-/** Bytes that are not what the protocol says. Ends a connection, never a node. */
+/** Malformed bytes. Closes the connection, but never stops the node. */
 export class WireError extends Error {
   override readonly name = "WireError";
-  /** What is wrong, without the place. */
+  /** The problem, without its location. */
   readonly what: string;
-  /** Where in the reader's bytes it was noticed. */
+  /** Byte position at which the problem was detected. */
   readonly position: number;
   /** Message, version and field path: `FetchRequest v12 topics[3].partitions[0].fetchOffset`. */
   readonly where: string;
@@ -18,18 +17,18 @@ export class WireError extends Error {
     this.where = where;
   }
 
-  /** The same, with the place that its thrower did not know. */
+  /** Returns a copy of the error with its location filled in. */
   within(where: string): WireError {
     return new WireError(this.what, this.position, where);
   }
 }
 
-/** A value that the message cannot carry. */
+/** A value that can't be encoded in the message. */
 export class DraftError extends Error {
   override readonly name = "DraftError";
   readonly what: string;
   readonly where: string;
-  /** Another version of the message has the field. */
+  /** True if the field exists, but not in this version. */
   readonly isOfOtherVersion: boolean;
 
   constructor(what: string, where = "", isOfOtherVersion = false) {
@@ -39,7 +38,7 @@ export class DraftError extends Error {
     this.isOfOtherVersion = isOfOtherVersion;
   }
 
-  /** The same error with the field's place, which its thrower did not know. */
+  /** Returns a copy of the error with its location filled in. */
   within(where: string): DraftError {
     return new DraftError(this.what, where, this.isOfOtherVersion);
   }

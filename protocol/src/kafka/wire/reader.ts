@@ -1,13 +1,16 @@
-// Reads the primitive types. A reader never trusts a length: it is compared with the bytes left
-// before anything is allocated or skipped, and the number of elements of one message is bounded,
-// because an element can be far larger in memory than on the wire. Nesting needs no bound of its own:
-// a declaration nests as deep as it is written and never refers to itself, so bytes cannot go deeper.
+// Reads primitive types. Lengths are untrusted, so each is checked against the remaining bytes
+// before anything is allocated or skipped. The number of elements per message is also limited,
+// because an element can be far larger in memory than on the wire. Nesting needs no limit, since
+// declarations aren't recursive.
 
 import { isUtf8 } from "node:buffer";
 import { uuidText } from "../../base/uuid.ts";
 import { WireError } from "./errors.ts";
 
-/** What `toString("utf8")` of a Buffer comes to; it takes any view, so that no Buffer need be made. */
+/**
+ * The implementation of `Buffer.toString("utf8")`. It accepts any view, which saves creating a
+ * Buffer.
+ */
 const { utf8Slice } = Buffer.prototype as unknown as {
   readonly utf8Slice: (this: Uint8Array, from: number, to: number) => string;
 };
@@ -15,23 +18,23 @@ const { utf8Slice } = Buffer.prototype as unknown as {
 const UVARINT_MAX = 0x7fff_ffff;
 const STRING_BYTES_MAX = 0x7fff;
 const MAX_SAFE_HIGH = 0x1f_ffff;
-/** Up to here a loop in JavaScript beats the call into the runtime. */
+/** Up to this length, a JavaScript loop is faster than a native call. */
 const SHORT_TEXT_BYTES = 12;
-/** Structs in one message, unless the caller allows more; an unknown tagged field counts as many. */
+/** Default limit on structs per message. An unknown tagged field is charged as several. */
 const ELEMENTS_MAX = 1 << 20;
 
-/** An int64 as a number; beyond 2^53 it would lie, so that is refused. */
+/** Reads an int64 as a number. Throws beyond 2^53, where it would lose precision. */
 export function int64At(view: DataView, at: number): number {
   const high = view.getInt32(at);
   const value = high * 2 ** 32 + view.getUint32(at + 4);
-  // -2^53 itself is out as well: it is what -2^53 - 1 would be rounded to.
+  // Reject -2^53 too, because -2^53 - 1 rounds to it.
   if (high > MAX_SAFE_HIGH || value < Number.MIN_SAFE_INTEGER) {
     throw new WireError(`the integer ${view.getBigInt64(at)} is out of range (2^53)`, at);
   }
   return value;
 }
 
-/** The same where a number would not be exact is a bigint. */
+/** Like `int64At`, but returns a bigint instead of throwing. */
 export function wideInt64At(view: DataView, at: number): number | bigint {
   const value = view.getInt32(at) * 2 ** 32 + view.getUint32(at + 4);
   return Number.isSafeInteger(value) ? value : view.getBigInt64(at);
@@ -39,11 +42,13 @@ export function wideInt64At(view: DataView, at: number): number | bigint {
 
 export class Reader {
   at: number;
-  /** Generated code lowers it to where a tagged field ends, while it reads that field. */
+  /** Generated code lowers this temporarily while it reads a tagged field. */
   end: number;
   readonly bytes: Uint8Array;
   private dataView: DataView | undefined;
-  /** How many more structs may be made; whoever expects a larger message may set it. */
+  /**
+   * Number of structs that may still be created. Raise it for messages that are known to be large.
+   */
   elementsLeft = ELEMENTS_MAX;
   constructor(bytes: Uint8Array, at = 0, end = bytes.byteLength) {
     this.bytes = bytes;
@@ -52,7 +57,9 @@ export class Reader {
     this.dataView = undefined;
   }
 
-  /** For long runs of numbers. Made when first needed: it costs as much as reading thirty of them. */
+  /**
+   * For long runs of numbers. Created lazily, because it costs as much as reading thirty of them.
+   */
   get view(): DataView {
     const { bytes } = this;
     return (this.dataView ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength));
@@ -62,7 +69,7 @@ export class Reader {
     return this.end - this.at;
   }
 
-  /** Moves past `count` bytes and answers where they begin. */
+  /** Consumes `count` bytes and returns their start position. */
   take(count: number): number {
     const at = this.at;
     if (count > this.end - at) {
@@ -103,7 +110,7 @@ export class Reader {
     return this.view.getFloat64(this.take(8));
   }
 
-  /** As a number; a value that a number cannot hold is refused. */
+  /** Throws if the value doesn't fit a number exactly. */
   int64(): number {
     return int64At(this.view, this.take(8));
   }
@@ -128,7 +135,7 @@ export class Reader {
     return first;
   }
 
-  /** At most five bytes and 31 bits. Padding within the five is let through, as Kafka does. */
+  /** Reads at most five bytes and 31 bits. Like Kafka, accepts padded encodings. */
   private longUvarint(): number {
     const start = this.at;
     let value = 0;
@@ -141,7 +148,9 @@ export class Reader {
     throw new WireError("a varint has more than 31 bits", start);
   }
 
-  /** Malformed UTF-8 is refused: as replacement characters it would come back as other bytes. */
+  /**
+   * Rejects malformed UTF-8, because replacement characters wouldn't encode back to the same bytes.
+   */
   private text(length: number): string {
     const at = this.take(length);
     if (length <= SHORT_TEXT_BYTES) {
@@ -152,14 +161,17 @@ export class Reader {
     }
     const { bytes } = this;
     const text = utf8Slice.call(bytes, at, at + length);
-    // Only text that has replacement characters can be malformed, and hardly any has.
+    // Malformed input always yields replacement characters, so the full check is rarely needed.
     if (text.includes("\ufffd") && !isUtf8(bytes.subarray(at, at + length))) {
       throw new WireError("the text is not UTF-8", at);
     }
     return text;
   }
 
-  /** A view of the frame, of its own even when empty: views may be given away. */
+  /**
+   * Returns a view into the frame. Even an empty one is a new object, because views may be
+   * transferred.
+   */
   private viewOf(length: number): Uint8Array {
     const at = this.take(length);
     return new Uint8Array(this.bytes.buffer, this.bytes.byteOffset + at, length);
@@ -181,7 +193,7 @@ export class Reader {
     throw new WireError(`a string cannot have the length ${length}`, this.at - 2);
   }
 
-  /** The same, where it is likely to be `known`: what need not be decoded costs a fifth. */
+  /** Like `nullableString`, but five times faster if the string equals `known`. */
   likelyString(known: string | null): string | null {
     const at = this.at;
     const length = this.int16();
@@ -230,7 +242,7 @@ export class Reader {
     return length < 0 ? null : this.viewOf(length);
   }
 
-  /** How many elements follow, -1 for null; each takes at least `elementBytesMin`. */
+  /** Reads an array's element count, or -1 for null, and checks that the elements can fit. */
   count(elementBytesMin: number): number {
     return this.checkedCount(this.int32(), elementBytesMin);
   }
@@ -249,19 +261,19 @@ export class Reader {
     return count;
   }
 
-  /** A count where null is not allowed. */
+  /** Returns the count, or throws if it means null. */
   some(count: number): number {
     if (count < 0) throw new WireError("it is null, and has to be an array", this.at);
     return count;
   }
 
-  /** Counts objects about to be made; tells when one message asks for too many. */
+  /** Charges elements against the message's limit. Throws once it's exceeded. */
   spend(elements: number): void {
     this.elementsLeft -= elements;
     if (this.elementsLeft < 0) throw new WireError("the message has too many elements", this.at);
   }
 
-  /** Whether a nullable struct is there: one byte, -1 for null. */
+  /** Reads a nullable struct's one-byte presence marker, which is -1 for null. */
   present(): boolean {
     const mark = this.int8();
     if (mark !== -1 && mark !== 1)
@@ -272,7 +284,9 @@ export class Reader {
     return mark === 1;
   }
 
-  /** The same of a tagged struct, whose mark Kafka's generator writes as a varint: 0 for null. */
+  /**
+   * Like `present` for a tagged struct, where Kafka's generator writes a varint that is 0 for null.
+   */
   taggedPresent(): boolean {
     const mark = this.uvarint();
     if (mark > 1)
@@ -283,7 +297,7 @@ export class Reader {
     return mark === 1;
   }
 
-  /** Where the tagged field that starts here ends. */
+  /** Reads a tagged field's size and returns its end position. */
   tagEnd(): number {
     const size = this.uvarint();
     if (size > this.end - this.at) {

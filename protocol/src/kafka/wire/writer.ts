@@ -1,15 +1,15 @@
-// Writes the primitive types into a buffer that grows. Large blobs are not copied: they become
-// chunks of their own between the chunks written here, ready for a gathering write.
+// Writes primitive types into a growing buffer. Large blobs aren't copied. They become separate
+// chunks, ready for a vectored write.
 
 import { writeUuid } from "../../base/uuid.ts";
 import { DraftError } from "./errors.ts";
 
 const INITIAL_BYTES = 512;
 const FAST_GROWTH_BYTES = 32 * 1024;
-/** Blobs from this size on are handed on by reference instead of being copied into the buffer. */
+/** Blobs of at least this size are included by reference instead of copied. */
 const REFERENCE_BYTES_MIN = 2048;
 const STRING_BYTES_MAX = 0x7fff;
-/** Up to here a loop in JavaScript beats the call into the runtime. */
+/** Up to this length, a JavaScript loop is faster than a native call. */
 const SHORT_TEXT_CHARS = 32;
 
 function refuse(value: unknown, type: string): never {
@@ -67,35 +67,37 @@ export function setUuid(bytes: Uint8Array, at: number, value: string): void {
   if (!writeUuid(bytes, at, value)) refuse(value, "uuid of 22 characters");
 }
 
-/** Whether a text is short enough for a string of Kafka's. */
+/** True if the text fits the size limit of a Kafka string. */
 export function fitsString(text: string): boolean {
   return text.length * 3 <= STRING_BYTES_MAX || Buffer.byteLength(text) <= STRING_BYTES_MAX;
 }
 
 export class Writer {
-  /** For generated code, valid until more room is asked for. */
+  /** For generated code. Valid only until the next call to `room`. */
   view: DataView;
   buffer: Buffer;
-  /** Where the bytes begin that are in `buffer` and in no chunk yet. */
+  /** Start of the bytes in `buffer` that aren't part of a chunk yet. */
   private start = 0;
   private at = 0;
   private readonly chunks: Uint8Array[] = [];
   private chunkBytes = 0;
-  /** While sizes are still open, everything has to stay in one piece. */
+  /**
+   * Number of unfinished `beginSized` calls. While there are any, the output must stay contiguous.
+   */
   private openSizes = 0;
 
   constructor(initialBytes = INITIAL_BYTES) {
-    // Of the pool that Node cuts small buffers from: a buffer of its own costs more than most messages.
+    // Use Node's buffer pool, because a separate allocation costs more than encoding most messages.
     this.buffer = Buffer.allocUnsafe(initialBytes);
     this.view = viewOf(this.buffer);
   }
 
-  /** Bytes written so far, chunks included. */
+  /** Bytes written so far, including finished chunks. */
   get length(): number {
     return this.chunkBytes + this.at - this.start;
   }
 
-  /** Moves past `count` bytes, which the caller fills, and answers where they begin. */
+  /** Reserves `count` bytes for the caller to fill, and returns their start position. */
   room(count: number): number {
     if (this.at + count > this.buffer.byteLength) this.grow(count);
     const at = this.at;
@@ -105,7 +107,7 @@ export class Writer {
 
   private grow(count: number): void {
     const kept = this.at - this.start;
-    // Small buffers grow fast: making one costs more than what is copied into it.
+    // Grow small buffers faster, because allocating costs more than copying at that size.
     const factor = this.buffer.byteLength < FAST_GROWTH_BYTES ? 4 : 2;
     const size = Math.max(this.buffer.byteLength * factor, kept + count + INITIAL_BYTES);
     const buffer = Buffer.allocUnsafeSlow(size);
@@ -208,7 +210,7 @@ export class Writer {
     const at = this.room(length);
     const { buffer } = this;
     if (length === value.length && length <= SHORT_TEXT_CHARS) {
-      // As many bytes as characters: all of them are ASCII.
+      // One byte per character means that the string is ASCII.
       for (let i = 0; i < length; i++) buffer[at + i] = value.charCodeAt(i);
     } else {
       buffer.write(value, at, length, "utf8");
@@ -235,7 +237,7 @@ export class Writer {
     else this.compactBytes(value);
   }
 
-  /** The bytes themselves, without a length. Large ones are not copied: they must not change. */
+  /** Writes bytes without a length. Large ones aren't copied, so they must not change afterward. */
   raw(value: Uint8Array): void {
     if (value.byteLength < REFERENCE_BYTES_MIN || this.openSizes > 0) {
       const at = this.room(value.byteLength);
@@ -247,7 +249,7 @@ export class Writer {
     this.chunkBytes += value.byteLength;
   }
 
-  /** Ends the chunk in the making. */
+  /** Ends the current chunk. */
   private cut(): void {
     if (this.at === this.start) return;
     const size = this.at - this.start;
@@ -257,7 +259,7 @@ export class Writer {
     this.start = this.at;
   }
 
-  /** Of an array; -1 for null. */
+  /** Writes an array's element count, or -1 for null. */
   count(value: number): void {
     this.int32(value);
   }
@@ -274,7 +276,7 @@ export class Writer {
     this.uvarint(value ? 1 : 0);
   }
 
-  /** Begins what is preceded by its size as a varint; `endSized` takes what this answers. */
+  /** Starts content that is prefixed with its size as a varint. Pass the result to `endSized`. */
   beginSized(): number {
     this.openSizes += 1;
     this.room(1);
@@ -284,7 +286,7 @@ export class Writer {
   endSized(from: number): void {
     const size = this.length - from;
     if (size > 0x7f) this.shift(size);
-    // No chunk has been cut since, so the content still ends where the buffer's bytes end.
+    // No chunk has ended since `beginSized`, so the content is still at the end of the buffer.
     let at = this.at - size - varintBytes(size);
     for (let rest = size; ; rest >>>= 7) {
       this.buffer[at++] = rest > 0x7f ? (rest & 0x7f) | 0x80 : rest;
@@ -293,27 +295,27 @@ export class Writer {
     this.openSizes -= 1;
   }
 
-  /** Makes room for the further bytes of the size before the last `size` bytes. */
+  /** Moves the last `size` bytes forward to make room for a multi-byte size prefix. */
   private shift(size: number): void {
     const further = varintBytes(size) - 1;
     const to = this.room(further);
     this.buffer.copyWithin(to - size + further, to - size, to);
   }
 
-  /** Overwrites the first four bytes: the length of a frame, known at its end. */
+  /** Overwrites the first four bytes, to fill in a frame's length. */
   patchFirstInt32(value: number): void {
     const [head] = this.chunks;
     if (head === undefined) this.view.setInt32(this.start, checkInt32(value));
     else new DataView(head.buffer, head.byteOffset).setInt32(0, checkInt32(value));
   }
 
-  /** Everything written, large blobs by reference. */
+  /** Returns the output as chunks, with large blobs by reference. */
   finishChunks(): readonly Uint8Array[] {
     this.cut();
     return this.chunks;
   }
 
-  /** Everything written, in one piece. */
+  /** Returns the output as one contiguous array. */
   finish(): Uint8Array {
     this.cut();
     const [only] = this.chunks;

@@ -1,5 +1,5 @@
-// The batches that fuzzing begins with: Kafka's own (record-batch/batches.jsonl.gz), those in the
-// recorded frames, some of ours in each codec, and bombs dressed as batches.
+// Seed batches for fuzzing: Kafka's own (record-batch/batches.jsonl.gz), those in the recorded
+// frames, some of ours for each codec, and decompression bombs wrapped in batches.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ function bytesOf(hex: string): Uint8Array {
   return new Uint8Array(Buffer.from(hex, "hex"));
 }
 
-/** Every blob in a decoded message that is one or several batches. */
+/** Collects the batches from every blob in a decoded message. */
 function batchesIn(value: unknown): Uint8Array[] {
   if (value instanceof Uint8Array) {
     const found: Uint8Array[] = [];
@@ -52,7 +52,7 @@ function asBatch(codec: string, records: Uint8Array): Uint8Array {
   return madeRight(new Uint8Array(Buffer.concat([header, records])));
 }
 
-/** As a producer might have sent it, so that a broker goes on to look at its records. */
+/** Adjusts the header to look like a producer's, so that validation reaches the records. */
 function asProduced(batch: Uint8Array): Uint8Array {
   const tame = batch.slice();
   b.stampBaseOffset(tame, 0, 0);

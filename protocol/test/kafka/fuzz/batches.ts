@@ -1,6 +1,6 @@
-// Record batches, damaged inside and out: in their records before these are compressed again, in the
-// compressed bytes, in the header; then length and checksum are made right, so that the damage is not
-// noticed at once. What a broker checks, what a reader yields, and the codecs by themselves.
+// Fuzzes batch validation, record reading and the codecs. Batches are mutated in their records
+// before recompression, in their compressed bytes, or in their header. The length and checksum are
+// then repaired, so that the damage isn't caught right away.
 
 import assert from "node:assert/strict";
 import type { Prng } from "../../../../src/base/prng.ts";
@@ -15,17 +15,20 @@ import { batchSeeds, producedBatchSeeds } from "./batch-seeds.ts";
 import { mutate } from "./mutate.ts";
 import type { Input, Subject } from "./subject.ts";
 
-/** What a batch may inflate to here. Every bomb is larger. */
+/** Decompression limit for these tests. Every bomb exceeds it. */
 export const INFLATED_BYTES_MAX = 256 * 1024;
-/** Inflated once, joined from pieces once more; the libraries' own state. */
+/** Allows for the output, one copy to join its pieces, and the libraries' own state. */
 const CODEC_BYTES = 2 * 2 ** 20;
 const inflating = ({ bytes }: Input) => CODEC_BYTES + 8 * bytes.length + 4 * INFLATED_BYTES_MAX;
-/** A header of two bytes becomes an object with a text and a view, a record of seven one with two views. */
+/**
+ * A two-byte header becomes an object with a string and a view; a seven-byte record, one with two
+ * views.
+ */
 const VIEW_BYTES_PER_BYTE = 64;
 
 const rules = rulesOf({ inflatedBytesMax: INFLATED_BYTES_MAX });
 
-/** A seed's records without their compression, found out once. */
+/** Cache of each seed's decompressed records. */
 const inflatedSeeds = new WeakMap<Uint8Array, Uint8Array>();
 
 function inflatedRecords(seed: Uint8Array, codec: b.CodecName): Uint8Array | undefined {
@@ -54,7 +57,7 @@ function damaged(seed: Uint8Array, other: Uint8Array, prng: Prng): Uint8Array {
     return madeRight(new Uint8Array(Buffer.concat([header, bent])));
   }
   if (way < 9) {
-    // The same length, lest the records move.
+    // Keep the header's length, so that the records don't move.
     const bent = mutate(header, other.subarray(0, b.recordsAt), prng).subarray(0, b.recordsAt);
     const batch = seed.slice();
     batch.set(bent);
@@ -65,7 +68,7 @@ function damaged(seed: Uint8Array, other: Uint8Array, prng: Prng): Uint8Array {
   return prng.chance(0.5) ? madeRight(batch) : batch;
 }
 
-/** What a broker asks of a produced batch. */
+/** Fuzzes the broker's validation of produced batches. */
 export function batchesSubject(): Subject {
   const seeds = producedBatchSeeds;
   return {
@@ -84,7 +87,7 @@ export function batchesSubject(): Subject {
   };
 }
 
-/** An uncompressed batch is taken only when the plain reading can read it. */
+/** Checks that every accepted batch is also readable by the reference implementation. */
 function judgedAlike(bytes: Uint8Array): void {
   const check = b.checkProducedBatch(bytes, rules);
   if (!check.ok) return;
@@ -103,7 +106,7 @@ function recompressed(bytes: Uint8Array): void {
   else assert(b.isCrcRight(outcome.value) || outcome.value === bytes);
 }
 
-/** What readers do with what a broker sent them: several batches in a row, each to its records. */
+/** Fuzzes reading records from a sequence of batches, as clients do. */
 export function recordsSubject(): Subject {
   const seeds = batchSeeds;
   return {
@@ -132,7 +135,7 @@ export function recordsSubject(): Subject {
   };
 }
 
-/** The codecs by themselves, bombs with them. */
+/** Fuzzes the codecs directly, including with bombs. */
 export function codecsSubject(): Subject {
   const plain = batchSeeds.map((batch) => batch.slice(b.recordsAt));
   const packed = plain.flatMap((bytes, i) => {

@@ -1,5 +1,5 @@
-// Decompression bombs, one kind per codec and a few liars: small, and far larger than anything here
-// may become.
+// Decompression bombs: small inputs that expand far beyond the limit, or claim to. There's at least
+// one per codec.
 
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { compress } from "../../../src/codec/compression.ts";
@@ -24,17 +24,17 @@ function makeBombs(): readonly Input[] {
     { what: "gzip", bytes: members },
     { what: "zstd", bytes: zstdCompressSync(new Uint8Array(64 * MIB)) },
     { what: "zstd", bytes: Buffer.concat(frames) },
-    // A window of 128 MiB, of which next to nothing is used.
+    // Declares a 128 MiB window and uses almost none of it.
     { what: "zstd", bytes: bytesOf("28b52ffd 0088 280000 68") },
     { what: "lz4", bytes: compress("lz4", new Uint8Array(8 * MIB)) },
-    // A frame that says it holds 2^40 bytes.
+    // A frame that claims to hold 2^40 bytes.
     { what: "lz4", bytes: bytesOf(`${lz4Frame} 6870 0000000000010000 00 00000000`) },
     { what: "snappy", bytes: compress("snappy", new Uint8Array(MIB)) },
-    // Blocks that say they hold 2^31 - 1 and 2^35 - 1 bytes.
+    // Blocks that claim to hold 2^31 - 1 and 2^35 - 1 bytes.
     { what: "snappy", bytes: bytesOf("ffffffff07 00 61") },
     { what: "snappy", bytes: bytesOf(`${xerialHead} 00000007 ffffffff7f 00 61`) },
   ].map(({ what, bytes }) => ({ what, bytes: new Uint8Array(bytes) }));
 }
 
-/** `what`: the codec. */
+/** `what` is the codec name. */
 export const bombs: readonly Input[] = makeBombs();

@@ -1,5 +1,5 @@
-// Frames as clients and brokers sent them (frames.jsonl.gz), header and body, taken in as a broker and
-// a client take them in.
+// Fuzzes whole frames recorded from real clients and brokers (frames.jsonl.gz), decoding header and
+// body as a broker or client would.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ export function loadFrames(): readonly RecordedFrame[] {
 
 const apiByName = new Map<string, Api>(apis.map((api) => [api.name, api]));
 
-/** What a response answers is known from elsewhere; a request says itself what it is. */
+/** A request identifies its own API. For a response, `what` supplies it. */
 export function decodeFrame({ what, bytes }: Input): unknown {
   const reader = new Reader(bytes);
   if (what === "request") {

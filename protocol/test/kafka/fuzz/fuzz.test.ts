@@ -1,4 +1,4 @@
-// The fuzzer finds what it is there to find, and nothing else.
+// The fuzzer detects planted bugs, and reports no false positives.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,20 +8,20 @@ import type { Subject } from "./subject.ts";
 import { watched } from "./watch.ts";
 
 const RUN_MS = 120_000;
-/** Patience before a finding, on a machine that others use as well, must not pass for a hang. */
+/** Generous, so that repeated measurements on a busy machine aren't mistaken for a hang. */
 const HANG_MS = 60_000;
 const SOON_MS = 3000;
 const seed = Number(process.env["SEED"] ?? Math.trunc(Math.random() * 2 ** 31));
 
 const findings: Record<PlantName, RegExp> = {
   preallocates: /^it allocates/,
-  // It runs over the end, or differs from the one that walks the declarations.
+  // Either reads past the end or disagrees with the walker.
   trusts: /^(RangeError: .+|AssertionError .+: the walker took it)\n +at /,
   waits: /^no answer for 3000 ms/,
 };
 
 for (const [plant, why] of Object.entries(findings) as [PlantName, RegExp][]) {
-  test(`a reader that ${plant} is found (seed ${seed})`, async () => {
+  test(`detects a reader that ${plant} (seed ${seed})`, async () => {
     const hangMs = plant === "waits" ? SOON_MS : HANG_MS;
     const { finding } = await watched({ seed, ms: RUN_MS, plant }, hangMs);
     assert.match(finding?.why ?? "nothing", why);
@@ -33,7 +33,7 @@ for (const [plant, why] of Object.entries(findings) as [PlantName, RegExp][]) {
 const ALLOWED_BYTES = 100_000;
 const input = { what: "", bytes: new Uint8Array(0) };
 
-/** A collection in its middle hides what one judgement in some hundreds is about (meter.ts). */
+/** A garbage collection hides roughly one finding in a few hundred (meter.ts), so retry. */
 const JUDGEMENTS = 5;
 
 function whyOf(decode: () => unknown): string | undefined {
@@ -55,7 +55,7 @@ function judgement(decode: () => unknown): string | undefined {
   return judge(subject, input);
 }
 
-test("what is allocated each time is found: kept, let go, outside the heap, beyond a collection", () => {
+test("detects repeated allocations, whether retained, freed, off-heap or spanning a collection", () => {
   const kept: unknown[] = [];
   const objects = (count: number) => Array.from({ length: count }, (_, i) => ({ i }));
   const wasteful = {
@@ -73,14 +73,14 @@ test("what is allocated each time is found: kept, let go, outside the heap, beyo
   );
 });
 
-test("what the engine allocates at times is not", () => {
+test("ignores occasional allocations by the engine", () => {
   let calls = 0;
   let held: unknown;
   const settles = () => (held = calls++ < 12 ? new Uint8Array(2 * ALLOWED_BYTES) : undefined);
   assert.equal(whyOf(settles), undefined, String(held));
 });
 
-test("what takes too long each time is found", () => {
+test("detects a decoder that is consistently too slow", () => {
   const spin = () => {
     const endMs = performance.now() + MS_MAX + 10;
     while (performance.now() < endMs);
@@ -88,7 +88,7 @@ test("what takes too long each time is found", () => {
   assert.match(whyOf(spin) ?? "nothing", /^it takes [\d.]+ ms$/);
 });
 
-test("an exception is found, with its stack", () => {
+test("reports an exception with its stack", () => {
   const why = whyOf(() => {
     throw new TypeError("planted");
   });

@@ -1,5 +1,5 @@
-// The loop: draws an input, decodes it under the meter, counts what came of it. It stops at the first
-// finding: an exception that no decoder may throw, too much memory, or too much time.
+// The fuzzing loop: generates an input, decodes it under the meter and tallies the outcome. It
+// stops at the first finding: an unexpected exception, too much memory or too much time.
 
 import { inspect } from "node:util";
 import { Prng } from "../../../../src/base/prng.ts";
@@ -9,7 +9,7 @@ import { messagesSubject, metadataRecordsSubject } from "./messages.ts";
 import { measure } from "./meter.ts";
 import type { Decoded, Input, Subject } from "./subject.ts";
 
-/** For one input, on a machine that others use as well. */
+/** Time limit per input, allowing for a busy machine. */
 export const MS_MAX = 500;
 
 export function allSubjects(): readonly Subject[] {
@@ -34,20 +34,20 @@ export type Tally = {
   readonly subject: string;
   inputs: number;
   readonly outcomes: Record<string, number>;
-  /** The input that allocated the largest share of what it might have. */
+  /** Describes the input that came closest to its allocation limit. */
   mostBytes: number;
   mostBytesMax: number;
   mostInputBytes: number;
   mostMs: number;
 };
 
-/** Why the input is a finding, if it is one. */
+/** Returns the reason if the input is a finding. */
 export function judge(subject: Subject, input: Input, tally?: Tally): string | undefined {
   const bytesMax = subject.bytesMax(input);
   try {
     let decoded: Decoded = { outcome: "" };
     const decode = () => (decoded = subject.decode(input));
-    // A new record is measured again as well: it may only have been the first of its kind.
+    // Remeasure a new maximum too, since it may only reflect first-use costs.
     const share = tally === undefined ? 1 : tally.mostBytes / tally.mostBytesMax;
     const allowed = { bytes: bytesMax, ms: MS_MAX };
     const { bytes, ms } = measure(decode, { ...allowed, bytes: bytesMax * share }, allowed);
@@ -76,7 +76,7 @@ function count(
   tally.mostInputBytes = input.bytes.length;
 }
 
-/** Most inputs end in an error, and most of what an error costs is its stack. */
+/** Disables stack traces. Most inputs end in an error, and the stack dominates an error's cost. */
 function withoutStacks<T>(call: () => T): T {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -93,7 +93,7 @@ export class Fuzzer {
   readonly #prngs: readonly Prng[];
   readonly #before: (subject: Subject, input: Input) => void;
 
-  /** `before` sees every input before it is decoded. */
+  /** Calls `before` with every input before decoding it. */
   constructor(
     subjects: readonly Subject[],
     seed: number,
@@ -114,7 +114,7 @@ export class Fuzzer {
     }));
   }
 
-  /** Some inputs of each subject. */
+  /** Runs a few inputs for each subject. */
   round(): Finding | undefined {
     for (const [i, subject] of this.#subjects.entries()) {
       for (let n = 0; n < subject.weight; n++) {
@@ -132,7 +132,7 @@ export class Fuzzer {
     if (why === undefined) return undefined;
     const { what, bytes } = input;
     const hex = Buffer.from(bytes).toString("hex");
-    // Once more, so that it is told with its stack.
+    // Rerun the input to report it with a stack trace.
     return { subject: subject.name, what, hex, why: judge(subject, input) ?? why };
   }
 }

@@ -1,11 +1,12 @@
-// Fuzzing of the decoders: damaged messages, frames, record batches and compressed bytes. Whatever the
-// bytes, there is a value or a typed refusal; never another exception, a hang, or memory beyond a
-// stated multiple of the input. Seeds are Kafka's own instances and recorded frames of real clients.
+// Fuzzes the decoders with mutated messages, frames, record batches and compressed bytes. Any input
+// must yield a value or a typed error: never another exception, a hang, or memory use beyond a
+// stated multiple of the input. The seeds are Kafka's own instances and frames recorded from real
+// clients.
 //
 //   npm run fuzz -- --minutes 10 [--seed N]
-//   npm run fuzz -- --subject batch [--what "..."] --hex 00ff...     one input again
+//   npm run fuzz -- --subject batch [--what "..."] --hex 00ff...     replay one input
 //
-// The first finding ends the run with exit code 1 and all that is needed to see it again.
+// The first finding ends the run with exit code 1, and prints what's needed to reproduce it.
 
 import { parseArgs } from "node:util";
 import type { Finding, Tally } from "./loop.ts";
@@ -22,7 +23,7 @@ const { values: given } = parseArgs({
   },
 });
 
-/** An input that takes longer never comes back. */
+/** An input that takes longer than this is considered a hang. */
 const HANG_MS = 20_000;
 const RESIDENT_MIB_MAX = 600;
 

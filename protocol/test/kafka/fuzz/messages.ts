@@ -1,6 +1,6 @@
-// Messages and records by themselves, from Kafka's own instances: a value, which can be written and
-// read again as the same, or a WireError that names the message; the compiled decoder and the walker
-// agree on which.
+// Fuzzes message and record bodies, seeded with Kafka's own instances. Each input must yield either
+// a value that round-trips or a WireError that names the message, and the compiled decoder must
+// agree with the walker.
 
 import assert from "node:assert/strict";
 import type { Codec } from "../../../src/kafka/schema.ts";
@@ -14,12 +14,12 @@ import { mutate } from "./mutate.ts";
 import type { Input, Subject } from "./subject.ts";
 import { nameAndVersion } from "./subject.ts";
 
-/** An error with its stack; twice, because the way is gone again to find the field. */
+/** Allows for two errors with stacks, because a failed decode is rerun to find the field. */
 const ERROR_BYTES = 32 * 1024;
 /**
- * The worst are the protocols of JoinGroup (an object with a view in three bytes: 57 bytes for each of
- * them) and unknown tags (as much in two: 81). Refused at the end they are read twice, the second time
- * with the path of each: 171 and 194.
+ * The worst cases, in bytes allocated per input byte, are JoinGroup protocols (57) and unknown tags
+ * (81). If the input is rejected at its end, it's decoded again with field paths, which raises them
+ * to 171 and 194.
  */
 const BYTES_PER_BYTE = 256;
 
@@ -75,7 +75,7 @@ function agreement({ what, bytes }: Input, outcome: Outcome<Value>): void {
   const codec = message.exactly(version);
   const target = { version, flexible: version >= message.flexibleFrom, mode: "bigint" } as const;
   const walked = outcomeOf(() => walkIn(message.shape, new Reader(bytes), target));
-  // The number mode refuses more, but never otherwise.
+  // Number mode may reject more inputs than bigint mode, but never fewer.
   const inNumbers = outcomeOf(() => message.at(version).decode(new Reader(bytes)));
   if ("error" in outcome) {
     assert("error" in walked, "the walker took it");
@@ -85,14 +85,14 @@ function agreement({ what, bytes }: Input, outcome: Outcome<Value>): void {
   }
   assert("value" in walked, "the walker refused it");
   assert.deepEqual(outcome.value, walked.value);
-  // Padded varints are written as they should have been; what comes of that once stays so.
+  // Encoding normalizes padded varints, so compare from the second round trip.
   const once = encoded(codec, outcome.value);
   assert.deepEqual(encoded(codec, codec.decode(new Reader(once))), once);
 }
 
 const METADATA = /Record$/;
 
-/** Values of the metadata log: a frame version, a type and a version before the record. */
+/** Fuzzes metadata log values, which have a frame version, type and version before the record. */
 export function metadataRecordsSubject(): Subject {
   const seeds = loadVectors().flatMap(({ message: name, version, hex }) => {
     const message = declared.get(name);

@@ -1,7 +1,7 @@
-// What one call allocates, garbage included: the growth of V8's heap and of what buffers hold outside
-// it. The least of several readings counts, which is sound because a decoder allocates the same for the
-// same bytes each time, while the engine's own share comes and goes: the first call of a kind compiles
-// something, compilers on other threads hand in their work, a heap page is begun.
+// Measures the bytes that one call allocates, including garbage, as the growth of V8's heap plus
+// external buffers. It takes the minimum of several readings. That works because a decoder
+// allocates the same for the same input, while the engine's own allocations vary: first-use
+// compilation, background compilers and new heap pages.
 
 import { GCProfiler, getHeapStatistics } from "node:v8";
 
@@ -10,16 +10,16 @@ function allocatedBytes(): number {
   return heap + external;
 }
 
-/** What the two readings themselves allocate. */
+/** Bytes allocated by taking the two readings. */
 const OWN_BYTES = 1024;
 const ATTEMPTS = 4;
-/** Before something is called a finding it is measured this often, with rests for the compilers. */
+/** Number of measurements before reporting a finding, with pauses for background compilation. */
 const PATIENT_ATTEMPTS = 60;
 const PATIENCE_MS = 3000;
 const REST_MS = 5;
 
 export type Reading = {
-  /** Infinity: each time the collector ran in between, so it may have been any number. */
+  /** Infinity if the garbage collector ran during every reading. */
   readonly bytes: number;
   readonly ms: number;
 };
@@ -30,8 +30,8 @@ function exceeds(reading: Reading, { bytes, ms }: Bounds): boolean {
 }
 
 /**
- * One reading. Should the collector run in between it is too small: as a rule below zero, by chance (one
- * in a hundred of what fills a whole young generation) within bounds.
+ * Takes one reading. A garbage collection during it makes it too low: usually negative, but about
+ * one time in a hundred it looks valid if the call fills the young generation.
  */
 function reading(call: () => unknown): Reading {
   const startedMs = performance.now();
@@ -42,7 +42,10 @@ function reading(call: () => unknown): Reading {
   return { bytes: taken < -OWN_BYTES ? Infinity : Math.max(taken, 0), ms };
 }
 
-/** The lesser of `least` and a reading that is not too small; to know that costs more than to read. */
+/**
+ * Returns the lower of `least` and a reading that no collection disturbed. Detecting a collection
+ * costs more than the reading.
+ */
 function lesser(call: () => unknown, least: Reading): Reading {
   const collections = new GCProfiler();
   collections.start();
@@ -57,8 +60,8 @@ function lesser(call: () => unknown, least: Reading): Reading {
 const bell = new Int32Array(new SharedArrayBuffer(4));
 
 /**
- * Runs `call` once; a few times when it took more than `expected`, which is at most `allowed`; and with
- * all patience when it took more than is allowed.
+ * Runs `call` once. Repeats it a few times if it exceeded `expected`, and many times if it exceeded
+ * `allowed`. `expected` must not be above `allowed`.
  */
 export function measure(call: () => unknown, expected: Bounds, allowed: Bounds): Reading {
   const first = reading(call);

@@ -1,11 +1,11 @@
-// Ways to damage bytes so that decoders have to notice: flipped bits, lengths that lie, pieces left
-// out, doubled, or put in from elsewhere.
+// Byte mutations for fuzzing: flipped bits, false lengths, and removed, duplicated or spliced-in
+// pieces.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 
-/** Bytes that are likely to be the sign or the length that something hangs on. */
+/** Boundary values for sign and length bytes. */
 const temptingBytes = [0x00, 0x01, 0x02, 0x7f, 0x80, 0xfe, 0xff];
-/** Lengths, counts and numbers of all kinds that are worth lying about. */
+/** Boundary values for lengths, counts and other numbers. */
 const temptingNumbers = [
   "7fffffff",
   "80000000",
@@ -59,7 +59,7 @@ function once(bytes: Uint8Array, other: Uint8Array, prng: Prng): Uint8Array {
       return joined(head, piece, tail);
     }
     case 8: {
-      // Much of the same: where a count lies, all its elements are there.
+      // Append a long run of one byte, so that an inflated count finds all its elements.
       const same = new Uint8Array(prng.below(LONG_TAIL_BYTES)).fill(prng.pick(temptingBytes));
       return joined(head, same);
     }
@@ -68,7 +68,7 @@ function once(bytes: Uint8Array, other: Uint8Array, prng: Prng): Uint8Array {
   }
 }
 
-/** `bytes` with one to three damages; `other` is where foreign pieces come from. */
+/** Applies one to three mutations. Spliced-in pieces come from `other`. */
 export function mutate(bytes: Uint8Array, other: Uint8Array, prng: Prng): Uint8Array {
   let mutant = bytes;
   for (let n = prng.pick([1, 1, 1, 2, 3]); n > 0; n--) mutant = once(mutant, other, prng);

@@ -1,5 +1,4 @@
-// Faults of the kinds that the fuzzer is there to find, put into the real reader: its test sees to it
-// that each is found.
+// Bugs to plant in the real Reader. fuzz.test.ts checks that the fuzzer finds each of them.
 
 import { Reader } from "../../../src/kafka/wire.ts";
 
@@ -8,7 +7,7 @@ const ROOM_ELEMENTS_MAX = 1e6;
 const { compactCount } = Reader.prototype;
 
 export const plants = {
-  /** Makes room for as many elements as a count says, before the count is held against anything. */
+  /** Allocates an array before validating its count. */
   preallocates(): void {
     Reader.prototype.compactCount = function preallocate(elementBytesMin) {
       const { at } = this;
@@ -17,7 +16,7 @@ export const plants = {
       return Math.min(compactCount.call(this, elementBytesMin), room.length);
     };
   },
-  /** Takes every length at its word. */
+  /** Skips the bounds check on lengths. */
   trusts(): void {
     Reader.prototype.take = function trust(count) {
       const { at } = this;
@@ -25,7 +24,7 @@ export const plants = {
       return at;
     };
   },
-  /** Waits for bytes that never come. */
+  /** Loops forever, waiting for more bytes. */
   waits(): void {
     Reader.prototype.compactCount = function wait(elementBytesMin) {
       const { at } = this;

@@ -1,4 +1,4 @@
-// What Kafka's own command-line tools are made to say for the corpus.
+// Invocations of Kafka's command-line tools that generate traffic for the corpus.
 
 export type JavaTool = {
   readonly main: string;
@@ -9,7 +9,7 @@ export type JavaTool = {
 const tools = "org.apache.kafka.tools";
 const lines = Array.from({ length: 20 }, (_, i) => `k${i}:value ${i}\n`).join("");
 
-/** `"topics --create"`: the tool's class and its words, in one line. */
+/** Returns each tool's main class and arguments. */
 export function javaTools(bootstrap: string): readonly JavaTool[] {
   const server = ["--bootstrap-server", bootstrap];
   const tool = (main: string, words: string, input?: string): JavaTool => ({

@@ -1,5 +1,5 @@
-// What kafkajs is made to say for the corpus: its admin, its producer, transactional too, and a
-// member of a group.
+// Generates traffic for the corpus with kafkajs: admin calls, plain and transactional producers,
+// and a group consumer.
 
 import { CompressionTypes, Kafka, logLevel } from "kafkajs";
 

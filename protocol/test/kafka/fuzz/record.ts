@@ -1,5 +1,5 @@
-// Makes frames.jsonl.gz: real frames of real clients talking to a real Kafka through the recording
-// proxy. Needs Java, Maven, Go and kcat; a minute or two.
+// Generates frames.jsonl.gz by recording real clients talking to a real Kafka through a proxy.
+// Needs Java, Maven, Go and kcat, and takes a minute or two.
 //
 //   node protocol/test/kafka/fuzz/record.ts
 

@@ -1,12 +1,12 @@
-// A proxy in front of a broker that keeps a few frames of each kind that its clients exchange with it:
-// per client, API, version and direction those of different sizes, none of them large.
+// A proxy that records a sample of the frames between clients and a broker. It keeps a few small
+// frames of different sizes for each client, API, version and direction.
 
 import { createConnection, createServer } from "node:net";
 import type { Server, Socket } from "node:net";
 import { FrameReader } from "../../../../clients/node/src/frame-reader.ts";
 import { apiOf } from "../../../src/kafka/api-keys.ts";
 
-/** One line of frames.jsonl.gz. The frame begins with its header; its length is not part of it. */
+/** One line of frames.jsonl.gz. The frame starts with its header, without the length prefix. */
 export type RecordedFrame = {
   readonly client: string;
   readonly api: string;
@@ -20,7 +20,7 @@ const KEPT_BYTES_MAX = 4096;
 const KEPT_OF_A_KIND = 3;
 
 export class Recording {
-  /** Whose frames come in at the moment. */
+  /** Name of the client being recorded. */
   client = "";
   readonly #kept = new Map<string, RecordedFrame[]>();
 
@@ -41,11 +41,11 @@ export class Recording {
   }
 }
 
-/** Passes everything on to the broker and back, and keeps what it sees. */
+/** Forwards all traffic in both directions, and records it. */
 export function recordingProxy(port: number, brokerPort: number, recording: Recording): Server {
   const server = createServer((client) => {
     const broker = createConnection({ host: "127.0.0.1", port: brokerPort });
-    /** By correlation id: what each answer will be one of. */
+    /** API key and version of each request, by correlation id. */
     const asked = new Map<number, readonly [apiKey: number, version: number]>();
     pass(client, broker, (frame) => {
       const [apiKey, version] = [frame.readInt16BE(0), frame.readInt16BE(2)];
@@ -57,7 +57,7 @@ export function recordingProxy(port: number, brokerPort: number, recording: Reco
       const [apiKey, version] = asked.get(id) ?? [];
       asked.delete(id);
       if (apiKey === undefined || version === undefined) return;
-      // Where ApiVersions is asked for in a version yet to come, the answer comes in version 0.
+      // An unsupported ApiVersions version gets a version 0 response.
       const isKnown = version <= (apiOf(apiKey)?.response.versions[1] ?? -1);
       recording.keep(frame, apiKey, isKnown ? version : 0, "response");
     });

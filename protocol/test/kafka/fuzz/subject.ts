@@ -1,25 +1,25 @@
-// What is fuzzed, one decoder or one door to several of them: how its inputs are made, what may come
-// of them, and how much that may allocate.
+// A fuzzing subject: one or more decoders, with their input generator, allowed outcomes and
+// allocation limit.
 
 import type { Prng } from "../../../../src/base/prng.ts";
 
-/** `what` says, beside the bytes, all that is needed to decode them again: "ProduceRequest v9". */
+/** `what` holds the context needed to decode the bytes again, such as "ProduceRequest v9". */
 export type Input = { readonly what: string; readonly bytes: Uint8Array };
 
-/** "value", or in one word why the input was refused; and the value, for who checks more of it. */
+/** `outcome` is "value" or a one-word reason for the rejection. `value` is for further checks. */
 export type Decoded = { readonly outcome: string; readonly value?: unknown };
 
 export type Subject = {
   readonly name: string;
-  /** Inputs in a round. The cheaper to decode, the more. */
+  /** Number of inputs per round. Cheaper decoders get more. */
   readonly weight: number;
-  /** A damaged input. */
+  /** Generates a mutated input. */
   draw(prng: Prng): Input;
   /** Any exception is a finding. */
   decode(input: Input): Decoded;
-  /** What `decode` may allocate, garbage and errors with it. */
+  /** Allocation limit for `decode`, including garbage and errors. */
   bytesMax(input: Input): number;
-  /** Further things that must hold, not measured; an exception is a finding. */
+  /** Checks further invariants, outside the measurement. Any exception is a finding. */
   check?(input: Input, decoded: Decoded): void;
 };
 

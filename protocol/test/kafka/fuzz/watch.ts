@@ -1,14 +1,15 @@
-// Runs the fuzzer in a thread and watches it from outside: what never comes back is a finding as well.
+// Runs the fuzzer in a worker thread and watches it from outside, so that a hang becomes a finding
+// too.
 
 import { Worker } from "node:worker_threads";
 import type { FuzzJob, FuzzReport, FuzzShared } from "./worker.ts";
 import { inputNow, sharedInput } from "./worker.ts";
 
 const LOOK_MS = 500;
-/** Beyond the young generation it holds the vectors and two forms of 2,000 codecs. */
+/** The old generation must hold the vectors and two forms of 2,000 codecs. */
 const memory = { maxYoungGenerationSizeMb: 64, maxOldGenerationSizeMb: 768 };
 
-/** The worker's report, or the finding that it could not tell any more. */
+/** Resolves with the worker's report, or with a finding if the worker hangs or crashes. */
 export function watched(job: Omit<FuzzJob, "shared">, hangMs: number): Promise<FuzzReport> {
   const shared = sharedInput();
   const { promise, resolve } = Promise.withResolvers<FuzzReport>();
@@ -31,7 +32,7 @@ function watchProgress({ counts }: FuzzShared, hangMs: number, hangs: () => void
   let [seen, sinceMs] = [-1, performance.now()];
   return setInterval(() => {
     const now = Atomics.load(counts, 0);
-    // The seeds are loaded before the first input.
+    // The count stays at 0 while the seeds are loading.
     if (now !== seen || now === 0) [seen, sinceMs] = [now, performance.now()];
     else if (performance.now() - sinceMs > hangMs) hangs();
   }, LOOK_MS);

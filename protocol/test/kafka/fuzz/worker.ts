@@ -1,5 +1,5 @@
-// The thread in which the fuzzer runs. What it is about to decode stands in shared memory, so that its
-// watcher can tell which input it was that never came back.
+// The fuzzer's worker thread. It writes each input to shared memory before decoding it, so that the
+// watcher can identify an input that hangs.
 
 import { setImmediate as turn } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
@@ -9,18 +9,18 @@ import type { PlantName } from "./plants.ts";
 import { plants } from "./plants.ts";
 import type { Input, Subject } from "./subject.ts";
 
-/** Room for the largest inputs there are. */
+/** Large enough for the largest input. */
 export const SHARED_BYTES = 1024 * 1024;
 
 export type FuzzJob = {
   readonly seed: number;
   readonly ms: number;
   readonly shared: FuzzShared;
-  /** A fault that is put into the decoders first. */
+  /** A bug to plant in the decoders first. */
   readonly plant?: PlantName;
 };
 export type FuzzShared = {
-  /** How many inputs were begun; the bytes of `what` and of the input. */
+  /** Number of inputs started, then the byte lengths of `what` and `input`. */
   readonly counts: Int32Array;
   readonly what: Uint8Array;
   readonly input: Uint8Array;
@@ -35,7 +35,7 @@ export function sharedInput(): FuzzShared {
   };
 }
 
-/** What is being decoded now, read from outside. */
+/** Reads the current input from another thread. */
 export function inputNow({ counts, what, input }: FuzzShared): { what: string; hex: string } {
   const [, whatBytes, inputBytes] = counts;
   return {
@@ -46,7 +46,7 @@ export function inputNow({ counts, what, input }: FuzzShared): { what: string; h
 
 const utf8 = new TextEncoder();
 
-/** zlib lets go of its memory between turns of the event loop only. */
+/** zlib frees its memory only between event loop turns. */
 const ROUNDS_A_TURN = 5;
 
 async function run({ seed, ms, shared, plant }: FuzzJob): Promise<FuzzReport> {

@@ -26,7 +26,7 @@ const lines = gunzipSync(packed)
   .map((line) => parseJson(line) as unknown as Line);
 
 describe("a record batch as JSON", () => {
-  it("is what Kafka says that it holds, to the last bit", () => {
+  it("matches Kafka's description of the batch exactly", () => {
     for (const { json, hex } of lines) {
       const batch = new Uint8Array(Buffer.from(hex, "hex"));
       assert.equal(firstDifference(batchToJson(batch), json), undefined);
@@ -41,7 +41,7 @@ describe("a record batch as JSON", () => {
 
   const record = { timestampMs: 5, key: Uint8Array.of(1), value: null };
   for (const compression of codecNames) {
-    it(`goes there and back: ${compression}`, () => {
+    it(`round-trips: ${compression}`, () => {
       const headers = [{ key: "\uFEFFä", value: null }];
       const batch = buildBatch([{ ...record, headers }, record], { compression });
       const json = batchToJson(batch);
@@ -50,7 +50,7 @@ describe("a record batch as JSON", () => {
     });
   }
 
-  it("may show the keys of headers as bytes", () => {
+  it("can show header keys as bytes", () => {
     const batch = buildBatch([{ ...record, headers: [{ key: "ab", value: null }] }]);
     batch[batch.length - 2] = 0xff;
     stampCrc(batch);
@@ -59,14 +59,14 @@ describe("a record batch as JSON", () => {
     assert.deepEqual(batchFromJson(json, "bytes"), batch);
   });
 
-  it("may be empty, whatever codec it once had", () => {
+  it("can be empty, regardless of its codec", () => {
     const json = { ...batchToJson(buildBatch([record])), records: [], attributes: 4 };
     const batch = batchFromJson(json);
     assert.equal(batch.byteLength, recordsAt);
     assert.deepEqual(batchToJson(batch)["records"], []);
   });
 
-  it("refuses what is no batch, by place", () => {
+  it("rejects a malformed batch and reports the position", () => {
     const batch = buildBatch([record, record]);
     const bent = (at: number, value: number): Uint8Array => batch.with(at, value);
     const refused: readonly [Uint8Array, RegExp][] = [
@@ -92,7 +92,7 @@ describe("a record batch as JSON", () => {
     }
   });
 
-  it("refuses JSON that is none, by field", () => {
+  it("rejects invalid JSON and names the field", () => {
     const json = batchToJson(buildBatch([record]));
     assert.throws(() => batchFromJson({ ...json, attributes: 7 }), /attributes name compression 7/);
     assert.throws(() => batchFromJson({ ...json, records: [{}] }), /records\[0\]\.offsetDelta/);

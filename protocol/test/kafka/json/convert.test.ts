@@ -1,4 +1,4 @@
-// The JSON of declarations; that it is Kafka's, the vectors say.
+// Conversion between message values and JSON. The vectors confirm that the format matches Kafka's.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -71,7 +71,7 @@ const wholeText =
 describe("a value as JSON", () => {
   const v1 = exactJson(Sample, 1);
 
-  it("has the version's fields, tagged ones only where they differ from their default", () => {
+  it("has the version's fields, and omits tagged ones at their default", () => {
     assert.equal(printJson(v1.toJson(whole)), wholeText);
     const later = exactJson(Sample, 2).toJson({ ...whole, later: 5n, part: { y: 3 } });
     assert.deepEqual(later["later"], 5);
@@ -79,13 +79,13 @@ describe("a value as JSON", () => {
     assert.ok(!("until" in later) && "since" in later);
   });
 
-  it("comes back whole", () => {
+  it("round-trips without loss", () => {
     const value = v1.fromJson(parseJson(wholeText));
     assert.deepEqual(value, whole);
     assert(Object.is(value["rate"], -0));
   });
 
-  it("shows a tagged struct with unknown tags inside, and them if asked to", () => {
+  it("includes a tagged struct that holds unknown tags, and shows the tags on request", () => {
     const tags = [{ tag: 9, bytes: Uint8Array.of(255) }];
     const value = { ...whole, part: { y: 0, unknownTags: tags }, unknownTags: tags };
     const json = v1.toJson(value);
@@ -96,12 +96,12 @@ describe("a value as JSON", () => {
     assert.deepEqual(v1.fromJson(shown), value);
   });
 
-  it("shows record batches as it is told to", () => {
+  it("formats record batches with the given function", () => {
     const json = v1.toJson(whole, { batches: (batch) => batch.byteLength });
     assert.equal(json["batches"], 3);
   });
 
-  it("of Kafka's making goes to bytes and back", () => {
+  it("round-trips through bytes for every Kafka vector", () => {
     for (const vector of loadVectors()) {
       const { message: name, version, json, hex, unknownTags } = vector;
       const codec = declared.get(name)!.exactly(version);
@@ -120,7 +120,7 @@ describe("a value as JSON", () => {
   });
 });
 
-describe("JSON that does not fit is refused by field", () => {
+describe("invalid JSON is rejected with the field's name", () => {
   const fits = parseJson(wholeText) as { readonly [name: string]: Json };
   const bent: readonly [change: { [name: string]: Json | undefined }, message: RegExp][] = [
     [{ name: undefined }, /^name is missing; version 1 has it$/],
@@ -154,7 +154,7 @@ describe("JSON that does not fit is refused by field", () => {
     });
   }
 
-  it("and so are unknown tags where there can be none", () => {
+  it("unknown tags in a version that isn't flexible", () => {
     const header = exactJson(messagesByName.get("ResponseHeader")!, 0);
     assert.throws(() => header.fromJson({ correlationId: 1, unknownTags: [] }), JsonError);
   });

@@ -4,7 +4,7 @@ import { firstDifference } from "../../../src/kafka/json/differs.ts";
 import type { Json } from "../../../src/kafka/json/text.ts";
 import { doubleJson, integerJson, parseJson } from "../../../src/kafka/json/text.ts";
 
-test("what is the same has no difference, whatever the order of names", () => {
+test("finds no difference between equal values, regardless of key order", () => {
   const ours = { a: [1, { b: "x", c: null }], d: true };
   assert.equal(
     firstDifference(ours, parseJson(`{"d":true,"a":[1,{"c":null,"b":"x"}]}`)),
@@ -25,12 +25,12 @@ const differing: readonly [ours: Json, theirs: Json, path: string][] = [
   [[[1]], [[2]], "[0][0]"],
 ];
 for (const [ours, theirs, path] of differing) {
-  test(`${JSON.stringify(ours)} and ${JSON.stringify(theirs)} part at ${path}`, () => {
+  test(`${JSON.stringify(ours)} and ${JSON.stringify(theirs)} differ at ${path}`, () => {
     assert.equal(firstDifference(ours, theirs)?.path, path);
   });
 }
 
-test("neighbours beyond 2^53 are different", () => {
+test("distinguishes adjacent integers beyond 2^53", () => {
   const one = integerJson(2n ** 60n);
   assert.equal(firstDifference(one, parseJson(String(2n ** 60n))), undefined);
   assert.deepEqual(firstDifference({ a: one }, parseJson(`{"a":${2n ** 60n + 1n}}`)), {
@@ -40,7 +40,7 @@ test("neighbours beyond 2^53 are different", () => {
   });
 });
 
-test("doubles are the same by value, and zeros by their sign", () => {
+test("compares doubles by value, and zeros by sign", () => {
   const same: readonly [number, string][] = [
     [5, "5.0"],
     [1e22, "1.0E22"],
@@ -62,7 +62,7 @@ test("doubles are the same by value, and zeros by their sign", () => {
   }
 });
 
-test("long values are shown in part", () => {
+test("shortens long values", () => {
   const found = firstDifference({ a: "x".repeat(10_000) }, { a: 1 });
   assert.ok(found!.ours.length < 100);
 });

@@ -11,7 +11,7 @@ import {
 } from "../../../src/kafka/json/text.ts";
 
 describe("JSON as text", () => {
-  it("loses no digit of an integer of 64 bits", () => {
+  it("preserves every digit of a 64-bit integer", () => {
     fc.assert(
       fc.property(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), (value) => {
         const text = printJson({ value: integerJson(value) });
@@ -21,19 +21,19 @@ describe("JSON as text", () => {
     );
   });
 
-  it("keeps digits wherever the number stands", () => {
+  it("preserves large integers at any position", () => {
     const wide = "9223372036854775807";
     for (const text of [wide, `[${wide}]`, `[1, ${wide}]`, `{"a": -${wide}}`, `[1,\n${wide}]`]) {
       assert.equal(printJson(parseJson(text)), text.replace(/\s/g, ""));
     }
   });
 
-  it("is refused when nested deeper than any message", () => {
+  it("is rejected if nested deeper than any message", () => {
     const nested = (depth: number, inner: string) => "[".repeat(depth) + inner + "]".repeat(depth);
     const brackets = JSON.stringify(`"\\${"[{".repeat(100)}`);
     assert.equal(printJson(parseJson(nested(64, brackets))), nested(64, brackets));
     for (const depth of [65, 1_000_000]) {
-      // A number of many digits is what brings the slow way of parsing with it.
+      // A large number triggers the slow parser.
       const text = nested(depth, "9223372036854775807");
       assert.throws(() => parseJson(text), { name: "SyntaxError", message: /nested deeper/ });
     }
@@ -41,7 +41,7 @@ describe("JSON as text", () => {
     assert.equal(parseJson(`"${"x".repeat(20_000_000)}"`), "x".repeat(20_000_000));
   });
 
-  it("leaves what a number holds a number, and texts alone", () => {
+  it("leaves safe numbers and strings unchanged", () => {
     const text = `{"a":9007199254740991,"b":":12345678901234567890","c":1e300,"d":12345678901234567.5}`;
     const json = parseJson(text) as Record<string, unknown>;
     assert.deepEqual(json["a"], Number.MAX_SAFE_INTEGER);
@@ -50,7 +50,7 @@ describe("JSON as text", () => {
     assert.equal(json["d"], 12345678901234568);
   });
 
-  it("reads every double back as it was, and shows that it is one", () => {
+  it("round-trips every double, and prints it with a fraction or exponent", () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         const text = printJson(doubleJson(value));

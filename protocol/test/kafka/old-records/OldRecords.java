@@ -29,7 +29,7 @@ public class OldRecords {
 
   static void write(byte magic, CompressionType codec, TimestampType type) {
     ByteBuffer room = ByteBuffer.allocate(1 << 20);
-    // Two sets, as two produce requests leave them.
+    // Two sets, as if from two produce requests.
     append(room, magic, codec, type, 100, 3);
     append(room, magic, codec, type, 200, 40);
     room.flip();

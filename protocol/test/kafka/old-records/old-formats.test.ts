@@ -16,7 +16,7 @@ const batchAt = (baseOffset: number) =>
 
 for (const { name, bytes, records } of samples) {
   describe(name, () => {
-    it("has the records that Kafka reads, also between newer batches", () => {
+    it("yields the same records as Kafka, even between newer batches", () => {
       assert.deepEqual(read(bytes), { records, damaged: false });
       const [first, last] = [1, 300].map((offset) => ({
         offset,
@@ -28,7 +28,7 @@ for (const { name, bytes, records } of samples) {
       assert.deepEqual(read(mixed), { records: [first, ...records, last], damaged: false });
     });
 
-    it("returns the whole messages of a response that is cut off", () => {
+    it("returns the complete messages of a response that is cut off", () => {
       for (let end = 0; end < bytes.length; end += 7) {
         const found = read(bytes.subarray(0, end));
         assert.deepEqual(found, {
@@ -39,7 +39,7 @@ for (const { name, bytes, records } of samples) {
       assert.ok(read(bytes.subarray(0, -1)).records.length >= 3);
     });
 
-    it("reports a changed byte, after the records before it", () => {
+    it("reports a corrupt byte after returning the records before it", () => {
       const changed = Buffer.from(bytes);
       changed[changed.length - 1]! ^= 1;
       assert.deepEqual(read(changed), { ...read(bytes.subarray(0, -1)), damaged: true });

@@ -1,4 +1,5 @@
-// Records message sets in formats 0 and 1, as Kafka's own classes write and read them: records.jsonl.gz.
+// Generates records.jsonl.gz: message sets in formats 0 and 1, as Kafka's own classes write and
+// read them.
 //
 //   node protocol/test/kafka/old-records/record.ts
 //

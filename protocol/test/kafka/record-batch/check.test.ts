@@ -1,4 +1,5 @@
-// What is asked of a produced batch, rule by rule: Kafka's ProduceRequest, UnifiedLog, LogValidator.
+// Validation of produced batches, rule by rule (Kafka's ProduceRequest, UnifiedLog and
+// LogValidator).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -21,7 +22,7 @@ const record = (value: string | null, changes: Partial<b.RecordDraft> = {}): b.R
 });
 const three = [record("a"), record(null), record("ccc".repeat(50))];
 
-/** A batch that is right but for what `bend` does to it; its checksum is right again afterwards. */
+/** Builds a valid batch, applies `bend` to it and recomputes its checksum. */
 function bent(bend: (bytes: Uint8Array) => void, options: BatchOptions = {}): Uint8Array {
   const batch = b.buildBatch(three, options);
   bend(batch);
@@ -50,14 +51,14 @@ const { INVALID_RECORD, CORRUPT_MESSAGE, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE } 
 const { RECORD_LIST_TOO_LARGE, UNSUPPORTED_COMPRESSION_TYPE } = ErrorCode;
 
 for (const compression of b.codecNames) {
-  test(`${compression}: a batch as it should be is taken, with its largest timestamp`, () => {
+  test(`${compression}: accepts a valid batch and returns its largest timestamp`, () => {
     const times = [5, 90, 7, 90, -3].map((ms) => record("x", { timestampMs: NOW_MS + ms }));
     const check = b.checkProducedBatch(b.buildBatch(times, { compression }), rulesOf());
     const maxTimestamp = NOW_MS + 90;
     assert.deepEqual(check, { ok: true, recordCount: 5, maxTimestamp, maxTimestampIndex: 1 });
   });
 
-  test(`${compression}: a count that lies is found, whichever way`, () => {
+  test(`${compression}: rejects a record count that is too high or too low`, () => {
     const lie = (count: number) =>
       bent(
         (bytes) => {
@@ -74,7 +75,7 @@ for (const compression of b.codecNames) {
   });
 }
 
-test("exactly one whole batch of format 2", () => {
+test("requires exactly one complete batch in format 2", () => {
   const whole = b.buildBatch(three);
   assertRefused(new Uint8Array(0), INVALID_RECORD, /the batch is cut short/);
   assertRefused(whole.subarray(0, 16), INVALID_RECORD, /the batch is cut short/);
@@ -100,18 +101,18 @@ test("exactly one whole batch of format 2", () => {
   assertRefused(long, INVALID_RECORD, /the batch is cut short/);
 });
 
-test("a flipped bit anywhere behind the checksum is found by it", () => {
+test("detects a flipped bit anywhere after the checksum", () => {
   for (let at = b.attributesAt; at < b.buildBatch(three).length; at++) {
     const batch = b.buildBatch(three);
     batch[at]! ^= 0x10;
     const { errorCode } = refusalOf(batch);
-    // Attributes are looked at before the checksum; a codec that does not exist is told as such.
+    // Attributes are checked before the checksum, so an unknown codec gets its own error.
     const isExpected = at <= b.attributesAt + 1 || errorCode === CORRUPT_MESSAGE;
     assert.ok(isExpected, `byte ${at}: ${errorCode}`);
   }
 });
 
-test("what a header may not say", () => {
+test("rejects invalid header fields", () => {
   assertRefused(
     bent((x) => b.stampBaseOffset(x, 0, 1)),
     INVALID_RECORD,
@@ -142,7 +143,7 @@ test("zstd needs Produce 7", () => {
   assertRefused(batch, UNSUPPORTED_COMPRESSION_TYPE, /zstd needs/, rules);
 });
 
-test("offset deltas of one, two and three bytes have to be the right ones", () => {
+test("validates offset deltas of one, two and three bytes", () => {
   const count = 9000;
   const empty = { value: null, timestampMs: NOW_MS };
   const batch = b.buildBatch(Array.from({ length: count }, () => empty));
@@ -158,12 +159,13 @@ test("offset deltas of one, two and three bytes have to be the right ones", () =
         assertRefused(bent, INVALID_RECORD, new RegExp(`another offset delta than ${index}$`));
       }
     }
-    // Its length, attributes, timestamp; then key, value and the count of headers.
+    // Skip the length, attributes and timestamp, the offset delta, then key, value and header
+    // count.
     at += 3 + size + 3;
   }
 });
 
-test("sizes: max.message.bytes before segment.bytes, both inclusive", () => {
+test("checks max.message.bytes before segment.bytes, both inclusive", () => {
   const batch = b.buildBatch(three);
   const exact = { maxMessageBytes: batch.length, segmentBytes: batch.length };
   assert.ok(b.checkProducedBatch(batch, rulesOf(exact)).ok);
@@ -172,7 +174,7 @@ test("sizes: max.message.bytes before segment.bytes, both inclusive", () => {
   assertRefused(batch, RECORD_LIST_TOO_LARGE, /segment/, rulesOf({ segmentBytes: most }));
 });
 
-test("a compacted topic names every record without a key", () => {
+test("reports every record without a key on a compacted topic", () => {
   const batch = b.buildBatch([record("a"), record("b", { key: null }), record("c", { key: null })]);
   assert.ok(b.checkProducedBatch(batch, rulesOf()).ok);
   const refusal = refusalOf(batch, rulesOf({ compacted: true }));
@@ -185,7 +187,7 @@ test("a compacted topic names every record without a key", () => {
   assert.ok(b.checkProducedBatch(empty, rulesOf({ compacted: true })).ok);
 });
 
-test("timestamps outside the topic's bounds are told one by one, up to a bound", () => {
+test("reports each out-of-range timestamp, up to a limit", () => {
   const bounds = rulesOf({ beforeMaxMs: 1000, afterMaxMs: 100 });
   const at = (ms: number) => record("x", { timestampMs: NOW_MS + ms });
   assert.ok(b.checkProducedBatch(b.buildBatch([at(-1000), at(100), at(0)]), bounds).ok);
@@ -200,18 +202,18 @@ test("timestamps outside the topic's bounds are told one by one, up to a bound",
   );
   const many = refusalOf(b.buildBatch(Array.from({ length: 500 }, () => at(999))), bounds);
   assert.equal(many.recordErrors.length, 100);
-  // Where both are wrong, the timestamp is what is told.
+  // The timestamp error takes precedence over a missing key.
   const both = b.buildBatch([record("a", { key: null }), at(999)]);
   assert.equal(refusalOf(both, { ...bounds, compacted: true }).errorCode, INVALID_TIMESTAMP);
 });
 
-test("a record without a timestamp is taken, and counts for no maximum", () => {
+test("accepts a record without a timestamp, and ignores it for the maximum", () => {
   const none = b.buildBatch([record("a", { timestampMs: -1 })]);
   const check = b.checkProducedBatch(none, rulesOf({ beforeMaxMs: 10 }));
   assert.deepEqual(check, { ok: true, recordCount: 1, maxTimestamp: -1, maxTimestampIndex: 0 });
 });
 
-test("a maximum that the producer left out or made up is found", () => {
+test("computes the maximum timestamp if the producer's is missing or wrong", () => {
   for (const wrong of [-1, 0, NOW_MS + 5_000_000]) {
     const batch = bent((bytes) => b.writeInt64(bytes, b.maxTimestampAt, wrong));
     const check = b.checkProducedBatch(batch, rulesOf());
@@ -221,9 +223,9 @@ test("a maximum that the producer left out or made up is found", () => {
   }
 });
 
-test("a batch that comes marked with LogAppendTime", () => {
+test("handles a produced batch that is marked with LogAppendTime", () => {
   const marked = b.buildBatch(three, { logAppendTimeMs: NOW_MS + 50 });
-  // The mark comes off; until then all records have the header's timestamp.
+  // The flag is cleared later. Until then, all records have the header's timestamp.
   const check = b.checkProducedBatch(marked, rulesOf());
   assert.deepEqual(check, {
     ok: true,
@@ -240,7 +242,7 @@ test("a batch that comes marked with LogAppendTime", () => {
   assert.equal(refusalOf(without).errorCode, INVALID_TIMESTAMP);
 });
 
-test("a bomb is too large; a payload that cannot be inflated is invalid, not corrupt", () => {
+test("rejects a decompression bomb as too large, and an undecodable payload as invalid", () => {
   const zeros = [record("x", { value: new Uint8Array(5_000_000) })];
   for (const compression of b.codecNames.slice(1)) {
     const bomb = b.buildBatch(zeros, { compression });
@@ -253,11 +255,11 @@ test("a bomb is too large; a payload that cannot be inflated is invalid, not cor
   }
 });
 
-test("lz4 blocks that are linked are refused: Java's readers know none", () => {
+test("rejects linked lz4 blocks, which Java clients can't read", () => {
   const batch = b.buildBatch(three, { compression: "lz4" });
   const inflated = need(b.recordBytesOf(batch));
   const frame = compress("lz4", inflated);
-  // Without the flag of independence, and with the checksum that belongs to such a head.
+  // Clear the block independence flag, and set the matching header checksum.
   frame[4] = 0x40;
   frame[6] = 0xc0;
   const linked = Uint8Array.of(...batch.subarray(0, b.recordsAt), ...frame);
@@ -267,7 +269,7 @@ test("lz4 blocks that are linked are refused: Java's readers know none", () => {
   assertRefused(linked, INVALID_RECORD, /depend on one another/);
 });
 
-test("as a job it says the same", () => {
+test("returns the same result when run as a job", () => {
   const run = jobRunner(recordBatchJobs);
   const rules = rulesOf({ compacted: true });
   for (const batch of [
@@ -279,7 +281,7 @@ test("as a job it says the same", () => {
   }
 });
 
-test("compressed anew, a batch holds the same records under a right checksum", () => {
+test("recompression preserves the records and yields a valid checksum", () => {
   const before = b.buildBatch(three, { compression: "gzip", producerId: 4, baseSequence: 9 });
   for (const codec of b.codecNames) {
     const after = need(b.recompress(before, codec, 10_000));
@@ -293,7 +295,7 @@ test("compressed anew, a batch holds the same records under a right checksum", (
   assert.equal(!bounded.ok && bounded.fault, "tooLarge");
 });
 
-test("what a batch may hold follows what it may have, and no reader refuses it", () => {
+test("scales the decompression limit with max.message.bytes, up to the readers' limit", () => {
   const mebibyte = 1024 * 1024;
   for (const [messageBytes, mebibytes] of [
     [0, 64],

@@ -1,5 +1,5 @@
-// What a batch holds, as the oracle's Batches.java says it: the fields of the header as stored, the
-// records with their deltas as stored.
+// Describes a batch like the oracle's Batches.java: the header fields and the records with their
+// deltas, as stored.
 
 import {
   attributesOf,
@@ -21,7 +21,7 @@ const base64 = (bytes: Uint8Array | null) =>
   bytes === null ? null : Buffer.from(bytes).toString("base64");
 
 export function describe(batch: Uint8Array) {
-  // With LogAppendTime a reader is given that instead of the timestamps which the records came with.
+  // Clear LogAppendTime, or readers would return that time instead of the records' own timestamps.
   const own = batch.slice();
   stampTimestamps(own, 0, "CreateTime", maxTimestampOf(own));
   return {

@@ -1,4 +1,4 @@
-// Batches that Kafka's own code wrote (test/oracle): we see in them what Kafka sees.
+// We must read batches written by Kafka's own code (test/oracle) exactly as Kafka does.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -36,21 +36,21 @@ const lines = text
   .split("\n")
   .map((line) => JSON.parse(line) as Line);
 const batchOf = ({ hex }: Line) => new Uint8Array(Buffer.from(hex, "hex"));
-/** The others have numbers beyond 2^53, of which the JSON here has lost digits. */
+/** Excludes batches with numbers beyond 2^53, which `JSON.parse` has rounded. */
 const exactLines = lines.filter(({ json }) =>
   [json.baseOffset, json.baseTimestamp, json.maxTimestamp, json.producerId].every((value) =>
     Number.isSafeInteger(value),
   ),
 );
 
-/** Whether a producer could have sent it: nothing compacted away, no control records. */
+/** True if a producer could have sent the batch: it isn't compacted and has no control records. */
 function isProduced(line: Line): boolean {
   const { records, lastOffsetDelta } = line.json;
   const isWhole = records.length > 0 && records.length === lastOffsetDelta + 1;
   return isWhole && !isControl(batchOf(line)) && !hasDeleteHorizon(batchOf(line));
 }
 
-test("there are enough of every kind", () => {
+test("the samples cover every kind of batch", () => {
   for (const codec of codecNames) {
     const ofCodec = exactLines.filter((line) => codecNameOf(batchOf(line)) === codec);
     assert(ofCodec.filter(isProduced).length >= 3, codec);
@@ -64,12 +64,12 @@ test("there are enough of every kind", () => {
   assert(exactLines.filter((line) => isControl(batchOf(line))).length >= 4);
 });
 
-test("every field and every record of Kafka's batches is read as Kafka reads it", () => {
+test("reads every field and record of Kafka's batches as Kafka does", () => {
   for (const line of lines) assert.ok(isCrcRight(batchOf(line)), line.hex);
   for (const line of exactLines) assert.deepEqual(describe(batchOf(line)), line.json);
 });
 
-test("what a producer could have sent passes the checks of a produced batch", () => {
+test("accepts every sample that a producer could have sent", () => {
   for (const line of exactLines) {
     const batch = batchOf(line);
     stampBaseOffset(batch, 0, 0);
@@ -82,7 +82,7 @@ test("what a producer could have sent passes the checks of a produced batch", ()
   }
 });
 
-test("built anew from its records, an uncompressed batch is Kafka's byte for byte", () => {
+test("rebuilds Kafka's uncompressed batches byte for byte", () => {
   for (const line of exactLines.filter(isProduced)) {
     const batch = batchOf(line);
     if (codecNameOf(batch) !== "none") continue;
@@ -95,7 +95,7 @@ test("built anew from its records, an uncompressed batch is Kafka's byte for byt
       transactional: isTransactional(batch),
       ...(isLogAppendTime(batch) ? { logAppendTimeMs: Number(maxTimestampOf(batch)) } : {}),
     });
-    // With LogAppendTime the records keep the timestamps they came with.
+    // With LogAppendTime, the records still store their original timestamps.
     const own = batch.slice();
     if (isLogAppendTime(own)) stampTimestamps(own, 0, "CreateTime", maxTimestampOf(own));
     for (const record of recordsOf(own)) {
@@ -105,7 +105,7 @@ test("built anew from its records, an uncompressed batch is Kafka's byte for byt
   }
 });
 
-test("a stamp of LogAppendTime gives what Kafka gives", () => {
+test("stamps LogAppendTime exactly like Kafka", () => {
   const expected = batchOf(exactLines.find((line) => isLogAppendTime(batchOf(line)))!);
   const plain = expected.slice();
   stampTimestamps(plain, 0, "CreateTime", 5);

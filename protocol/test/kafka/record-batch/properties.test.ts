@@ -1,5 +1,5 @@
-// Batches at random: what is built is read back, and what is bent is judged as the plain second
-// reading (reference.ts) judges it.
+// Property tests for batches: built batches read back intact, and corrupted ones get the same
+// verdict as from the reference implementation (reference.ts).
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -33,7 +33,7 @@ const record: fc.Arbitrary<RecordDraft> = fc.record(
 const records = fc.array(record, { minLength: 1, maxLength: 12 });
 
 for (const compression of b.codecNames) {
-  test(`${compression}: what is built is taken and read back`, () => {
+  test(`${compression}: a built batch passes validation and reads back intact`, () => {
     fc.assert(
       fc.property(records, fc.nat(), (drafts, baseOffset) => {
         const batch = b.buildBatch(drafts, { compression });
@@ -59,7 +59,7 @@ for (const compression of b.codecNames) {
   });
 }
 
-test("many batches in a row are found again, and a torn tail is left alone", () => {
+test("finds every batch in a sequence, and ignores a torn tail", () => {
   fc.assert(
     fc.property(fc.array(records, { minLength: 1, maxLength: 4 }), fc.nat(200), (all, cut) => {
       const batches = all.map((drafts, index) => b.buildBatch(drafts, { baseOffset: index * 100 }));
@@ -80,7 +80,7 @@ test("many batches in a row are found again, and a torn tail is left alone", () 
   );
 });
 
-/** Mostly batches like those of real producers, in which a change of one byte matters. */
+/** Generates mostly realistic batches, in which changing one byte matters. */
 function drawBatch(prng: Prng): Uint8Array {
   const count = prng.pick([1, 1, 2, 3, 5, 70, 130]);
   const drafts = Array.from({ length: count }, () => ({
@@ -92,7 +92,7 @@ function drawBatch(prng: Prng): Uint8Array {
   return b.buildBatch(drafts);
 }
 
-test("bent records under a right checksum are judged as the plain reading judges them", () => {
+test("agrees with the reference implementation on corrupted records with a valid checksum", () => {
   const seed = Date.now() % 1_000_000;
   const prng = new Prng(seed, "bent records");
   let taken = 0;
@@ -141,7 +141,7 @@ function fits(batch: Uint8Array, rules: b.ProduceRules) {
   };
 }
 
-test("random bytes as a batch give a refusal, never an exception", () => {
+test("rejects random bytes without throwing", () => {
   const prng = new Prng(Date.now() % 1_000_000, "garbage");
   for (let round = 0; round < 5000; round++) {
     const garbage = prng.bytes(prng.below(200));

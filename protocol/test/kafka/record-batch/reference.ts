@@ -1,5 +1,5 @@
-// A second reading of the record format, as plain as can be and with BigInt: what the walk and the
-// reader are held against.
+// A simple BigInt-based reference implementation of the record format, to check the validator and
+// the reader against.
 
 export type ReferenceRecord = {
   readonly timestampDelta: bigint;
@@ -11,7 +11,7 @@ export type ReferenceRecord = {
 
 class Malformed extends Error {}
 
-/** All `count` records that fill `bytes` exactly, or undefined. */
+/** Returns the records if exactly `count` of them fill `bytes`, otherwise undefined. */
 export function readAll(bytes: Uint8Array, count: number): ReferenceRecord[] | undefined {
   let at = 0;
   const need = (condition: boolean) => {

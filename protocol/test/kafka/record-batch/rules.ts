@@ -1,4 +1,4 @@
-// Rules that let everything through but what a test is about.
+// Permissive default rules, which each test tightens as needed.
 
 import type { ProduceRules } from "../../../src/kafka/record-batch.ts";
 

@@ -1,4 +1,4 @@
-// Texts are written into a batch as their UTF-8, whatever room there is and however long they become.
+// Strings are written into a batch as UTF-8, for any buffer size and encoded length.
 
 import { strict as assert } from "node:assert";
 import { test } from "node:test";
@@ -12,7 +12,7 @@ const text = fc.oneof(
 );
 const record = fc.record({ key: fc.option(text), value: fc.option(text), timestampMs: fc.nat() });
 
-test("a batch of texts is the batch of their bytes", () => {
+test("a batch built from strings equals one built from their UTF-8 bytes", () => {
   fc.assert(
     fc.property(
       fc.array(record, { minLength: 1, maxLength: 80 }),

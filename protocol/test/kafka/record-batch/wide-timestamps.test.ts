@@ -1,5 +1,5 @@
-// Timestamps may be anything that fits 64 bits: a producer that counts nanoseconds is taken where the topic
-// has no bound, and refused where it has one; what is stored and found is exact to the last digit.
+// A timestamp can be any 64-bit value. A producer that sends nanoseconds is accepted if the topic
+// has no bounds and rejected otherwise, and stored timestamps keep full precision.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -50,7 +50,7 @@ function batchWith(all: readonly bigint[], maxTimestamp = largestOf(all)): Uint8
   });
 }
 
-test("any mixture of timestamps is taken, and the largest is told exactly", () => {
+test("accepts any mix of timestamps, and returns the exact maximum", () => {
   const seed = Date.now() % 1_000_000;
   const prng = new Prng(seed, "wide timestamps");
   for (let round = 0; round < 500; round++) {
@@ -66,7 +66,7 @@ test("any mixture of timestamps is taken, and the largest is told exactly", () =
     assert.equal(check.maxTimestamp, timestampOf(largest), context);
     const index = largest < 0n ? 0 : all.indexOf(largest);
     assert.equal(check.maxTimestampIndex, index, context);
-    // As a job answers it, too.
+    // The job returns the same result.
     const rules = rulesOf(unbounded);
     assert.deepEqual(readBatchCheck(recordBatchJobs.checkRecords(batch, rules)), check);
     const read = [...recordsOf(batch)].map(({ timestamp }) => timestamp);
@@ -76,7 +76,7 @@ test("any mixture of timestamps is taken, and the largest is told exactly", () =
   }
 });
 
-test("a largest timestamp that the producer got wrong is put right", () => {
+test("corrects a wrong maximum timestamp from the producer", () => {
   const all = [BigInt(NOW_MS), 2n ** 62n + 1n];
   const batch = batchWith(all, 5n);
   const check = checkProducedBatch(batch, rulesOf(unbounded));
@@ -87,7 +87,7 @@ test("a largest timestamp that the producer got wrong is put right", () => {
   assert.deepEqual(batch, batchWith(all));
 });
 
-test("a topic's bounds hold for nanoseconds as for any other time", () => {
+test("applies the topic's bounds to nanosecond timestamps", () => {
   const nanoseconds = BigInt(NOW_MS) * 1_000_000n + 1n;
   for (const all of [[nanoseconds], [BigInt(NOW_MS), nanoseconds]]) {
     const check = checkProducedBatch(batchWith(all), rulesOf());
@@ -100,14 +100,14 @@ test("a topic's bounds hold for nanoseconds as for any other time", () => {
   assert.ok(!longAgo.ok && longAgo.errorCode === ErrorCode.INVALID_TIMESTAMP);
 });
 
-test("what is so early that Java's arithmetic wraps is refused as too late, as Kafka does", () => {
+test("rejects a timestamp so early that Java's arithmetic wraps, as Kafka does", () => {
   const [earliest, early] = [-(2n ** 63n), BigInt(NOW_MS) - 2n ** 63n + 1n];
   assert.equal(checkProducedBatch(batchWith([earliest]), rulesOf()).ok, false);
   assert.ok(checkProducedBatch(batchWith([early]), rulesOf()).ok);
   assert.ok(checkProducedBatch(batchWith([earliest]), rulesOf(unbounded)).ok);
 });
 
-test("bits that mean nothing go when the attributes are written anew", () => {
+test("clears unassigned attribute bits when stamping timestamps", () => {
   const batch = batchWith([BigInt(NOW_MS)], 5n);
   const clean = batchWith([BigInt(NOW_MS)]);
   batch.set([0x40, 0x80], attributesAt);

@@ -1,6 +1,6 @@
-// A message of any declared shape in which one place is bent: the walk over the declaration writes
-// every field it has (arrays with one element, nothing null, every tagged field), with the sizes
-// around a bent field right, so that nothing but the field itself can be what a decoder complains of.
+// Builds a message of any declared shape with one corrupted field. Every field is written (arrays
+// with one element, no nulls, all tagged fields) and the enclosing sizes are correct, so that field
+// is the only thing a decoder can reject.
 
 import type { AnyField, Shape, Spec } from "../../../src/kafka/schema.ts";
 import { Writer } from "../../../src/kafka/wire.ts";
@@ -10,25 +10,25 @@ const isField = (element: Shape | AnyField): element is AnyField => "orElse" in 
 export const isHere = (spec: Spec, { version, flexible }: Target): boolean =>
   version >= spec.since && version <= spec.last && (spec.tag < 0 || flexible);
 
-/** One field, or the tags at the end of one struct, in one message. */
+/** A location in a message: one field, or the tags at the end of one struct. */
 export type Place =
   | { readonly kind: "field"; readonly path: string; readonly spec: Spec }
   | { readonly kind: "tags"; readonly path: string };
 
-/** What stands in one place instead; `cut`: the message ends right behind it. */
+/** Replacement bytes for one location. With `cut`, the message ends right after them. */
 export type Bend = {
   readonly path: string;
   readonly bytes: Uint8Array;
   readonly cut?: boolean;
-  /** Instead of `bytes`, of a tagged field: with a byte behind its value, or once more behind itself. */
+  /** For a tagged field, instead of `bytes`: adds a byte after its value, or repeats the field. */
   readonly tagged?: "padded" | "twice";
-  /** Where it came to stand in the message, once written. */
+  /** Byte position in the message, set during writing. */
   at?: number;
 };
 
 class Cut extends Error {}
 
-/** All places of a shape, paths written as errors write them. */
+/** Lists all locations in a shape, with paths in the format that errors use. */
 export function placesOf(shape: Shape, target: Target, path = ""): Place[] {
   const places: Place[] = [];
   const fields = Object.entries(shape).filter(([, { spec }]) => isHere(spec, target));
@@ -45,7 +45,7 @@ export function placesOf(shape: Shape, target: Target, path = ""): Place[] {
   return places;
 }
 
-/** The bytes of a message with that bend, or of a right one. */
+/** Encodes a message with the given corruption, or a valid one without. */
 export function messageBytes(shape: Shape, target: Target, bend?: Bend): Uint8Array {
   const writer = new Writer();
   try {
@@ -109,7 +109,7 @@ function writeField(w: Writer, spec: Spec, target: Target, path: string, bend?: 
   }
 }
 
-/** A right value of a plain field: zero, or the text "abc". */
+/** Encodes a valid value for a plain field: zero, or the string "abc". */
 export function plainBytes({ wire, inflexible }: Spec, flexible: boolean): Uint8Array {
   switch (wire) {
     case "boolean":

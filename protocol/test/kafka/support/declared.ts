@@ -1,5 +1,5 @@
-// Every message and record that is declared, found by reading the folders: what a test says of "all"
-// holds for files that are added later.
+// Collects every declared message and record by scanning the folders, so that tests cover new files
+// automatically.
 
 import { readdirSync } from "node:fs";
 import { join } from "node:path";

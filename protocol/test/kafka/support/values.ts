@@ -1,4 +1,5 @@
-// fast-check arbitraries for the values of any declared shape, whole as a decoder gives them.
+// fast-check arbitraries for any declared shape. They generate complete values, as a decoder
+// returns them.
 
 import fc from "fast-check";
 import type { AnyField, Shape, Spec } from "../../../src/kafka/schema.ts";
@@ -59,7 +60,7 @@ function plain(spec: Spec, target: Target): fc.Arbitrary<unknown> {
   }
 }
 
-/** Values in which a field that the version lacks, or half of the tagged ones, has its fallback. */
+/** Fields that the version lacks get their fallback, and so do about half of the tagged ones. */
 export function valuesOf(shape: Shape, target: Target): fc.Arbitrary<Record<string, unknown>> {
   const { version, flexible, mode } = target;
   const fields: Record<string, fc.Arbitrary<unknown>> = {};

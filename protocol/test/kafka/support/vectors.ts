@@ -1,5 +1,5 @@
-// The checked-in instances that Kafka's own classes wrote (test/oracle), and their JSON turned
-// into the values that our codecs give and take.
+// Loads the checked-in instances written by Kafka's own classes (test/oracle), and converts their
+// JSON to our codecs' values.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import type { Message, Shape, Spec } from "../../../src/kafka/schema.ts";
 export type Vector = {
   readonly message: string;
   readonly version: number;
-  /** There are tags in the bytes that the JSON does not show. */
+  /** Set if the bytes hold tags that the JSON doesn't show. */
   readonly unknownTags?: true;
   readonly json: JsonObject;
   readonly hex: string;
@@ -26,7 +26,7 @@ export function loadVectors(): readonly Vector[] {
   return lines.map((line) => parseJson(line) as unknown as Vector);
 }
 
-/** What the fallback of a field looks like in this mode. */
+/** Returns a field's fallback in the given mode. */
 export function fallbackIn(spec: Spec, mode: Mode): unknown {
   if (spec.wire === "int64" && typeof spec.fallback === "number" && mode === "bigint") {
     return BigInt(spec.fallback);
@@ -38,7 +38,7 @@ export function fallbackIn(spec: Spec, mode: Mode): unknown {
 
 const codecs = new Map<string, JsonCodec>();
 
-/** The whole value: what the JSON says, fallbacks for the rest. */
+/** Returns the complete value: the JSON's fields, with fallbacks for the rest. */
 export function valueOf(
   { name, shape, flexibleFrom }: Message<Shape>,
   { version, json }: Vector,
@@ -53,7 +53,7 @@ export function valueOf(
   return codec.fromJson(json);
 }
 
-/** The same value without the tags that no declaration knows, at any depth. */
+/** Returns the value without unknown tags, at any depth. */
 export function withoutUnknownTags(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutUnknownTags);
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
@@ -61,7 +61,7 @@ export function withoutUnknownTags(value: unknown): unknown {
   return Object.fromEntries(known.map(([key, held]) => [key, withoutUnknownTags(held)]));
 }
 
-/** Whether some integer needs more than a number's 53 bits. */
+/** True if any integer needs more than 53 bits. */
 export function isWide(json: Json): boolean {
   if (isRawNumber(json)) return true;
   if (typeof json !== "object" || json === null) return false;

@@ -1,5 +1,5 @@
-// The compiler's independent oracle: walks the declaration field by field, for every message again.
-// It shares the primitives of wire.ts with the compiled codecs, and nothing else.
+// An independent oracle for the schema compiler, which interprets the declaration field by field.
+// It shares only the primitives of wire.ts with the compiled codecs.
 
 import type { AnyField, Shape, Spec } from "../../../src/kafka/schema.ts";
 import type { Reader } from "../../../src/kafka/wire.ts";
@@ -14,7 +14,7 @@ const capital = (word: string): string => word.charAt(0).toUpperCase() + word.sl
 const methods = (of: Reader | Writer) =>
   of as unknown as Record<string, (value?: unknown) => unknown>;
 
-/** The name of the method of Reader and Writer that carries a plain field. */
+/** Returns the Reader or Writer method for a plain field. */
 function methodOf(spec: Spec, { version, mode, ...target }: Target): string {
   const flexible = target.flexible && !spec.inflexible;
   if (spec.wire === "int64") {
@@ -46,7 +46,7 @@ function readField(spec: Spec, r: Reader, target: Target): unknown {
   );
 }
 
-/** Decodes. */
+/** Decodes a value. */
 export function walkIn(shape: Shape, r: Reader, target: Target): Value {
   const fields = Object.entries(shape).map(([key, { spec }]) => ({ key, spec }));
   const value: Value = {};
@@ -94,7 +94,7 @@ function writeField(spec: Spec, w: Writer, value: unknown, target: Target): void
   } else methods(w)[methodOf(spec, target)]!(value);
 }
 
-/** Encodes a whole value: every field present. */
+/** Encodes a value that has every field set. */
 export function walkOut(shape: Shape, w: Writer, value: Value, target: Target): void {
   const tags: { tag: number; bytes: Uint8Array }[] = [];
   for (const [key, { spec }] of Object.entries(shape)) {
@@ -106,7 +106,7 @@ export function walkOut(shape: Shape, w: Writer, value: Value, target: Target): 
     const [tagged, fallback] = [new Writer(), new Writer()];
     writeField(spec, tagged, value[key], target);
     const bytes = tagged.finish();
-    // Left out when it is what the fallback would have been.
+    // Omit a tagged field that encodes the same as its fallback.
     const isNull = fallbackIn(spec, target.mode) === null;
     if (!isNull) writeField(spec, fallback, fallbackIn(spec, target.mode), target);
     const same = isNull ? value[key] === null : Buffer.compare(bytes, fallback.finish()) === 0;

@@ -1,5 +1,6 @@
-// ConsumerProtocolAssignment: what the leader of a classic consumer group assigns to a member. An
-// int16 version stands in front. Never flexible; a reader takes what it knows of a newer version.
+// ConsumerProtocolAssignment: a member's assignment in a classic consumer group, prefixed with an
+// int16 version. No version is flexible. For a newer version, readers decode only the fields they
+// know.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, bytes, int32, message, string } from "../../schema.ts";

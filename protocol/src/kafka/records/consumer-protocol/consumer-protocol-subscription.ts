@@ -1,7 +1,8 @@
-// ConsumerProtocolSubscription: what a member of a classic consumer group subscribes to. An int16
-// version stands in front. Never flexible; a reader takes what it knows of a newer version.
+// ConsumerProtocolSubscription: a member's subscription in a classic consumer group, prefixed with
+// an int16 version. No version is flexible. For a newer version, readers decode only the fields
+// they know.
 //
-// v1 partitions owned until now; v2 the generation they were owned in; v3 rack.
+// v1 owned partitions; v2 the generation they were owned in; v3 rack.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, bytes, int32, message, string } from "../../schema.ts";

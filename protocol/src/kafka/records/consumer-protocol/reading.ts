@@ -1,6 +1,6 @@
-// Reads what consumers of a classic group tell one another. Each version begins with the fields of the one
-// before, so a reader takes what it knows of a newer version. Some clients (kafka-go, @platformatic/kafka)
-// name a version and end before its last fields: those count as left out.
+// Decodes the subscriptions and assignments of classic consumer groups. Each version extends the
+// previous one, so a newer version is read up to the known fields. Some clients (kafka-go,
+// @platformatic/kafka) omit the last fields of the version they declare; those get their defaults.
 
 import { Reader, WireError } from "../../wire.ts";
 import { ConsumerProtocolAssignment } from "./consumer-protocol-assignment.ts";
@@ -8,7 +8,7 @@ import { ConsumerProtocolSubscription } from "./consumer-protocol-subscription.t
 
 export const CONSUMER_PROTOCOL_VERSION_MAX = 3;
 
-/** Throws `WireError` when it ends within a field, and when its version is none. */
+/** Throws a `WireError` if the bytes end within a field or the version is negative. */
 export function decodeSubscription(bytes: Uint8Array): ConsumerProtocolSubscription {
   const version = versionOf(bytes);
   const whole = decodeAt(version, bytes);
@@ -21,8 +21,8 @@ export function decodeSubscription(bytes: Uint8Array): ConsumerProtocolSubscript
 }
 
 /**
- * The topics alone, by the fields of version 0, whatever the version is and whatever follows
- * (`ClassicGroup.computeSubscribedTopics`).
+ * Decodes only the topics, using the version 0 layout and ignoring the version and any trailing
+ * bytes (`ClassicGroup.computeSubscribedTopics`).
  */
 export function decodeSubscribedTopics(bytes: Uint8Array): readonly string[] {
   const reader = new Reader(bytes);
@@ -30,7 +30,7 @@ export function decodeSubscribedTopics(bytes: Uint8Array): readonly string[] {
   return ConsumerProtocolSubscription.at(0).decode(reader).topics;
 }
 
-/** Whom the leader has forgotten gets no bytes at all, which is an assignment of nothing. */
+/** A member that the leader omitted receives zero bytes, which decode as an empty assignment. */
 export function decodeWholeAssignment(bytes: Uint8Array): ConsumerProtocolAssignment {
   if (bytes.byteLength === 0) return { assignedPartitions: [], userData: null };
   const version = versionOf(bytes);

@@ -1,4 +1,4 @@
-// ControlRecordType: the key of every control record; it says what the value is.
+// ControlRecordType: the key of every control record, which identifies the type of its value.
 //
 // 0 abort, 1 commit (values: EndTxnMarker); 2 leader change, 3 snapshot header, 4 snapshot footer,
 // 5 KRaft version, 6 voters.

@@ -6,7 +6,7 @@ import { int32, message } from "../../schema.ts";
 export const EndTxnMarker = message(
   { name: "EndTxnMarker", apiKey: -1, versions: [0, 0], flexibleFrom: Infinity },
   {
-    /** Of the transaction coordinator; older ones are fenced. */
+    /** Epoch of the transaction coordinator. Markers with an older one are fenced. */
     coordinatorEpoch: int32,
   },
 );

@@ -1,6 +1,6 @@
-// LeaderChangeMessage: the control record with which a Raft leader begins its epoch.
+// LeaderChangeMessage: the control record that starts a Raft leader's epoch.
 //
-// v1 voters' directories (KIP-853).
+// v1 voter directories (KIP-853).
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int16, int32, message, uuid } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// SnapshotHeaderRecord: the control record that begins a snapshot.
+// SnapshotHeaderRecord: the control record that starts a snapshot.
 
 import type { Infer } from "../../schema.ts";
 import { int16, int64, message } from "../../schema.ts";

@@ -1,5 +1,5 @@
-// LegacyOffsetCommit (__consumer_offsets, type 0): the first form of a committed offset; only ever
-// read.
+// LegacyOffsetCommit (__consumer_offsets, type 0): the original format of a committed offset. It's
+// read but never written.
 
 import type { Infer } from "../../schema.ts";
 import { exactInt64, int32, int64, message, string } from "../../schema.ts";

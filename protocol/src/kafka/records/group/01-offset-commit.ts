@@ -1,6 +1,6 @@
 // OffsetCommit (__consumer_offsets, type 1): a committed offset.
 //
-// v1 alone has a time to expire; v3 leader epoch; v4 flexible, topic id.
+// Only v1 has an expiry time; v3 leader epoch; v4 flexible, topic id.
 
 import type { Infer } from "../../schema.ts";
 import { exactInt64, int32, int64, message, string, uuid } from "../../schema.ts";
@@ -22,7 +22,7 @@ export const OffsetCommitValue = message(
     leaderEpoch: int32.from(3).orElse(-1).ignorable(),
     metadata: string,
     commitTimestamp: int64,
-    /** -1: as the broker is configured. */
+    /** -1 uses the broker's setting. */
     expireTimestamp: int64.from(1).upTo(1).orElse(-1).ignorable(),
     topicId: uuid.from(4).tagged(0).ignorable(),
   },

@@ -1,4 +1,4 @@
-// ConsumerGroupTargetAssignmentMember (__consumer_offsets, type 7): what a member is meant to own.
+// ConsumerGroupTargetAssignmentMember (__consumer_offsets, type 7): a member's target assignment.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, message, string, uuid } from "../../schema.ts";

@@ -1,5 +1,5 @@
-// ConsumerGroupCurrentMemberAssignment (__consumer_offsets, type 8): what a member owns and still
-// has to give up.
+// ConsumerGroupCurrentMemberAssignment (__consumer_offsets, type 8): a member's assigned
+// partitions, and those pending revocation.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, int8, message, string, uuid } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// ShareGroupTargetAssignmentMember (__consumer_offsets, type 13): what a member is meant to read.
+// ShareGroupTargetAssignmentMember (__consumer_offsets, type 13): a member's target assignment.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, message, string, uuid } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// ShareGroupCurrentMemberAssignment (__consumer_offsets, type 14): what a member reads.
+// ShareGroupCurrentMemberAssignment (__consumer_offsets, type 14): a member's current assignment.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, int8, message, string, uuid } from "../../schema.ts";

@@ -1,5 +1,5 @@
-// ShareGroupStatePartitionMetadata (__consumer_offsets, type 15): which share partitions are set
-// up, or on their way in or out.
+// ShareGroupStatePartitionMetadata (__consumer_offsets, type 15): the share partitions that are
+// initializing, initialized or being deleted.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, message, string, uuid } from "../../schema.ts";

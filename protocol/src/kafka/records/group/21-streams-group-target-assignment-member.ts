@@ -1,5 +1,4 @@
-// StreamsGroupTargetAssignmentMember (__consumer_offsets, type 21): the tasks a member is meant to
-// run.
+// StreamsGroupTargetAssignmentMember (__consumer_offsets, type 21): a member's target tasks.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, message, string } from "../../schema.ts";

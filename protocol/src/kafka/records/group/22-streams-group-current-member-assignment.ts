@@ -1,5 +1,5 @@
-// StreamsGroupCurrentMemberAssignment (__consumer_offsets, type 22): the tasks a member runs and
-// still has to give up.
+// StreamsGroupCurrentMemberAssignment (__consumer_offsets, type 22): a member's current tasks, and
+// those pending revocation.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int32, int8, message, string } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// UnregisterBrokerRecord (metadata log, type 1): a broker is forgotten.
+// UnregisterBrokerRecord (metadata log, type 1): a broker was unregistered.
 
 import type { Infer } from "../../schema.ts";
 import { int32, int64, message } from "../../schema.ts";

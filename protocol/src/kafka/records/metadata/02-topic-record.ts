@@ -1,4 +1,4 @@
-// TopicRecord (metadata log, type 2): a topic came to be; its partitions follow.
+// TopicRecord (metadata log, type 2): a topic was created. Its partition records follow.
 
 import type { Infer } from "../../schema.ts";
 import { message, string, uuid } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// PartitionRecord (metadata log, type 3): a partition came to be, whole.
+// PartitionRecord (metadata log, type 3): a partition was created. Holds its full state.
 //
 // v1 log directories (KIP-858); v2 eligible leaders (KIP-966).
 

@@ -1,4 +1,4 @@
-// ConfigRecord (metadata log, type 4): a config was set, or with null goes back to its default.
+// ConfigRecord (metadata log, type 4): a config was set, or reset to its default with null.
 
 import type { Infer } from "../../schema.ts";
 import { int8, message, string } from "../../schema.ts";

@@ -1,5 +1,5 @@
-// PartitionChangeRecord (metadata log, type 5): what changed of a partition; each such change
-// raises its partition epoch, and its leader epoch when the leader is named.
+// PartitionChangeRecord (metadata log, type 5): the changed fields of a partition. Every change
+// bumps the partition epoch, and also the leader epoch if it sets the leader.
 //
 // v1 log directories (KIP-858); v2 eligible leaders (KIP-966).
 

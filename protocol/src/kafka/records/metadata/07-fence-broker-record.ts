@@ -1,5 +1,5 @@
-// FenceBrokerRecord (metadata log, type 7): older form of a fencing; BrokerRegistrationChangeRecord
-// has taken its place.
+// FenceBrokerRecord (metadata log, type 7): a broker was fenced. Superseded by
+// BrokerRegistrationChangeRecord.
 
 import type { Infer } from "../../schema.ts";
 import { int32, int64, message } from "../../schema.ts";

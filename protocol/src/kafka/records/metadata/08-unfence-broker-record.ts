@@ -1,5 +1,5 @@
-// UnfenceBrokerRecord (metadata log, type 8): older form of an unfencing;
-// BrokerRegistrationChangeRecord has taken its place.
+// UnfenceBrokerRecord (metadata log, type 8): a broker was unfenced. Superseded by
+// BrokerRegistrationChangeRecord.
 
 import type { Infer } from "../../schema.ts";
 import { int32, int64, message } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// RemoveTopicRecord (metadata log, type 9): a topic and all its partitions are gone.
+// RemoveTopicRecord (metadata log, type 9): a topic and all its partitions were deleted.
 
 import type { Infer } from "../../schema.ts";
 import { message, uuid } from "../../schema.ts";

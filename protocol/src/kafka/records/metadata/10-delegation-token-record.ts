@@ -1,4 +1,4 @@
-// DelegationTokenRecord (metadata log, type 10): a delegation token was made or renewed.
+// DelegationTokenRecord (metadata log, type 10): a delegation token was created or renewed.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int64, message, string } from "../../schema.ts";

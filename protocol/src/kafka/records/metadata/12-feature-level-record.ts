@@ -3,7 +3,7 @@
 import type { Infer } from "../../schema.ts";
 import { int16, message, string } from "../../schema.ts";
 
-/** What the nodes of a cluster may write, as all of them have to understand it (ADR 0018). */
+/** The feature that limits nodes to formats that the whole cluster understands (ADR 0018). */
 export const GOFKA_VERSION = "gofka.version";
 
 export const FeatureLevelRecord = message(

@@ -13,7 +13,7 @@ export const BrokerRegistrationChangeRecord = message(
     brokerEpoch: int64,
     /** -1: unfenced; 0: unchanged; 1: fenced. */
     fenced: int8.tagged(0),
-    /** 0: unchanged; 1: began. */
+    /** 0: unchanged; 1: controlled shutdown started. */
     inControlledShutdown: int8.from(1).tagged(1),
     logDirs: arrayOf(uuid).from(2).tagged(2),
     cordonedLogDirs: arrayOf(uuid).from(3).nullable().tagged(3).orElse(null),

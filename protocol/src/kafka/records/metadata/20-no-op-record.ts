@@ -1,5 +1,5 @@
-// NoOpRecord (metadata log, type 20): changes nothing. Kafka moves the committed offset forward by it; here it ends a
-// batch and says why that was written.
+// NoOpRecord (metadata log, type 20): changes nothing. Kafka uses it to advance the committed
+// offset. Gofka ends a batch with it to record why the batch was written.
 
 import type { Infer } from "../../schema.ts";
 import { int32, int64, message, string } from "../../schema.ts";
@@ -9,13 +9,16 @@ const OWN_TAG = 10_000;
 export const NoOpRecord = message(
   { name: "NoOpRecord", apiKey: 20, versions: [0, 0], flexibleFrom: 0 },
   {
-    /** Known to Gofka alone, as are those that follow: of so many records before this one. */
+    /**
+     * Number of preceding records that this one explains. This field and the following ones are
+     * Gofka's own.
+     */
     explains: int32.tagged(OWN_TAG).orElse(0),
-    /** When they were written, by the clock of the controller that did. */
+    /** Time when they were written, by the writing controller's clock. */
     writtenAtMs: int64.tagged(OWN_TAG + 1).orElse(0),
-    /** In words; empty: they speak for themselves. */
+    /** The reason, as text. Empty if it's obvious. */
     because: string.tagged(OWN_TAG + 2).orElse(""),
-    /** Who asked for it; empty: nobody did. */
+    /** The requester. Empty if no client requested the change. */
     askedBy: string.tagged(OWN_TAG + 3).orElse(""),
   },
 );

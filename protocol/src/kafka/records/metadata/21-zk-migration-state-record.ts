@@ -1,5 +1,5 @@
-// ZkMigrationStateRecord (metadata log, type 21): how far a migration from ZooKeeper is; of old
-// logs only.
+// ZkMigrationStateRecord (metadata log, type 21): the state of a migration from ZooKeeper. Appears
+// only in old logs.
 
 import type { Infer } from "../../schema.ts";
 import { int8, message } from "../../schema.ts";

@@ -1,5 +1,5 @@
-// BeginTransactionRecord (metadata log, type 23): the records up to the end or abort belong
-// together (KIP-868).
+// BeginTransactionRecord (metadata log, type 23): starts a group of records that apply atomically
+// (KIP-868).
 
 import type { Infer } from "../../schema.ts";
 import { message, string } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// EndTransactionRecord (metadata log, type 24): the records since the beginning count (KIP-868).
+// EndTransactionRecord (metadata log, type 24): commits the open metadata transaction (KIP-868).
 
 import type { Infer } from "../../schema.ts";
 import { message } from "../../schema.ts";

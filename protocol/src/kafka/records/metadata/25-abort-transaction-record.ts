@@ -1,5 +1,4 @@
-// AbortTransactionRecord (metadata log, type 25): the records since the beginning do not count
-// (KIP-868).
+// AbortTransactionRecord (metadata log, type 25): discards the open metadata transaction (KIP-868).
 
 import type { Infer } from "../../schema.ts";
 import { message, string } from "../../schema.ts";

@@ -1,4 +1,4 @@
-// RemoveDelegationTokenRecord (metadata log, type 26): a delegation token is gone.
+// RemoveDelegationTokenRecord (metadata log, type 26): a delegation token was removed.
 
 import type { Infer } from "../../schema.ts";
 import { message, string } from "../../schema.ts";

@@ -24,13 +24,13 @@ export const RemoteLogSegmentMetadataRecord = message(
     }),
     startOffset: int64,
     endOffset: int64,
-    /** Who says so. */
+    /** Broker that generated the event. */
     brokerId: int32,
     maxTimestampMs: int64,
     eventTimestampMs: int64,
     segmentLeaderEpochs: arrayOf(segmentLeaderEpoch),
     segmentSizeInBytes: int32,
-    /** What the remote storage wants to be told when the segment is read. */
+    /** Opaque data that the remote storage needs in order to read the segment. */
     customMetadata: bytes.nullable().orElse(null),
     /** 0 copy started, 1 copy finished, 2 deletion started, 3 deletion finished. */
     remoteLogSegmentState: int8,

@@ -1,5 +1,5 @@
-// RemoteLogSegmentMetadataUpdateRecord (__remote_log_metadata, type 1): another state of a segment in
-// remote storage (KIP-405).
+// RemoteLogSegmentMetadataUpdateRecord (__remote_log_metadata, type 1): a state change of a segment
+// in remote storage (KIP-405).
 
 import type { Infer } from "../../schema.ts";
 import { bytes, int32, int64, int8, message, struct, uuid } from "../../schema.ts";
@@ -12,7 +12,7 @@ export const RemoteLogSegmentMetadataUpdateRecord = message(
       topicIdPartition: struct(topicIdPartition),
       id: uuid,
     }),
-    /** Who says so. */
+    /** Broker that generated the event. */
     brokerId: int32,
     eventTimestampMs: int64,
     customMetadata: bytes.nullable().orElse(null),

@@ -1,5 +1,5 @@
-// RemoteLogSegmentMetadataSnapshotRecord (type 3): a segment in remote storage as a broker's own file
-// keeps it, where the partition goes without saying (KIP-405).
+// RemoteLogSegmentMetadataSnapshotRecord (type 3): a remote segment in a broker's local snapshot
+// file, where the partition is implied (KIP-405).
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, boolean, bytes, int32, int64, int8, message, uuid } from "../../schema.ts";

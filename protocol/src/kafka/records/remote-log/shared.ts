@@ -1,4 +1,4 @@
-// What several records of the remote log have in common.
+// Shapes that several remote log records have in common.
 
 import { int32, int64, string, uuid } from "../../schema.ts";
 
@@ -8,7 +8,7 @@ export const topicIdPartition = {
   partition: int32,
 };
 
-/** Where in the segment an epoch begins. */
+/** The offset at which a leader epoch starts in the segment. */
 export const segmentLeaderEpoch = {
   leaderEpoch: int32,
   offset: int64,

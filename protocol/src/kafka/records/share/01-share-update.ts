@@ -1,5 +1,4 @@
-// ShareUpdate (__share_group_state, type 1): what changed since the last snapshot of a share
-// partition.
+// ShareUpdate (__share_group_state, type 1): changes to a share partition since its last snapshot.
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int16, int32, int64, int8, message, string, uuid } from "../../schema.ts";

@@ -1,6 +1,6 @@
 // TransactionLog (__transaction_state, type 0): the state of one transactional id.
 //
-// v1 flexible, the ids before and after and the client's transaction version (KIP-890).
+// v1 flexible, previous and next producer ids, and the client's transaction version (KIP-890).
 
 import type { Infer } from "../../schema.ts";
 import { arrayOf, int16, int32, int64, int8, message, string } from "../../schema.ts";
