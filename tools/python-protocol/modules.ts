@@ -1,7 +1,7 @@
 // Which messages the Python client has, in which modules, and the frame of such a module.
 
 import { apis } from "../../protocol/src/kafka/api-keys.ts";
-import { requestHeaderVersion } from "../../protocol/src/kafka/header-versions.ts";
+import { requestHeaderVersion } from "../../protocol/src/kafka/frame.ts";
 import { messagesByName } from "../../protocol/src/kafka/registry.ts";
 import type { Message, Shape } from "../../protocol/src/kafka/schema.ts";
 import { renderMessage } from "./classes.ts";

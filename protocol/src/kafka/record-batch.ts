@@ -3,7 +3,6 @@
 
 export * from "./record-batch/build.ts";
 export * from "./record-batch/check.ts";
-export type * from "./record-batch/check-result.ts";
 export {
   bytesOfBits,
   DigestWriter,
@@ -19,11 +18,9 @@ export {
 export type { KeyDigests } from "./record-batch/compaction.ts";
 export * from "./record-batch/end-marker.ts";
 export * from "./record-batch/header.ts";
-export * from "./record-batch/inflate.ts";
+export * from "./record-batch/compression.ts";
 export { readBatchCheck } from "./record-batch/jobs.ts";
 export * from "./record-batch/old-formats.ts";
-export * from "./record-batch/recompress.ts";
 export * from "./record-batch/records.ts";
-export * from "./record-batch/walk.ts";
 export type { CodecName } from "../codec/compression.ts";
 export { codecNames } from "../codec/compression.ts";

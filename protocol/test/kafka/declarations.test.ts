@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { apiOf, apis } from "../../src/kafka/api-keys.ts";
 import { describeError, ErrorCode, errorDescriptions } from "../../src/kafka/error-codes.ts";
-import { requestHeaderVersion, responseHeaderVersion } from "../../src/kafka/header-versions.ts";
+import { requestHeaderVersion, responseHeaderVersion } from "../../src/kafka/frame.ts";
 import type { AnyField, Message, Shape, Spec } from "../../src/kafka/schema.ts";
 import { declaredMessages, declaredRecords, versionsOf } from "./support/declared.ts";
 

@@ -7,7 +7,7 @@
 import type { Fault, Outcome } from "../../../protocol/src/base/outcome.ts";
 import type { TopicSettings } from "../../config/topic-config.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { refuse } from "../../../protocol/src/kafka/record-batch/check-result.ts";
+import { refuse } from "../../../protocol/src/kafka/record-batch/check.ts";
 import type {
   BatchAccepted,
   BatchCheck,

@@ -7,14 +7,13 @@
 import type { AnyField, Message, Shape, Spec, UnknownTag } from "../schema.ts";
 import type { Target } from "../schema/target.ts";
 import { fallbackOf, isField, isHere, isNullable } from "../schema/target.ts";
-import { defaultTest } from "./default-test.ts";
 import { JsonError } from "./json-error.ts";
 import type { Json, JsonObject } from "./text.ts";
 import { doubleJson, integerJson, isJsonObject, isRawNumber, isWhole } from "./text.ts";
 
 export type Value = Record<string, unknown>;
 
-export type ShownJson = {
+type ShownJson = {
   /** Includes unknown tagged fields, as `unknownTags: [{tag, bytes}]`. */
   readonly unknownTags?: boolean;
   /** Formats record batches. Default: base64. */
@@ -236,4 +235,38 @@ function booleanIn(json: Json): boolean {
 function stringIn(json: Json): string {
   if (typeof json !== "string") throw new JsonError("is no string", json);
   return json;
+}
+
+
+type Test = (value: unknown) => boolean;
+
+/**
+ * Returns a test for whether a value is the field's default, matching how the encoder decides to omit
+ * a tagged field (schema/encoder.ts). A struct that holds unknown tags is never the default.
+ */
+function defaultTest(spec: Spec, target: Target): Test {
+  if (spec.fallback === null) return (value) => value === null;
+  switch (spec.wire) {
+    case "array":
+    case "bytes":
+      return (value) => value !== null && (value as { length: number }).length === 0;
+    case "struct":
+      return structTest(spec.element as Shape, target);
+    default: {
+      const fallback = fallbackOf(spec, target);
+      return (value) => value === fallback;
+    }
+  }
+}
+
+function structTest(shape: Shape, target: Target): Test {
+  const tests = Object.entries(shape).map(
+    ([name, { spec }]) => [name, defaultTest(spec, target)] as const,
+  );
+  return (value) => {
+    if (value === null) return false;
+    const struct = value as Record<string, unknown> & { unknownTags?: readonly UnknownTag[] };
+    if (struct.unknownTags !== undefined && struct.unknownTags.length > 0) return false;
+    return tests.every(([name, isDefault]) => isDefault(struct[name]));
+  };
 }

@@ -39,7 +39,7 @@ import {
   writeInt64,
   writeTimestamp,
 } from "./header.ts";
-import { codecNameOf, recordBytesOf } from "./inflate.ts";
+import { codecNameOf, recordBytesOf } from "./compression.ts";
 import { readRecordTime } from "./records.ts";
 
 /** Length, attributes, two deltas, two empty fields and no headers. */

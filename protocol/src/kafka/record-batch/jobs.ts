@@ -2,10 +2,10 @@
 
 import { failure, FaultRaised, need } from "../../base/outcome.ts";
 import { codecNames } from "../../codec/compression.ts";
+import type { BatchCheck, ProduceRules } from "./check.ts";
 import { checkRecords } from "./check.ts";
-import type { BatchCheck, ProduceRules } from "./check-result.ts";
 import { digestKeys, DigestWriter, rebuildBatches } from "./compaction.ts";
-import { recompress } from "./recompress.ts";
+import { recompress } from "./compression.ts";
 
 type JobOptions = Readonly<Record<string, number | string | boolean>>;
 

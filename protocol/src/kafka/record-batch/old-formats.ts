@@ -23,7 +23,7 @@ import {
   readInt32,
   readInt64,
 } from "./header.ts";
-import { INFLATED_BYTES_MAX } from "./inflate.ts";
+import { INFLATED_BYTES_MAX } from "./compression.ts";
 
 type OldMessage = {
   readonly offset: number;

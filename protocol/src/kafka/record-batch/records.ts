@@ -14,7 +14,7 @@ import {
   recordCountOf,
   timestampOf,
 } from "./header.ts";
-import { INFLATED_BYTES_MAX, recordBytesOf } from "./inflate.ts";
+import { INFLATED_BYTES_MAX, recordBytesOf } from "./compression.ts";
 
 export type RecordHeader = { readonly key: string; readonly value: Uint8Array | null };
 

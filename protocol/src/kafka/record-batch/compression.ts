@@ -1,11 +1,10 @@
-// From the bytes of a batch to the bytes of its records: inflated where they are compressed, and
-// never to more than the caller allows.
+// Decompresses a batch's records, within a size limit, and recompresses them with another codec.
 
 import type { Outcome } from "../../base/outcome.ts";
-import { failure } from "../../base/outcome.ts";
+import { failure, success } from "../../base/outcome.ts";
 import type { CodecName } from "../../codec/compression.ts";
-import { codecNames, decompress } from "../../codec/compression.ts";
-import { batchSizeOf, codecOf, recordsAt } from "./header.ts";
+import { codecNames, codecNumber, compress, decompress } from "../../codec/compression.ts";
+import { attributesAt, batchLengthAt, batchSizeOf, codecMask, codecOf, lengthOverhead, recordsAt, stampCrc, writeInt32 } from "./header.ts";
 
 /** Decompression limit for readers. It's at least as high as any limit that a broker applies. */
 export const INFLATED_BYTES_MAX = 1024 * 1024 * 1024;
@@ -44,4 +43,29 @@ export function recordBytesOf(
   if (codec === undefined)
     return failure("corrupt", `the batch has the unknown compression type ${codecOf(batch, at)}`);
   return inflate(codec, stored, inflatedBytesMax);
+}
+
+
+/**
+ * Returns a copy of the batch compressed with `codec`, or the batch itself if it already is. Used
+ * when the topic's compression.type requires it. The records don't change.
+ */
+export function recompress(
+  batch: Uint8Array,
+  codec: CodecName,
+  inflatedBytesMax: number,
+  level?: number,
+): Outcome<Uint8Array> {
+  if (codecNameOf(batch) === codec) return success(batch);
+  const records = recordBytesOf(batch, 0, inflatedBytesMax);
+  if (!records.ok) return records;
+  const stored = compress(codec, records.value, level);
+  const rewritten = new Uint8Array(recordsAt + stored.byteLength);
+  rewritten.set(batch.subarray(0, recordsAt));
+  rewritten.set(stored, recordsAt);
+  writeInt32(rewritten, batchLengthAt, rewritten.byteLength - lengthOverhead);
+  const low = attributesAt + 1;
+  rewritten[low] = ((rewritten[low] ?? 0) & ~codecMask) | codecNumber(codec);
+  stampCrc(rewritten);
+  return success(rewritten);
 }
