@@ -75,7 +75,7 @@ function skipTags(reader: Reader): void {
     const tag = reader.uvarint();
     if (tag <= before)
       throw new WireError(
-        `tagged field ${tag} follows field ${before}, and they have to ascend`,
+        `tagged field ${tag} follows field ${before}, but tags must be in ascending order`,
         reader.at,
       );
     before = tag;

@@ -82,7 +82,7 @@ export function batchToJson(batch: Uint8Array, keys: HeaderKeys = "text"): JsonO
   const size = batchSizeAt(batch, 0);
   if (batch.byteLength > magicAt && magicOf(batch) !== 2) {
     throw new WireError(
-      `the batch has record format ${magicOf(batch)}, and only 2 is read`,
+      `the batch has record format ${magicOf(batch)}, but only format 2 is supported`,
       magicAt,
       "RecordBatch",
     );
@@ -176,7 +176,7 @@ function headerFor({ records: _records, ...value }: Value, count: number, bytesC
 
 function compressed(codec: number, records: Uint8Array): Uint8Array {
   const name = codecNames[codec];
-  if (name === undefined) throw new JsonError(`name compression ${codec}`).under("attributes");
+  if (name === undefined) throw new JsonError(`specify the unknown compression type ${codec}`).under("attributes");
   return records.byteLength === 0 ? records : compress(name, records);
 }
 

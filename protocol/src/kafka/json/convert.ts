@@ -86,7 +86,7 @@ function structOut(fields: readonly Field[], value: Value, shown: ShownJson): Js
 }
 
 function structIn(fields: readonly Field[], target: Target, json: Json): Value {
-  if (!isJsonObject(json)) throw new JsonError("is no object", json);
+  if (!isJsonObject(json)) throw new JsonError("is not an object", json);
   const value: Value = {};
   let seen = 0;
   for (const field of fields) {
@@ -105,12 +105,12 @@ function structIn(fields: readonly Field[], target: Target, json: Json): Value {
 
 function absent({ name, isHere: here, isTagged, fallback }: Field, target: Target): unknown {
   if (!here || isTagged) return fallback;
-  throw new JsonError(`is missing; version ${target.version} has it`).under(name);
+  throw new JsonError(`is required in version ${target.version}`).under(name);
 }
 
 function fieldIn(field: Field, json: Json, { version }: Target): unknown {
   const { name } = field;
-  if (!field.isHere) throw new JsonError(`is no field of version ${version}`).under(name);
+  if (!field.isHere) throw new JsonError(`is not a field of version ${version}`).under(name);
   if (json !== null) return JsonError.within(name, () => field.in(json));
   if (!field.isNullable)
     throw new JsonError(`is null, not allowed in version ${version}`).under(name);
@@ -120,17 +120,17 @@ function fieldIn(field: Field, json: Json, { version }: Target): unknown {
 function refuseUnknown(fields: readonly Field[], json: JsonObject): never {
   const known = new Set(fields.map(({ name }) => name));
   const unknown = Object.keys(json).find((name) => name !== "unknownTags" && !known.has(name));
-  throw new JsonError("is no field in any version").under(String(unknown));
+  throw new JsonError("is not a field in any version").under(String(unknown));
 }
 
 function tagsIn(json: Json, target: Target): readonly UnknownTag[] {
   if (!target.flexible) throw new JsonError(`are not possible in version ${target.version}`);
-  if (!Array.isArray(json)) throw new JsonError("is no array", json);
+  if (!Array.isArray(json)) throw new JsonError("is not an array", json);
   return (json as readonly Json[]).map((entry, i) =>
     JsonError.within(`[${i}]`, () => {
-      if (!isJsonObject(entry)) throw new JsonError("is no object", entry);
+      if (!isJsonObject(entry)) throw new JsonError("is not an object", entry);
       const { tag, bytes } = entry;
-      if (typeof tag !== "number") throw new JsonError("is no number", tag).under("tag");
+      if (typeof tag !== "number") throw new JsonError("is not a number", tag).under("tag");
       return { tag, bytes: JsonError.within("bytes", () => bytesIn(bytes ?? null)) };
     }),
   );
@@ -171,7 +171,7 @@ function arrayConverters(element: Shape | AnyField, target: Target): { out: Out;
   return {
     out: (values: readonly never[], shown) => values.map((value) => out(value, shown)),
     in: (json) => {
-      if (!Array.isArray(json)) throw new JsonError("is no array", json);
+      if (!Array.isArray(json)) throw new JsonError("is not an array", json);
       return (json as readonly Json[]).map((item, i) =>
         JsonError.within(`[${i}]`, () => read(item)),
       );
@@ -195,7 +195,7 @@ const base64Text = /^[A-Za-z0-9+/]*={0,2}$/;
 
 function bytesIn(json: Json): Uint8Array {
   if (typeof json !== "string" || json.length % 4 !== 0 || !base64Text.test(json)) {
-    throw new JsonError("is no base64", json);
+    throw new JsonError("is not base64", json);
   }
   const { buffer, byteOffset, byteLength } = Buffer.from(json, "base64");
   return new Uint8Array(buffer, byteOffset, byteLength);
@@ -204,7 +204,7 @@ function bytesIn(json: Json): Uint8Array {
 function bigintIn(json: Json): bigint {
   if (typeof json === "number" && Number.isSafeInteger(json)) return BigInt(json);
   if (isRawNumber(json) && isWhole(json)) return BigInt(json.rawJSON);
-  throw new JsonError("is no integer", json);
+  throw new JsonError("is not an integer", json);
 }
 
 function wideOut(value: unknown): Json {
@@ -217,14 +217,14 @@ function wideIn(json: Json): number | bigint {
 
 function numberIn(json: Json): number {
   if (typeof json === "number" && Number.isInteger(json)) return json;
-  throw new JsonError("is no integer of that size", json);
+  throw new JsonError("is not an integer of that size", json);
 }
 
 function doubleIn(json: Json): number {
   if (typeof json === "number") return json;
   if (isRawNumber(json)) return Number(json.rawJSON);
   if (json === "NaN" || json === "Infinity" || json === "-Infinity") return Number(json);
-  throw new JsonError("is no number", json);
+  throw new JsonError("is not a number", json);
 }
 
 function booleanIn(json: Json): boolean {
@@ -233,7 +233,7 @@ function booleanIn(json: Json): boolean {
 }
 
 function stringIn(json: Json): string {
-  if (typeof json !== "string") throw new JsonError("is no string", json);
+  if (typeof json !== "string") throw new JsonError("is not a string", json);
   return json;
 }
 

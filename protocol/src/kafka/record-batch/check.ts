@@ -81,20 +81,20 @@ export function checkProducedBatch(batch: Uint8Array, rules: ProduceRules): Batc
 export function checkHeader(batch: Uint8Array, rules: ProduceRules): BatchRefusal | undefined {
   if (batch.byteLength > magicAt && magicOf(batch) < 2) {
     return invalid(
-      `record format ${magicOf(batch)} is not supported; use a client that writes format 2, as those since Kafka 0.11 do`,
+      `record format ${magicOf(batch)} is not supported; use a client for Kafka 0.11 or newer, which writes format 2`,
     );
   }
   const size = batchSizeAt(batch, 0);
   if (size === impossibleBatch) {
     return refuse(
       ErrorCode.CORRUPT_MESSAGE,
-      "the length or the magic in the batch's header is impossible",
+      "the length or magic in the batch header is invalid",
     );
   }
   if (size === 0)
-    return invalid(`the batch is cut short: there are ${batch.byteLength} bytes of it`);
+    return invalid(`the batch is cut short after ${batch.byteLength} bytes`);
   if (size < batch.byteLength)
-    return invalid("a produce request may hold one batch for a partition, and this one holds more");
+    return invalid("a produce request may hold only one batch per partition, but this one holds more");
   return checkCodec(batch, rules) ?? checkSize(size, rules) ?? checkFields(batch, rules);
 }
 
@@ -119,11 +119,11 @@ export function checkSize(
   { maxMessageBytes, segmentBytes }: Pick<ProduceRules, "maxMessageBytes" | "segmentBytes">,
 ): BatchRefusal | undefined {
   if (size > maxMessageBytes) {
-    const message = `the batch has ${size} bytes, and max.message.bytes allows ${maxMessageBytes}`;
+    const message = `the batch has ${size} bytes, but max.message.bytes allows ${maxMessageBytes}`;
     return refuse(ErrorCode.MESSAGE_TOO_LARGE, message);
   }
   if (size > segmentBytes) {
-    const message = `the batch has ${size} bytes, and does not fit a segment: segment.bytes is ${segmentBytes}`;
+    const message = `the batch has ${size} bytes and does not fit in a segment: segment.bytes is ${segmentBytes}`;
     return refuse(ErrorCode.RECORD_LIST_TOO_LARGE, message);
   }
   return undefined;
@@ -137,20 +137,20 @@ function checkFields(batch: Uint8Array, rules: ProduceRules): BatchRefusal | und
     return invalid("the base offset or the producer id of the batch is above 2^53");
   if (baseOffsetOf(batch) !== 0) {
     return invalid(
-      `the base offset of the batch is ${baseOffsetOf(batch)}, and producers have to send 0`,
+      `the base offset of the batch is ${baseOffsetOf(batch)}, but producers have to send 0`,
     );
   }
   const count = recordCountOf(batch);
   if (count <= 0 || lastOffsetDeltaOf(batch) !== count - 1) {
     return invalid(
-      `the batch's header has ${count} records and the last offset delta ${lastOffsetDeltaOf(batch)}, which do not fit`,
+      `the batch's header has ${count} records, which does not match its last offset delta ${lastOffsetDeltaOf(batch)}`,
     );
   }
   if (isControl(batch)) return invalid("clients may not write control batches");
   const producerId = producerIdOf(batch);
   if (producerId > noProducerId && baseSequenceOf(batch) < 0 && rules.mayLackSequence !== true) {
     return invalid(
-      `producer ${producerId} sent the impossible sequence number ${baseSequenceOf(batch)}`,
+      `producer ${producerId} sent the invalid sequence number ${baseSequenceOf(batch)}`,
     );
   }
   return undefined;
@@ -176,7 +176,7 @@ export function checkRecords(batch: Uint8Array, rules: ProduceRules): BatchCheck
 
 function tooMuch({ inflatedBytesMax, maxMessageBytes }: ProduceRules): string {
   const bound = `more than ${inflatedBytesMax} bytes when it is decompressed`;
-  return `the batch has ${bound}, a limit that follows from max.message.bytes=${maxMessageBytes}`;
+  return `the batch has ${bound}, a limit derived from max.message.bytes=${maxMessageBytes}`;
 }
 
 // ---------------------------------------------------------------- records
@@ -348,13 +348,13 @@ class Walk {
     reader.at += 1; // attributes, unused
     this.delta = this.#readDelta();
     if (reader.varint() !== index || reader.bad) {
-      return this.#refuse(`record ${index} of the batch has another offset delta than ${index}`);
+      return this.#refuse(`record ${index} of the batch has an offset delta other than ${index}`);
     }
     const keyLength = skipBytes(reader, end);
     const valueLength = skipBytes(reader, end);
     this.hasKey = keyLength >= 0;
     if (keyLength < -1 || valueLength < -1 || !skipHeaders(reader, end) || reader.at !== end) {
-      return this.#refuse(`the lengths in record ${index} of the batch do not fit one another`);
+      return this.#refuse(`the lengths in record ${index} of the batch are inconsistent`);
     }
     return end;
   }
@@ -455,7 +455,7 @@ class Walk {
     const bounds = `${this.#earliestMs} to ${this.#latestMs}`;
     this.#badTimestamp(
       index,
-      `the timestamp ${timestamp} is outside of ${bounds}, which message.timestamp.before.max.ms and message.timestamp.after.max.ms allow`,
+      `the timestamp ${timestamp} is outside the range ${bounds} set by message.timestamp.before.max.ms and message.timestamp.after.max.ms`,
     );
   }
 

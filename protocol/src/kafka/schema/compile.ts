@@ -39,7 +39,7 @@ function generate(
   target: Target,
   traced: boolean,
 ): { source: string; fallbacks: unknown[] } {
-  assert(/^\w+$/.test(target.name), `${target.name} is no message name`);
+  assert(/^\w+$/.test(target.name), `${target.name} is not a valid message name`);
   const g = new Generator(target, traced);
   const read = addReader(g, shape, target.name);
   const write = addWriter(g, shape, target.name);

@@ -63,7 +63,7 @@ export class Generator {
 /** Returns a shape's fields, after checking that their names are safe to use in source code. */
 export function fieldsOf(shape: Shape): readonly [key: string, spec: Spec][] {
   return Object.entries(shape).map(([key, { spec }]) => {
-    assert(NAME.test(key), `${key} is no field name`);
+    assert(NAME.test(key), `${key} is not a valid field name`);
     return [key, spec];
   });
 }

@@ -41,7 +41,7 @@ function badTagEnd(r: Reader, tag: number, end: number): never {
 
 /** KIP-482 requires tags to be ascending and unique. */
 function badTagOrder(r: Reader, tag: number, before: number): never {
-  const what = tag === before ? "is there twice" : `comes after ${before}`;
+  const what = tag === before ? "appears twice" : `comes after ${before}`;
   throw new WireError(`tagged field ${tag} ${what}`, r.at);
 }
 

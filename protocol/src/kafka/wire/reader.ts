@@ -73,7 +73,7 @@ export class Reader {
   take(count: number): number {
     const at = this.at;
     if (count > this.end - at) {
-      throw new WireError(`${count} more bytes are needed, and ${this.end - at} are left`, at);
+      throw new WireError(`${count} more bytes are needed, but only ${this.end - at} are left`, at);
     }
     this.at = at + count;
     return at;
@@ -178,7 +178,7 @@ export class Reader {
   }
 
   private notNull<T>(value: T | null, what: string): T {
-    if (value === null) throw new WireError(`it is null, and has to be ${what}`, this.at);
+    if (value === null) throw new WireError(`unexpected null, expected ${what}`, this.at);
     return value;
   }
 
@@ -263,7 +263,7 @@ export class Reader {
 
   /** Returns the count, or throws if it means null. */
   some(count: number): number {
-    if (count < 0) throw new WireError("it is null, and has to be an array", this.at);
+    if (count < 0) throw new WireError("unexpected null, expected an array", this.at);
     return count;
   }
 
@@ -278,7 +278,7 @@ export class Reader {
     const mark = this.int8();
     if (mark !== -1 && mark !== 1)
       throw new WireError(
-        `the mark of a nullable struct is ${mark}, which is neither present nor null`,
+        `a nullable struct has the invalid presence marker ${mark}`,
         this.at - 1,
       );
     return mark === 1;
@@ -291,7 +291,7 @@ export class Reader {
     const mark = this.uvarint();
     if (mark > 1)
       throw new WireError(
-        `the mark of a nullable struct is ${mark}, which is neither present nor null`,
+        `a nullable struct has the invalid presence marker ${mark}`,
         this.at - 1,
       );
     return mark === 1;

@@ -338,7 +338,7 @@ function textBytes(value: string): number {
   const length = Buffer.byteLength(value);
   if (length > STRING_BYTES_MAX) {
     throw new DraftError(
-      `a string of ${length} bytes is too long: it may have ${STRING_BYTES_MAX}`,
+      `a string of ${length} bytes is too long: the limit is ${STRING_BYTES_MAX}`,
     );
   }
   return length;
