@@ -35,7 +35,7 @@ function bentLengths(spec: Spec, target: Target): Bent[] {
       { how: "of a varint of 32 bits", hex: "ffffffff0f", what: /more than 31 bits/ },
       { how: "of a varint of six bytes", hex: "808080808000", what: /more than 31 bits/ },
     ];
-    if (!nullable) bents.push({ how: "null", hex: "00", what: /^it is null, and has to be/ });
+    if (!nullable) bents.push({ how: "null", hex: "00", what: /^unexpected null, expected/ });
     return bents;
   }
   const short = spec.wire === "string";
@@ -50,7 +50,7 @@ function bentLengths(spec: Spec, target: Target): Bent[] {
     { how: "of the least length", hex: short ? "8000" : "80000000", what: /-32768|-2147483648/ },
   ];
   const none = short ? "ffff" : "ffffffff";
-  if (!nullable) bents.push({ how: "null", hex: none, what: /^it is null, and has to be/ });
+  if (!nullable) bents.push({ how: "null", hex: none, what: /^unexpected null, expected/ });
   return bents;
 }
 
@@ -64,7 +64,7 @@ function bentsOfField(spec: Spec, target: Target): Bent[] {
       const bad = {
         how: "marked neither there nor null",
         hex: "02",
-        what: /the mark of a nullable struct is 2/,
+        what: /a nullable struct has the invalid presence marker 2/,
       };
       return [cutOff, bad];
     }
@@ -99,7 +99,7 @@ function bentsOfTags(): Bent[] {
   return [
     { how: "left out", hex: "", cut: true, what: tooLong },
     { how: "fewer than counted", hex: `02${tag}00`, cut: true, what: tooLong },
-    { how: "twice the same", hex: `02${tag}00${tag}00`, what: /is there twice/ },
+    { how: "twice the same", hex: `02${tag}00${tag}00`, what: /appears twice/ },
     { how: "descending", hex: `02${tag}00${smallerTag}00`, what: /comes after/ },
     { how: "longer than what is left", hex: `01${tag}ff3f00`, what: /a tagged field of/ },
     { how: "numbered without end", hex: "018080808080", what: /more than 31 bits/ },
@@ -112,7 +112,7 @@ function bentsOfTagged(spec: Spec): Bent[] {
   if (spec.tag < 0) return [];
   return [
     { how: "larger than its value", hex: "", tagged: "padded", what: /should end at byte/ },
-    { how: "given twice", hex: "", tagged: "twice", what: /is there twice/ },
+    { how: "given twice", hex: "", tagged: "twice", what: /appears twice/ },
   ];
 }
 

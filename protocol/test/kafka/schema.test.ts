@@ -185,7 +185,7 @@ describe("a declared message", () => {
     );
     assert.equal(
       complaint(0, "ffff"),
-      "Sample v0 name: it is null, and has to be a string (at byte 2)",
+      "Sample v0 name: unexpected null, expected a string (at byte 2)",
     );
     assert.equal(
       complaint(2, "036162 00000007 01 00 01 01 0a 00000005 ffffffff 00 00"),
@@ -193,7 +193,7 @@ describe("a declared message", () => {
     );
     assert.match(
       complaint(3, "036162 00000007 01 00 03 00"),
-      /^Sample v3 cursor: the mark of a nullable struct is 3/,
+      /^Sample v3 cursor: a nullable struct has the invalid presence marker 3/,
     );
   });
 

@@ -140,7 +140,7 @@ describe("Reader", () => {
     r.int16();
     assert.throws(() => r.int32(), {
       position: 2,
-      what: "4 more bytes are needed, and 3 are left",
+      what: "4 more bytes are needed, but only 3 are left",
     });
     assert.equal(r.at, 2);
   });

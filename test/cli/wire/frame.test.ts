@@ -93,7 +93,7 @@ describe("a captured request", () => {
     ["0212 0003 00000001 ffff 00", /unknown API key 530 [^]+ for a response, pass --api/],
     [
       "0012 0003 00000001 0009 6d65",
-      /RequestHeader v2 clientId: 9 more bytes are needed, and 2 are left/,
+      /RequestHeader v2 clientId: 9 more bytes are needed, but only 2 are left/,
     ],
     [whole.slice(0, -4), /the first four bytes would be the length 21, but 19 bytes follow/],
     [`${asked} 00`, /ApiVersionsRequest v3: 1 bytes follow its end \(at byte 21\)/],

@@ -128,7 +128,7 @@ describe("gofka wire", () => {
       [
         "00",
         ["decode", "--message", "ResponseHeader", "--version", "0"],
-        /ResponseHeader v0 correlationId: 4 more bytes are needed, and 1 are left \(at byte 0\)/,
+        /ResponseHeader v0 correlationId: 4 more bytes are needed, but only 1 are left \(at byte 0\)/,
       ],
       [
         "00",

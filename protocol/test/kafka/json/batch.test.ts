@@ -75,7 +75,7 @@ describe("a record batch as JSON", () => {
       [Uint8Array.of(...batch, 0), /RecordBatch: 1 bytes follow its end \(at byte 77\)/],
       [
         bent(16, 1),
-        /RecordBatch: the batch has record format 1, and only 2 is read \(at byte 16\)/,
+        /RecordBatch: the batch has record format 1, but only format 2 is supported \(at byte 16\)/,
       ],
       [bent(22, 5), /RecordBatch records: the batch has the unknown compression type 5/],
       [bent(22, 1), /RecordBatch records: gzip/],
@@ -94,7 +94,7 @@ describe("a record batch as JSON", () => {
 
   it("rejects invalid JSON and names the field", () => {
     const json = batchToJson(buildBatch([record]));
-    assert.throws(() => batchFromJson({ ...json, attributes: 7 }), /attributes name compression 7/);
+    assert.throws(() => batchFromJson({ ...json, attributes: 7 }), /attributes specify the unknown compression type 7/);
     assert.throws(() => batchFromJson({ ...json, records: [{}] }), /records\[0\]\.offsetDelta/);
     assert.throws(() => batchFromJson({ ...json, magic: 300 }), /magic/);
   });

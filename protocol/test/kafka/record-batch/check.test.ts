@@ -123,12 +123,12 @@ test("rejects invalid header fields", () => {
   assertRefused(
     b.buildBatch(three, noSequence),
     INVALID_RECORD,
-    /producer 9 sent the impossible sequence number -1/,
+    /producer 9 sent the invalid sequence number -1/,
   );
   const nobody = { producerId: -2, baseSequence: -1 };
   assert.ok(b.checkProducedBatch(b.buildBatch(three, nobody), rulesOf({})).ok, "as if it were -1");
   const uneven = bent((bytes) => b.writeInt32(bytes, b.lastOffsetDeltaAt, 7));
-  assertRefused(uneven, INVALID_RECORD, /has 3 records and the last offset delta 7/);
+  assertRefused(uneven, INVALID_RECORD, /has 3 records, which does not match its last offset delta 7/);
   for (const codec of [5, 6, 7]) {
     const batch = bent((bytes) => (bytes[b.attributesAt + 1] = codec));
     assertRefused(batch, UNSUPPORTED_COMPRESSION_TYPE, /unknown compression type/);
@@ -156,7 +156,7 @@ test("validates offset deltas of one, two and three bytes", () => {
         const bent = batch.slice();
         bent[byte]! ^= 2;
         b.stampCrc(bent);
-        assertRefused(bent, INVALID_RECORD, new RegExp(`another offset delta than ${index}$`));
+        assertRefused(bent, INVALID_RECORD, new RegExp(`an offset delta other than ${index}$`));
       }
     }
     // Skip the length, attributes and timestamp, the offset delta, then key, value and header

@@ -94,7 +94,7 @@ test("applies the topic's bounds to nanosecond timestamps", () => {
     assert.ok(!check.ok && check.errorCode === ErrorCode.INVALID_TIMESTAMP);
     const [{ batchIndex, message } = assert.fail("no record is named")] = check.recordErrors;
     assert.equal(batchIndex, all.length - 1);
-    assert.match(message, /timestamp 1700000000000000001 is outside of/);
+    assert.match(message, /timestamp 1700000000000000001 is outside the range/);
   }
   const longAgo = checkProducedBatch(batchWith([-(2n ** 60n)]), rulesOf({ beforeMaxMs: 1_000 }));
   assert.ok(!longAgo.ok && longAgo.errorCode === ErrorCode.INVALID_TIMESTAMP);

@@ -8,49 +8,49 @@ from .._errors import BrokerError
 
 
 class UnknownServerError(BrokerError):
-    """Something unforeseen went wrong on the server."""
+    """An unexpected error occurred on the server."""
 
     code = -1
     name = "UNKNOWN_SERVER_ERROR"
-    meaning = "Something unforeseen went wrong on the server"
+    meaning = "An unexpected error occurred on the server"
     advice = "Look into the broker's log"
 
 
 class OffsetOutOfRangeError(BrokerError):
-    """The offset lies outside what the partition holds."""
+    """The offset is outside the partition's range."""
 
     code = 1
     name = "OFFSET_OUT_OF_RANGE"
-    meaning = "The offset lies outside what the partition holds"
+    meaning = "The offset is outside the partition's range"
     advice = "Seek, or set auto_offset_reset to earliest or latest"
 
 
 class CorruptMessageError(BrokerError):
-    """A checksum, a length or another invariant of the batch does not hold."""
+    """The batch has an invalid checksum or length, or is otherwise corrupt."""
 
     code = 2
     name = "CORRUPT_MESSAGE"
-    meaning = "A checksum, a length or another invariant of the batch does not hold"
+    meaning = "The batch has an invalid checksum or length, or is otherwise corrupt"
     advice = "Damaged on the way or on disk; it is retried"
     retriable = True
 
 
 class UnknownTopicOrPartitionError(BrokerError):
-    """This node knows no such topic or partition."""
+    """The topic or partition is unknown to this node."""
 
     code = 3
     name = "UNKNOWN_TOPIC_OR_PARTITION"
-    meaning = "This node knows no such topic or partition"
+    meaning = "The topic or partition is unknown to this node"
     advice = "Create the topic, check its name, or wait if it was just created"
     retriable = True
 
 
 class InvalidFetchSizeError(BrokerError):
-    """The requested fetch size cannot be used."""
+    """The requested fetch size is invalid."""
 
     code = 4
     name = "INVALID_FETCH_SIZE"
-    meaning = "The requested fetch size cannot be used"
+    meaning = "The requested fetch size is invalid"
     advice = ""
 
 
@@ -94,11 +94,11 @@ class BrokerNotAvailableError(BrokerError):
 
 
 class ReplicaNotAvailableError(BrokerError):
-    """The replica is not here, or not ready."""
+    """The replica is not on this node, or is not ready."""
 
     code = 9
     name = "REPLICA_NOT_AVAILABLE"
-    meaning = "The replica is not here, or not ready"
+    meaning = "The replica is not on this node, or is not ready"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -131,21 +131,21 @@ class OffsetMetadataTooLargeError(BrokerError):
 
 
 class NetworkError(BrokerError):
-    """The connection ended before an answer came (told by clients only)."""
+    """The connection closed before a response arrived (reported by clients only)."""
 
     code = 13
     name = "NETWORK_EXCEPTION"
-    meaning = "The connection ended before an answer came (told by clients only)"
+    meaning = "The connection closed before a response arrived (reported by clients only)"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
 
 class CoordinatorLoadInProgressError(BrokerError):
-    """The coordinator is still reading its log."""
+    """The coordinator is still loading its state."""
 
     code = 14
     name = "COORDINATOR_LOAD_IN_PROGRESS"
-    meaning = "The coordinator is still reading its log"
+    meaning = "The coordinator is still loading its state"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -171,39 +171,39 @@ class NotCoordinatorError(BrokerError):
 
 
 class InvalidTopicError(BrokerError):
-    """The topic's name is not legal, or it may not be used this way."""
+    """The topic name is invalid, or the topic can't be used this way."""
 
     code = 17
     name = "INVALID_TOPIC_EXCEPTION"
-    meaning = "The topic's name is not legal, or it may not be used this way"
+    meaning = "The topic name is invalid, or the topic can't be used this way"
     advice = "Names have 1 to 249 of a-z, A-Z, 0-9, '.', '_' and '-'"
 
 
 class RecordListTooLargeError(BrokerError):
-    """The batches do not fit into one segment."""
+    """The batches do not fit in one segment."""
 
     code = 18
     name = "RECORD_LIST_TOO_LARGE"
-    meaning = "The batches do not fit into one segment"
+    meaning = "The batches do not fit in one segment"
     advice = "Send smaller records, or raise max.message.bytes of the topic and max_request_size"
 
 
 class NotEnoughReplicasError(BrokerError):
-    """Fewer replicas in sync than min.insync.replicas; nothing was written."""
+    """Fewer replicas are in sync than min.insync.replicas; nothing was written."""
 
     code = 19
     name = "NOT_ENOUGH_REPLICAS"
-    meaning = "Fewer replicas in sync than min.insync.replicas; nothing was written"
+    meaning = "Fewer replicas are in sync than min.insync.replicas; nothing was written"
     advice = "It is retried; if it lasts, look for brokers that are down or min.insync.replicas"
     retriable = True
 
 
 class NotEnoughReplicasAfterAppendError(BrokerError):
-    """Written, but then too few replicas were in sync."""
+    """The batch was written, but too few replicas were in sync afterward."""
 
     code = 20
     name = "NOT_ENOUGH_REPLICAS_AFTER_APPEND"
-    meaning = "Written, but then too few replicas were in sync"
+    meaning = "The batch was written, but too few replicas were in sync afterward"
     advice = "It is retried; if it lasts, look for brokers that are down or min.insync.replicas"
     retriable = True
 
@@ -218,11 +218,11 @@ class InvalidRequiredAcksError(BrokerError):
 
 
 class IllegalGenerationError(BrokerError):
-    """The member's generation is not the group's."""
+    """The member's generation does not match the group's."""
 
     code = 22
     name = "ILLEGAL_GENERATION"
-    meaning = "The member's generation is not the group's"
+    meaning = "The member's generation does not match the group's"
     advice = "The consumer joins again by itself; commit less late"
 
 
@@ -236,29 +236,29 @@ class InconsistentGroupProtocolError(BrokerError):
 
 
 class InvalidGroupIdError(BrokerError):
-    """The group id is not legal."""
+    """The group id is invalid."""
 
     code = 24
     name = "INVALID_GROUP_ID"
-    meaning = "The group id is not legal"
+    meaning = "The group id is invalid"
     advice = "Set a group_id that is not empty"
 
 
 class UnknownMemberIdError(BrokerError):
-    """The group knows no such member."""
+    """The member is unknown to the group."""
 
     code = 25
     name = "UNKNOWN_MEMBER_ID"
-    meaning = "The group knows no such member"
+    meaning = "The member is unknown to the group"
     advice = "The consumer joins again by itself; commit less late"
 
 
 class InvalidSessionTimeoutError(BrokerError):
-    """The session timeout lies outside the allowed bounds."""
+    """The session timeout is outside the allowed range."""
 
     code = 26
     name = "INVALID_SESSION_TIMEOUT"
-    meaning = "The session timeout lies outside the allowed bounds"
+    meaning = "The session timeout is outside the allowed range"
     advice = "Keep session_timeout_ms within the broker's bounds"
 
 
@@ -272,39 +272,39 @@ class RebalanceInProgressError(BrokerError):
 
 
 class InvalidCommitOffsetSizeError(BrokerError):
-    """The commit is too large to be stored."""
+    """The commit is too large to store."""
 
     code = 28
     name = "INVALID_COMMIT_OFFSET_SIZE"
-    meaning = "The commit is too large to be stored"
+    meaning = "The commit is too large to store"
     advice = "Commit a shorter metadata string"
 
 
 class TopicAuthorizationFailedError(BrokerError):
-    """Not allowed on this topic."""
+    """Not authorized to access this topic."""
 
     code = 29
     name = "TOPIC_AUTHORIZATION_FAILED"
-    meaning = "Not allowed on this topic"
+    meaning = "Not authorized to access this topic"
     advice = "Ask for an ACL that allows it"
 
 
 class GroupAuthorizationFailedError(BrokerError):
-    """Not allowed on this group."""
+    """Not authorized to access this group."""
 
     code = 30
     name = "GROUP_AUTHORIZATION_FAILED"
-    meaning = "Not allowed on this group"
+    meaning = "Not authorized to access this group"
     advice = "Ask for an ACL that allows it"
     fatal = True
 
 
 class ClusterAuthorizationFailedError(BrokerError):
-    """Not allowed on the cluster."""
+    """Not authorized to perform this cluster operation."""
 
     code = 31
     name = "CLUSTER_AUTHORIZATION_FAILED"
-    meaning = "Not allowed on the cluster"
+    meaning = "Not authorized to perform this cluster operation"
     advice = "Ask for an ACL that allows it"
     fatal = True
 
@@ -319,50 +319,50 @@ class InvalidTimestampError(BrokerError):
 
 
 class UnsupportedSaslMechanismError(BrokerError):
-    """The SASL mechanism is not enabled here."""
+    """The SASL mechanism is not enabled on this listener."""
 
     code = 33
     name = "UNSUPPORTED_SASL_MECHANISM"
-    meaning = "The SASL mechanism is not enabled here"
+    meaning = "The SASL mechanism is not enabled on this listener"
     advice = "Set sasl_mechanism to one the broker has enabled"
     fatal = True
 
 
 class IllegalSaslStateError(BrokerError):
-    """Not a legal request at this step of authentication."""
+    """The request is invalid at this step of authentication."""
 
     code = 34
     name = "ILLEGAL_SASL_STATE"
-    meaning = "Not a legal request at this step of authentication"
+    meaning = "The request is invalid at this step of authentication"
     advice = "Check that security_protocol fits the listener"
     fatal = True
 
 
 class UnsupportedVersionError(BrokerError):
-    """This version of the API is not served."""
+    """This version of the API is not supported."""
 
     code = 35
     name = "UNSUPPORTED_VERSION"
-    meaning = "This version of the API is not served"
+    meaning = "This version of the API is not supported"
     advice = "The broker is too old or too new for this call"
     fatal = True
 
 
 class TopicAlreadyExistsError(BrokerError):
-    """A topic of that name exists."""
+    """A topic with that name already exists."""
 
     code = 36
     name = "TOPIC_ALREADY_EXISTS"
-    meaning = "A topic of that name exists"
+    meaning = "A topic with that name already exists"
     advice = "Use it, or choose another name"
 
 
 class InvalidPartitionsError(BrokerError):
-    """The number of partitions is not legal."""
+    """The number of partitions is invalid."""
 
     code = 37
     name = "INVALID_PARTITIONS"
-    meaning = "The number of partitions is not legal"
+    meaning = "The number of partitions is invalid"
     advice = "Give a number above the present one"
 
 
@@ -376,20 +376,20 @@ class InvalidReplicationFactorError(BrokerError):
 
 
 class InvalidReplicaAssignmentError(BrokerError):
-    """The given replica assignment is not legal."""
+    """The replica assignment is invalid."""
 
     code = 39
     name = "INVALID_REPLICA_ASSIGNMENT"
-    meaning = "The given replica assignment is not legal"
+    meaning = "The replica assignment is invalid"
     advice = "Name existing brokers, each once per partition"
 
 
 class InvalidConfigError(BrokerError):
-    """A config's name or value is not legal."""
+    """A config name or value is invalid."""
 
     code = 40
     name = "INVALID_CONFIG"
-    meaning = "A config's name or value is not legal"
+    meaning = "A config name or value is invalid"
     advice = "Check names and values of the configs"
 
 
@@ -404,57 +404,57 @@ class NotControllerError(BrokerError):
 
 
 class InvalidRequestError(BrokerError):
-    """The request contradicts itself or the protocol."""
+    """The request is inconsistent or violates the protocol."""
 
     code = 42
     name = "INVALID_REQUEST"
-    meaning = "The request contradicts itself or the protocol"
+    meaning = "The request is inconsistent or violates the protocol"
     advice = "Check the arguments; they contradict each other"
 
 
 class UnsupportedForMessageFormatError(BrokerError):
-    """The stored record format cannot do this."""
+    """The stored record format does not support this operation."""
 
     code = 43
     name = "UNSUPPORTED_FOR_MESSAGE_FORMAT"
-    meaning = "The stored record format cannot do this"
+    meaning = "The stored record format does not support this operation"
     advice = ""
 
 
 class PolicyViolationError(BrokerError):
-    """A configured policy forbids it."""
+    """The request violates a configured policy."""
 
     code = 44
     name = "POLICY_VIOLATION"
-    meaning = "A configured policy forbids it"
+    meaning = "The request violates a configured policy"
     advice = "Ask the operator of the cluster what its policy is"
 
 
 class OutOfOrderSequenceNumberError(BrokerError):
-    """The producer's sequence leaves a gap."""
+    """The producer's sequence number is out of order."""
 
     code = 45
     name = "OUT_OF_ORDER_SEQUENCE_NUMBER"
-    meaning = "The producer's sequence leaves a gap"
+    meaning = "The producer's sequence number is out of order"
     advice = "Records were lost before; close this producer and check the topic"
     fatal = True
 
 
 class DuplicateSequenceNumberError(BrokerError):
-    """The producer's sequence was already written."""
+    """The producer's sequence number was already written."""
 
     code = 46
     name = "DUPLICATE_SEQUENCE_NUMBER"
-    meaning = "The producer's sequence was already written"
+    meaning = "The producer's sequence number was already written"
     advice = ""
 
 
 class InvalidProducerEpochError(BrokerError):
-    """A newer producer of the same id has taken over."""
+    """A newer producer with the same id has taken over."""
 
     code = 47
     name = "INVALID_PRODUCER_EPOCH"
-    meaning = "A newer producer of the same id has taken over"
+    meaning = "A newer producer with the same id has taken over"
     advice = "Only one process may use this id; close this client"
     fatal = True
 
@@ -489,11 +489,11 @@ class InvalidTransactionTimeoutError(BrokerError):
 
 
 class ConcurrentTransactionsError(BrokerError):
-    """Another change of the same transaction is still under way."""
+    """Another update to the same transaction is still in progress."""
 
     code = 51
     name = "CONCURRENT_TRANSACTIONS"
-    meaning = "Another change of the same transaction is still under way"
+    meaning = "Another update to the same transaction is still in progress"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -508,11 +508,11 @@ class TransactionCoordinatorFencedError(BrokerError):
 
 
 class TransactionalIdAuthorizationFailedError(BrokerError):
-    """Not allowed for this transactional id."""
+    """Not authorized to use this transactional id."""
 
     code = 53
     name = "TRANSACTIONAL_ID_AUTHORIZATION_FAILED"
-    meaning = "Not allowed for this transactional id"
+    meaning = "Not authorized to use this transactional id"
     advice = "Ask for an ACL that allows it"
     fatal = True
 
@@ -527,20 +527,20 @@ class SecurityDisabledError(BrokerError):
 
 
 class OperationNotAttemptedError(BrokerError):
-    """Not tried, because another part of the same request failed."""
+    """Not attempted, because another part of the same request failed."""
 
     code = 55
     name = "OPERATION_NOT_ATTEMPTED"
-    meaning = "Not tried, because another part of the same request failed"
+    meaning = "Not attempted, because another part of the same request failed"
     advice = ""
 
 
 class KafkaStorageError(BrokerError):
-    """The disk of this log failed."""
+    """A disk error occurred while accessing the log."""
 
     code = 56
     name = "KAFKA_STORAGE_ERROR"
-    meaning = "The disk of this log failed"
+    meaning = "A disk error occurred while accessing the log"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -555,21 +555,21 @@ class LogDirNotFoundError(BrokerError):
 
 
 class SaslAuthenticationFailedError(BrokerError):
-    """The credentials were refused."""
+    """The credentials were rejected."""
 
     code = 58
     name = "SASL_AUTHENTICATION_FAILED"
-    meaning = "The credentials were refused"
+    meaning = "The credentials were rejected"
     advice = "Check the mechanism, the user name and the password"
     fatal = True
 
 
 class UnknownProducerIdError(BrokerError):
-    """The log holds no state of this producer any more."""
+    """The partition no longer has any state for this producer."""
 
     code = 59
     name = "UNKNOWN_PRODUCER_ID"
-    meaning = "The log holds no state of this producer any more"
+    meaning = "The partition no longer has any state for this producer"
     advice = ""
 
 
@@ -619,11 +619,11 @@ class DelegationTokenRequestNotAllowedError(BrokerError):
 
 
 class DelegationTokenAuthorizationFailedError(BrokerError):
-    """Not allowed on this delegation token."""
+    """Not authorized to access this delegation token."""
 
     code = 65
     name = "DELEGATION_TOKEN_AUTHORIZATION_FAILED"
-    meaning = "Not allowed on this delegation token"
+    meaning = "Not authorized to access this delegation token"
     advice = "Ask for an ACL that allows it"
 
 
@@ -674,21 +674,21 @@ class FetchSessionIdNotFoundError(BrokerError):
 
 
 class InvalidFetchSessionEpochError(BrokerError):
-    """The fetch session is at another epoch."""
+    """The fetch session epoch does not match."""
 
     code = 71
     name = "INVALID_FETCH_SESSION_EPOCH"
-    meaning = "The fetch session is at another epoch"
+    meaning = "The fetch session epoch does not match"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
 
 class ListenerNotFoundError(BrokerError):
-    """The leader does not offer the listener this request came in on."""
+    """The leader has no listener matching the one this request arrived on."""
 
     code = 72
     name = "LISTENER_NOT_FOUND"
-    meaning = "The leader does not offer the listener this request came in on"
+    meaning = "The leader has no listener matching the one this request arrived on"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -713,11 +713,11 @@ class FencedLeaderEpochError(BrokerError):
 
 
 class UnknownLeaderEpochError(BrokerError):
-    """The request's leader epoch is newer than the partition's here."""
+    """The request's leader epoch is newer than this node's."""
 
     code = 75
     name = "UNKNOWN_LEADER_EPOCH"
-    meaning = "The request's leader epoch is newer than the partition's here"
+    meaning = "The request's leader epoch is newer than this node's"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -732,30 +732,30 @@ class UnsupportedCompressionTypeError(BrokerError):
 
 
 class StaleBrokerEpochError(BrokerError):
-    """The broker has registered again since."""
+    """The broker epoch is stale, because the broker has registered again."""
 
     code = 77
     name = "STALE_BROKER_EPOCH"
-    meaning = "The broker has registered again since"
+    meaning = "The broker epoch is stale, because the broker has registered again"
     advice = ""
 
 
 class OffsetNotAvailableError(BrokerError):
-    """A fresh leader does not know its high watermark yet."""
+    """The new leader does not know its high watermark yet."""
 
     code = 78
     name = "OFFSET_NOT_AVAILABLE"
-    meaning = "A fresh leader does not know its high watermark yet"
+    meaning = "The new leader does not know its high watermark yet"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
 
 class MemberIdRequiredError(BrokerError):
-    """Join again with the member id given in the answer."""
+    """Join again with the member id from the response."""
 
     code = 79
     name = "MEMBER_ID_REQUIRED"
-    meaning = "Join again with the member id given in the answer"
+    meaning = "Join again with the member id from the response"
     advice = ""
 
 
@@ -799,11 +799,11 @@ class EligibleLeadersNotAvailableError(BrokerError):
 
 
 class ElectionNotNeededError(BrokerError):
-    """The partition already has the wanted leader."""
+    """The partition already has the requested leader."""
 
     code = 84
     name = "ELECTION_NOT_NEEDED"
-    meaning = "The partition already has the wanted leader"
+    meaning = "The partition already has the requested leader"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -827,30 +827,30 @@ class GroupSubscribedToTopicError(BrokerError):
 
 
 class InvalidRecordError(BrokerError):
-    """A record of the batch failed validation."""
+    """A record in the batch failed validation."""
 
     code = 87
     name = "INVALID_RECORD"
-    meaning = "A record of the batch failed validation"
+    meaning = "A record in the batch failed validation"
     advice = "The broker refused the record's form; a compacted topic wants keys"
 
 
 class UnstableOffsetCommitError(BrokerError):
-    """There are transactional offsets that are not decided yet."""
+    """A transaction with offsets for this group is still open."""
 
     code = 88
     name = "UNSTABLE_OFFSET_COMMIT"
-    meaning = "There are transactional offsets that are not decided yet"
+    meaning = "A transaction with offsets for this group is still open"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
 
 class ThrottlingQuotaExceededError(BrokerError):
-    """A quota is used up; try later."""
+    """A quota was exceeded; retry later."""
 
     code = 89
     name = "THROTTLING_QUOTA_EXCEEDED"
-    meaning = "A quota is used up; try later"
+    meaning = "A quota was exceeded; retry later"
     advice = "Ask for less, or wait for the time it names"
     retriable = True
 
@@ -875,11 +875,11 @@ class ResourceNotFoundError(BrokerError):
 
 
 class DuplicateResourceError(BrokerError):
-    """The resource is named twice."""
+    """The resource is listed twice."""
 
     code = 92
     name = "DUPLICATE_RESOURCE"
-    meaning = "The resource is named twice"
+    meaning = "The resource is listed twice"
     advice = ""
 
 
@@ -902,11 +902,11 @@ class InconsistentVoterSetError(BrokerError):
 
 
 class InvalidUpdateVersionError(BrokerError):
-    """The wanted feature level is not legal."""
+    """The requested feature level is invalid."""
 
     code = 95
     name = "INVALID_UPDATE_VERSION"
-    meaning = "The wanted feature level is not legal"
+    meaning = "The requested feature level is invalid"
     advice = ""
 
 
@@ -938,20 +938,20 @@ class SnapshotNotFoundError(BrokerError):
 
 
 class PositionOutOfRangeError(BrokerError):
-    """The position lies outside the snapshot."""
+    """The position is outside the snapshot."""
 
     code = 99
     name = "POSITION_OUT_OF_RANGE"
-    meaning = "The position lies outside the snapshot"
+    meaning = "The position is outside the snapshot"
     advice = ""
 
 
 class UnknownTopicIdError(BrokerError):
-    """This node knows no topic of that id."""
+    """The topic id is unknown to this node."""
 
     code = 100
     name = "UNKNOWN_TOPIC_ID"
-    meaning = "This node knows no topic of that id"
+    meaning = "The topic id is unknown to this node"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -966,20 +966,20 @@ class DuplicateBrokerRegistrationError(BrokerError):
 
 
 class BrokerIdNotRegisteredError(BrokerError):
-    """No broker of that id is registered."""
+    """No broker with that id is registered."""
 
     code = 102
     name = "BROKER_ID_NOT_REGISTERED"
-    meaning = "No broker of that id is registered"
+    meaning = "No broker with that id is registered"
     advice = ""
 
 
 class InconsistentTopicIdError(BrokerError):
-    """The log here has another topic id."""
+    """The log on this node has a different topic id."""
 
     code = 103
     name = "INCONSISTENT_TOPIC_ID"
-    meaning = "The log here has another topic id"
+    meaning = "The log on this node has a different topic id"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -1022,11 +1022,11 @@ class IneligibleReplicaError(BrokerError):
 
 
 class NewLeaderElectedError(BrokerError):
-    """The change led to a new leader; refresh."""
+    """The change caused a new leader to be elected; refresh the metadata."""
 
     code = 108
     name = "NEW_LEADER_ELECTED"
-    meaning = "The change led to a new leader; refresh"
+    meaning = "The change caused a new leader to be elected; refresh the metadata"
     advice = ""
 
 
@@ -1058,11 +1058,11 @@ class UnreleasedInstanceIdError(BrokerError):
 
 
 class UnsupportedAssignorError(BrokerError):
-    """The assignor is not known here."""
+    """The assignor is not supported."""
 
     code = 112
     name = "UNSUPPORTED_ASSIGNOR"
-    meaning = "The assignor is not known here"
+    meaning = "The assignor is not supported"
     advice = "Choose an assignor that the broker has"
 
 
@@ -1076,11 +1076,11 @@ class StaleMemberEpochError(BrokerError):
 
 
 class MismatchedEndpointTypeError(BrokerError):
-    """The request came to the wrong type of endpoint."""
+    """The request was sent to the wrong type of endpoint."""
 
     code = 114
     name = "MISMATCHED_ENDPOINT_TYPE"
-    meaning = "The request came to the wrong type of endpoint"
+    meaning = "The request was sent to the wrong type of endpoint"
     advice = ""
 
 
@@ -1094,11 +1094,11 @@ class UnsupportedEndpointTypeError(BrokerError):
 
 
 class UnknownControllerIdError(BrokerError):
-    """No controller of that id is known."""
+    """No controller with that id is known."""
 
     code = 116
     name = "UNKNOWN_CONTROLLER_ID"
-    meaning = "No controller of that id is known"
+    meaning = "No controller with that id is known"
     advice = ""
 
 
@@ -1121,20 +1121,20 @@ class TelemetryTooLargeError(BrokerError):
 
 
 class InvalidRegistrationError(BrokerError):
-    """The controller refuses the broker's registration."""
+    """The controller rejected the broker's registration."""
 
     code = 119
     name = "INVALID_REGISTRATION"
-    meaning = "The controller refuses the broker's registration"
+    meaning = "The controller rejected the broker's registration"
     advice = ""
 
 
 class TransactionAbortableError(BrokerError):
-    """The transaction cannot go on; abort it."""
+    """The transaction cannot continue; abort it."""
 
     code = 120
     name = "TRANSACTION_ABORTABLE"
-    meaning = "The transaction cannot go on; abort it"
+    meaning = "The transaction cannot continue; abort it"
     advice = "Abort the transaction and try it again"
 
 
@@ -1158,11 +1158,11 @@ class ShareSessionNotFoundError(BrokerError):
 
 
 class InvalidShareSessionEpochError(BrokerError):
-    """The share session is at another epoch."""
+    """The share session epoch does not match."""
 
     code = 123
     name = "INVALID_SHARE_SESSION_EPOCH"
-    meaning = "The share session is at another epoch"
+    meaning = "The share session epoch does not match"
     advice = "It may pass; the client retries it by itself where it can"
     retriable = True
 
@@ -1177,11 +1177,11 @@ class FencedStateEpochError(BrokerError):
 
 
 class InvalidVoterKeyError(BrokerError):
-    """The voter's id and directory id are not the receiver's."""
+    """The voter's id and directory id do not match the receiver's."""
 
     code = 125
     name = "INVALID_VOTER_KEY"
-    meaning = "The voter's id and directory id are not the receiver's"
+    meaning = "The voter's id and directory id do not match the receiver's"
     advice = ""
 
 
@@ -1222,20 +1222,20 @@ class RebootstrapRequiredError(BrokerError):
 
 
 class StreamsInvalidTopologyError(BrokerError):
-    """The streams topology is not legal."""
+    """The streams topology is invalid."""
 
     code = 130
     name = "STREAMS_INVALID_TOPOLOGY"
-    meaning = "The streams topology is not legal"
+    meaning = "The streams topology is invalid"
     advice = ""
 
 
 class StreamsInvalidTopologyEpochError(BrokerError):
-    """The streams topology epoch is not legal."""
+    """The streams topology epoch is invalid."""
 
     code = 131
     name = "STREAMS_INVALID_TOPOLOGY_EPOCH"
-    meaning = "The streams topology epoch is not legal"
+    meaning = "The streams topology epoch is invalid"
     advice = ""
 
 
@@ -1259,11 +1259,11 @@ class ShareSessionLimitReachedError(BrokerError):
 
 
 class GroupDeletionFailedError(BrokerError):
-    """The group could not be deleted as a whole."""
+    """The group could not be fully deleted."""
 
     code = 134
     name = "GROUP_DELETION_FAILED"
-    meaning = "The group could not be deleted as a whole"
+    meaning = "The group could not be fully deleted"
     advice = ""
 
 
@@ -1277,11 +1277,11 @@ class StreamsTopologyDescriptionUpdateFailedError(BrokerError):
 
 
 class ControllerIdNotRegisteredError(BrokerError):
-    """No controller of that id is registered."""
+    """No controller with that id is registered."""
 
     code = 136
     name = "CONTROLLER_ID_NOT_REGISTERED"
-    meaning = "No controller of that id is registered"
+    meaning = "No controller with that id is registered"
     advice = ""
 
 
