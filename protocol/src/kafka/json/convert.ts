@@ -105,7 +105,7 @@ function structIn(fields: readonly Field[], target: Target, json: Json): Value {
 
 function absent({ name, isHere: here, isTagged, fallback }: Field, target: Target): unknown {
   if (!here || isTagged) return fallback;
-  throw new JsonError(`is required in version ${target.version}`).under(name);
+  throw new JsonError(`is missing, but version ${target.version} requires it`).under(name);
 }
 
 function fieldIn(field: Field, json: Json, { version }: Target): unknown {

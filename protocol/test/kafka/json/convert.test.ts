@@ -123,7 +123,7 @@ describe("a value as JSON", () => {
 describe("invalid JSON is rejected with the field's name", () => {
   const fits = parseJson(wholeText) as { readonly [name: string]: Json };
   const bent: readonly [change: { [name: string]: Json | undefined }, message: RegExp][] = [
-    [{ name: undefined }, /^name is required in version 1$/],
+    [{ name: undefined }, /^name is missing, but version 1 requires it$/],
     [{ name: 5 }, /^name is not a string: 5$/],
     [{ name: null }, /^name is null, not allowed in version 1$/],
     [{ since: 5 }, /^since is not a field of version 1$/],
