@@ -199,7 +199,7 @@ export class ClientConnection {
     return version >= Math.max(range.min, request.versions[0]) ? version : undefined;
   }
 
-  /** Time that the oldest pending request has been waiting, or 0 if there are none. */
+  /** Time that the oldest pending request has been waiting, or 0 if nothing is pending. */
   get owesAnswerMs(): number {
     const [next] = this.waiting;
     const sinceMs = next?.sentMs ?? (this.ranges === undefined ? this.beganMs : null);

@@ -22,7 +22,10 @@ export const eventFields = {
   by: ["all", "the requester's user, client id and address"],
   topic: ["partitions", "topic name"],
   partitions: ["partitions", "the partitions that changed in the same way, such as `0-3,7`"],
-  leader: ["partitions", "node id before and after; -1 for no leader, null if the partition didn't exist"],
+  leader: [
+    "partitions",
+    "node id before and after; -1 for no leader, null if the partition didn't exist",
+  ],
   inSync: ["partitions", "node ids before and after"],
   replicas: ["partitions", "node ids before and after"],
   of: ["setting", "`topic`, `broker`, `group` or `other`"],

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { beginFrame, endFrame, readRequestHeader, readResponseHeader, requestHeaderVersion, responseHeaderVersion, writeRequestHeader, writeResponseHeader } from "../../src/kafka/frame.ts";
+import {
+  beginFrame,
+  endFrame,
+  readRequestHeader,
+  readResponseHeader,
+  requestHeaderVersion,
+  responseHeaderVersion,
+  writeRequestHeader,
+  writeResponseHeader,
+} from "../../src/kafka/frame.ts";
 import { Reader, WireError, Writer } from "../../src/kafka/wire.ts";
 import { loadVectors } from "./support/vectors.ts";
 

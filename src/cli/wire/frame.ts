@@ -4,7 +4,11 @@
 import type { Api } from "../../../protocol/src/kafka/api-keys.ts";
 import { apiOf, apis } from "../../../protocol/src/kafka/api-keys.ts";
 import { ErrorCode } from "../../../protocol/src/kafka/error-codes.ts";
-import { FRAME_LENGTH_BYTES, requestHeaderVersion, responseHeaderVersion } from "../../../protocol/src/kafka/frame.ts";
+import {
+  FRAME_LENGTH_BYTES,
+  requestHeaderVersion,
+  responseHeaderVersion,
+} from "../../../protocol/src/kafka/frame.ts";
 import { batchToJson } from "../../../protocol/src/kafka/json/batch.ts";
 import type { Json, JsonObject } from "../../../protocol/src/kafka/json/text.ts";
 import { integerJson } from "../../../protocol/src/kafka/json/text.ts";

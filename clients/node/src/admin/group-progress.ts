@@ -26,7 +26,7 @@ export type PartitionProgress = TopicPartition & {
 export type GroupProgress = DescribedGroup & {
   /** Partitions that are assigned or have a committed offset, sorted by topic and number. */
   readonly partitions: readonly PartitionProgress[];
-  /** Total lag of the partitions whose lag is known, or null if there are none. */
+  /** Total lag of the partitions whose lag is known, or null if no lag is known. */
   readonly lag: number | null;
 };
 

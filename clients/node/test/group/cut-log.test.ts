@@ -162,7 +162,7 @@ for (const [offsetReset, next] of [
   });
 }
 
-test("fails with both offsets if offsetReset is none", () => {
+test("fails with both offsets when offset resets are off", () => {
   const offsetReset: OffsetReset = "none";
   const { partition, write, read, until, failed } = staged(
     { offsetReset },

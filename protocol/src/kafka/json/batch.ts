@@ -176,7 +176,8 @@ function headerFor({ records: _records, ...value }: Value, count: number, bytesC
 
 function compressed(codec: number, records: Uint8Array): Uint8Array {
   const name = codecNames[codec];
-  if (name === undefined) throw new JsonError(`specify the unknown compression type ${codec}`).under("attributes");
+  if (name === undefined)
+    throw new JsonError(`specify the unknown compression type ${codec}`).under("attributes");
   return records.byteLength === 0 ? records : compress(name, records);
 }
 

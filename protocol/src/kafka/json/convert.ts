@@ -237,7 +237,6 @@ function stringIn(json: Json): string {
   return json;
 }
 
-
 type Test = (value: unknown) => boolean;
 
 /**

@@ -9,7 +9,28 @@ import { decompressBriefly } from "../../codec/compression.ts";
 import { isLinkedLz4 } from "../../codec/lz4.ts";
 import { ErrorCode } from "../error-codes.ts";
 import type { Timestamp } from "./header.ts";
-import { attributesOf, baseOffsetOf, baseSequenceOf, baseTimestampOf, batchSizeAt, codecOf, hasExactNumbers, impossibleBatch, isControl, isCrcRight, isLogAppendTime, lastOffsetDeltaOf, magicAt, magicOf, maxTimestampOf, noProducerId, noTimestamp, producerIdOf, recordCountOf, recordsAt } from "./header.ts";
+import {
+  attributesOf,
+  baseOffsetOf,
+  baseSequenceOf,
+  baseTimestampOf,
+  batchSizeAt,
+  codecOf,
+  hasExactNumbers,
+  impossibleBatch,
+  isControl,
+  isCrcRight,
+  isLogAppendTime,
+  lastOffsetDeltaOf,
+  magicAt,
+  magicOf,
+  maxTimestampOf,
+  noProducerId,
+  noTimestamp,
+  producerIdOf,
+  recordCountOf,
+  recordsAt,
+} from "./header.ts";
 import { codecNameOf, recordBytesOf } from "./compression.ts";
 import { readRecordTime } from "./records.ts";
 
@@ -71,7 +92,6 @@ export function invalid(message: string): BatchRefusal {
 
 // ---------------------------------------------------------------- header and payload
 
-
 /** Runs all checks on a produced batch. */
 export function checkProducedBatch(batch: Uint8Array, rules: ProduceRules): BatchCheck {
   return checkHeader(batch, rules) ?? checkRecords(batch, rules);
@@ -86,15 +106,13 @@ export function checkHeader(batch: Uint8Array, rules: ProduceRules): BatchRefusa
   }
   const size = batchSizeAt(batch, 0);
   if (size === impossibleBatch) {
-    return refuse(
-      ErrorCode.CORRUPT_MESSAGE,
-      "the length or magic in the batch header is invalid",
-    );
+    return refuse(ErrorCode.CORRUPT_MESSAGE, "the length or magic in the batch header is invalid");
   }
-  if (size === 0)
-    return invalid(`the batch is cut short after ${batch.byteLength} bytes`);
+  if (size === 0) return invalid(`the batch is cut short after ${batch.byteLength} bytes`);
   if (size < batch.byteLength)
-    return invalid("a produce request may hold only one batch per partition, but this one holds more");
+    return invalid(
+      "a produce request may hold only one batch per partition, but this one holds more",
+    );
   return checkCodec(batch, rules) ?? checkSize(size, rules) ?? checkFields(batch, rules);
 }
 
@@ -188,7 +206,6 @@ function tooMuch({ inflatedBytesMax, maxMessageBytes }: ProduceRules): string {
 //
 // Timestamps are compared as deltas, using numbers. A batch with a timestamp beyond 2^53 gets a
 // second pass in 64-bit arithmetic.
-
 
 /** Maximum number of record errors to report. A batch with more is still rejected. */
 const RECORD_FAULTS_MAX = 100;

@@ -4,7 +4,17 @@ import type { Outcome } from "../../base/outcome.ts";
 import { failure, success } from "../../base/outcome.ts";
 import type { CodecName } from "../../codec/compression.ts";
 import { codecNames, codecNumber, compress, decompress } from "../../codec/compression.ts";
-import { attributesAt, batchLengthAt, batchSizeOf, codecMask, codecOf, lengthOverhead, recordsAt, stampCrc, writeInt32 } from "./header.ts";
+import {
+  attributesAt,
+  batchLengthAt,
+  batchSizeOf,
+  codecMask,
+  codecOf,
+  lengthOverhead,
+  recordsAt,
+  stampCrc,
+  writeInt32,
+} from "./header.ts";
 
 /** Decompression limit for readers. It's at least as high as any limit that a broker applies. */
 export const INFLATED_BYTES_MAX = 1024 * 1024 * 1024;
@@ -44,7 +54,6 @@ export function recordBytesOf(
     return failure("corrupt", `the batch has the unknown compression type ${codecOf(batch, at)}`);
   return inflate(codec, stored, inflatedBytesMax);
 }
-
 
 /**
  * Returns a copy of the batch compressed with `codec`, or the batch itself if it already is. Used

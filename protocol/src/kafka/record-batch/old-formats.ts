@@ -43,7 +43,7 @@ export function isOldMessage(bytes: Uint8Array, at = 0): boolean {
 }
 
 /**
- * Converts old messages to batches, or returns the same bytes if there are none. An incomplete old
+ * Converts old messages to batches. Bytes without any are returned as they are. An incomplete old
  * message at the end is dropped. A corrupt one is kept along with everything after it, so that
  * readers report its offset.
  */

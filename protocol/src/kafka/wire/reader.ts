@@ -277,10 +277,7 @@ export class Reader {
   present(): boolean {
     const mark = this.int8();
     if (mark !== -1 && mark !== 1)
-      throw new WireError(
-        `a nullable struct has the invalid presence marker ${mark}`,
-        this.at - 1,
-      );
+      throw new WireError(`a nullable struct has the invalid presence marker ${mark}`, this.at - 1);
     return mark === 1;
   }
 
@@ -290,10 +287,7 @@ export class Reader {
   taggedPresent(): boolean {
     const mark = this.uvarint();
     if (mark > 1)
-      throw new WireError(
-        `a nullable struct has the invalid presence marker ${mark}`,
-        this.at - 1,
-      );
+      throw new WireError(`a nullable struct has the invalid presence marker ${mark}`, this.at - 1);
     return mark === 1;
   }
 

@@ -94,7 +94,10 @@ describe("a record batch as JSON", () => {
 
   it("rejects invalid JSON and names the field", () => {
     const json = batchToJson(buildBatch([record]));
-    assert.throws(() => batchFromJson({ ...json, attributes: 7 }), /attributes specify the unknown compression type 7/);
+    assert.throws(
+      () => batchFromJson({ ...json, attributes: 7 }),
+      /attributes specify the unknown compression type 7/,
+    );
     assert.throws(() => batchFromJson({ ...json, records: [{}] }), /records\[0\]\.offsetDelta/);
     assert.throws(() => batchFromJson({ ...json, magic: 300 }), /magic/);
   });

@@ -128,7 +128,11 @@ test("rejects invalid header fields", () => {
   const nobody = { producerId: -2, baseSequence: -1 };
   assert.ok(b.checkProducedBatch(b.buildBatch(three, nobody), rulesOf({})).ok, "as if it were -1");
   const uneven = bent((bytes) => b.writeInt32(bytes, b.lastOffsetDeltaAt, 7));
-  assertRefused(uneven, INVALID_RECORD, /has 3 records, which does not match its last offset delta 7/);
+  assertRefused(
+    uneven,
+    INVALID_RECORD,
+    /has 3 records, which does not match its last offset delta 7/,
+  );
   for (const codec of [5, 6, 7]) {
     const batch = bent((bytes) => (bytes[b.attributesAt + 1] = codec));
     assertRefused(batch, UNSUPPORTED_COMPRESSION_TYPE, /unknown compression type/);
