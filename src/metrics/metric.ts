@@ -49,7 +49,7 @@ export function escapedLabel(text: string): string {
   return text.replace(SPECIAL, (found) => escapes[found]!);
 }
 
-/** Formats labels as `{topic="orders",partition="0"}`, or as an empty string if there are none. */
+/** Formats labels as `{topic="orders",partition="0"}`, or as "" without labels. */
 export function labels(values: Readonly<Record<string, string | number>>): string {
   const pairs = Object.entries(values).map(
     ([name, value]) =>

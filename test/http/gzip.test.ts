@@ -22,7 +22,7 @@ test("combines parts of any size into one gzip member", () => {
     assert.equal(file.indexOf(Buffer.of(0x1f, 0x8b, 8), 1), -1);
   }
   const [, again] = gzip.of([large]);
-  assert.equal(gzip.of([large])[1], again, "it is not compressed twice");
+  assert.equal(gzip.of([large])[1], again, "the compressed part is cached");
 });
 
 test("uses gzip only if Accept-Encoding allows it", () => {

@@ -63,7 +63,11 @@ for (const workers of [0, 2]) {
       const sockets = "kafka_server_socket_server_metrics";
       assert.ok(sumOf(`${sockets}_connection_count`) > 0);
       assert.equal(sumOf(`${sockets}_connection_count`), sumOf(`${sockets}_connections_software`));
-      assert.equal(sumOf(`${sockets}_successful_authentication_total`), 0, "nobody has to log in");
+      assert.equal(
+        sumOf(`${sockets}_successful_authentication_total`),
+        0,
+        "no logins are required",
+      );
       const clients = scraped.samples.get("gofka_client_bytes_total")!;
       assert.ok(clients.some(({ labels }) => labels["client_id"] === 'a "client"\n\\'));
     });

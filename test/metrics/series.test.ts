@@ -56,7 +56,7 @@ function samplesOf(name: string, facts: Facts): Record<string, number> {
   const samples: [string, number][] = [];
   const metric = metrics.find((each) => each.name === name)!;
   metric.write(facts, (labels, value) => samples.push([labels, value]));
-  assert.equal(new Set(samples.map(([labels]) => labels)).size, samples.length, "told twice");
+  assert.equal(new Set(samples.map(([labels]) => labels)).size, samples.length, "duplicate series");
   return Object.fromEntries(samples);
 }
 

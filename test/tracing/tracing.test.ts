@@ -73,7 +73,7 @@ describe("request spans", () => {
     await producer.disconnect();
     const [body] = collecting.bodies.map((text) => JSON.parse(text));
     const [only, ...others] = body.resourceSpans[0].scopeSpans[0].spans;
-    assert.equal(others.length, 0, "whose producer does not want a trace has none");
+    assert.equal(others.length, 0, "no span for an unsampled producer trace");
     assert.deepEqual(
       [only.traceId, only.parentSpanId, only.name],
       [traceId, spanId, "Produce orders"],

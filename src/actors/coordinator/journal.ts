@@ -21,7 +21,7 @@ const ENTRIES_MAX = 10_000;
 /** Rate limit for the log line, because clients keep retrying an oversized record. */
 const LOG_TOO_LARGE_EVERY_MS = 60_000;
 /** Base offset for entries that weren't written. */
-const NOWHERE = -1;
+const NO_OFFSET = -1;
 /** The latest version. It doesn't matter which, since these batches are uncompressed. */
 export const PRODUCE_VERSION = 13;
 
@@ -30,8 +30,8 @@ export const PRODUCE_VERSION = 13;
  * briefly lets one sync serve all of them. Otherwise every other sync would serve only the first to
  * arrive.
  */
-const PATIENCE_SHARE = 0.25;
-const PATIENCE_MS_MAX = 2;
+const LINGER_SHARE = 0.25;
+const LINGER_MS_MAX = 2;
 
 /** Receives the result of a write, and the base offset of its batch. */
 export type Settle = (errorCode: ErrorCode, baseOffset: number) => void;
@@ -69,12 +69,12 @@ export class Journal {
   readonly #partition: ActorRef<PartitionProtocol>;
   readonly #writer: Writer;
   #waiting: Entry[] = [];
-  #underWay: readonly Entry[] = [];
+  #inFlight: readonly Entry[] = [];
   #sentAtMs = 0;
   #sentBytes = 0;
   #loggedAtMs = -Infinity;
   /** Number of entries that the next batch lingers for. If 0, it's sent with the first one. */
-  #hopedFor = 0;
+  #lingerForEntries = 0;
   /** Maximum entries per batch. */
   #entriesAtOnce = Infinity;
 
@@ -91,7 +91,7 @@ export class Journal {
   }
 
   get isIdle(): boolean {
-    return this.#underWay.length === 0 && this.#waiting.length === 0;
+    return this.#inFlight.length === 0 && this.#waiting.length === 0;
   }
 
   /** Queues at least one record. */
@@ -114,32 +114,32 @@ export class Journal {
 
   #enter(entry: Entry): void {
     if (this.#waiting.length >= ENTRIES_MAX) {
-      return entry.settle(ErrorCode.COORDINATOR_NOT_AVAILABLE, NOWHERE);
+      return entry.settle(ErrorCode.COORDINATOR_NOT_AVAILABLE, NO_OFFSET);
     }
     this.#waiting.push(entry);
-    this.#begin();
+    this.#sendNext();
   }
 
   /** Handles the partition's reply. */
   appended(outcome: Outcome<ProduceReply>): void {
-    const settled = this.#underWay;
+    const settled = this.#inFlight;
     const errorCode = errorOfAppend(outcome);
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE && settled.length > 1) {
       // A single entry may be the oversized one. Halve the batch to find it, so that the others
       // succeed.
       this.#entriesAtOnce = Math.ceil(settled.length / 2);
       this.#waiting.unshift(...settled);
-      this.#underWay = [];
-      return this.#begin();
+      this.#inFlight = [];
+      return this.#sendNext();
     }
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) this.#logTooLarge();
     this.#entriesAtOnce = Infinity;
     // The batch stays in flight during the callbacks, so their appends queue behind earlier
     // entries.
-    const baseOffset = outcome.ok ? outcome.value.baseOffset : NOWHERE;
+    const baseOffset = outcome.ok ? outcome.value.baseOffset : NO_OFFSET;
     for (const { settle } of settled) settle(errorCode, baseOffset);
-    this.#underWay = [];
-    this.#beginPatiently(settled.length);
+    this.#inFlight = [];
+    this.#sendAfterLinger(settled.length);
   }
 
   #logTooLarge(): void {
@@ -151,33 +151,33 @@ export class Journal {
     this.#out.log("error", event, { ...fields, sizeBytes: this.#sentBytes });
   }
 
-  #beginPatiently(justSettled: number): void {
+  #sendAfterLinger(justSettled: number): void {
     const tookMs = this.#environment.monotonicMs() - this.#sentAtMs;
-    const patienceMs = Math.min(Math.floor(tookMs * PATIENCE_SHARE), PATIENCE_MS_MAX);
-    if (justSettled > 1 && patienceMs >= 1) {
-      this.#hopedFor = justSettled + this.#waiting.length;
-      this.#out.startTimer("journal", patienceMs, "journalDue", {});
+    const lingerMs = Math.min(Math.floor(tookMs * LINGER_SHARE), LINGER_MS_MAX);
+    if (justSettled > 1 && lingerMs >= 1) {
+      this.#lingerForEntries = justSettled + this.#waiting.length;
+      this.#out.startTimer("journal", lingerMs, "journalDue", {});
     }
-    this.#begin();
+    this.#sendNext();
   }
 
   /** Stops lingering. */
   due(): void {
-    this.#hopedFor = 0;
-    this.#begin();
+    this.#lingerForEntries = 0;
+    this.#sendNext();
   }
 
-  #begin(): void {
-    if (this.#waiting.length < this.#hopedFor) return;
-    if (this.#hopedFor > 0) this.#out.stopTimer("journal");
-    this.#hopedFor = 0;
-    while (this.#underWay.length === 0 && this.#waiting.length > 0) {
+  #sendNext(): void {
+    if (this.#waiting.length < this.#lingerForEntries) return;
+    if (this.#lingerForEntries > 0) this.#out.stopTimer("journal");
+    this.#lingerForEntries = 0;
+    while (this.#inFlight.length === 0 && this.#waiting.length > 0) {
       const [first] = this.#waiting;
-      const records = made(first!);
+      const records = buildRecords(first!);
       if (records !== undefined && records.length > 0) return this.#send(records);
       this.#waiting.shift();
       const errorCode = records === undefined ? ErrorCode.UNKNOWN_SERVER_ERROR : ErrorCode.NONE;
-      first!.settle(errorCode, NOWHERE);
+      first!.settle(errorCode, NO_OFFSET);
     }
   }
 
@@ -193,14 +193,14 @@ export class Journal {
       const countMax = Math.min(this.#waiting.length, this.#entriesAtOnce);
       for (; count < countMax && builder.sizeBytes < BATCH_BYTES_MAX; count++) {
         const next = this.#waiting[count]!;
-        const records = next.alone ? undefined : made(next);
+        const records = next.alone ? undefined : buildRecords(next);
         // An entry that can't be encoded fails when it reaches the front. Later ones may depend on
         // it.
         if (records === undefined) break;
         add(records);
       }
     }
-    this.#underWay = this.#waiting.slice(0, count);
+    this.#inFlight = this.#waiting.slice(0, count);
     this.#waiting = this.#waiting.slice(count);
     this.#sentAtMs = this.#environment.monotonicMs();
     this.#sentBytes = builder.sizeBytes;
@@ -220,7 +220,7 @@ export function hideSizeError(errorCode: ErrorCode): ErrorCode {
 /**
  * Returns undefined if the entry doesn't fit Kafka's format, for example because an ID is too long.
  */
-function made({ make }: Entry): readonly CoordinatorRecord[] | undefined {
+function buildRecords({ make }: Entry): readonly CoordinatorRecord[] | undefined {
   try {
     return make();
   } catch (error) {

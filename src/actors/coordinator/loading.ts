@@ -75,7 +75,7 @@ const LIST_OFFSETS_VERSION = 9;
 const NOT_YET_VISIBLE_MS = 10;
 
 /** Reads the whole partition. Raises a fault if it can't be read. */
-export function* load(
+function* load(
   partition: ActorRef<PartitionProtocol>,
   chunkBytes: number,
   idOf: IdOf,

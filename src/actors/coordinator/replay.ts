@@ -41,12 +41,20 @@ export class Replay {
   readonly #entries: Entries = new Map();
   /** Producer ID -> records of its open transaction. */
   readonly #open = new Map<number, Entries>();
-  records = 0;
-  /** Number of records whose key has no ID. */
-  unreadable = 0;
+  #records = 0;
+  #unreadable = 0;
 
   constructor(idOf: IdOf) {
     this.#idOf = idOf;
+  }
+
+  get records(): number {
+    return this.#records;
+  }
+
+  /** Number of records whose key has no ID. */
+  get unreadable(): number {
+    return this.#unreadable;
   }
 
   /** Adds whole batches, in log order. Returns the next offset to fetch. */
@@ -69,8 +77,8 @@ export class Replay {
       : this.#entries;
     for (const { offset, key, value } of recordsOf(batches, at)) {
       if (offset < fromOffset) continue;
-      this.records += 1;
-      if (key === null) this.unreadable += 1;
+      this.#records += 1;
+      if (key === null) this.#unreadable += 1;
       else this.#put(entries, key, value, offset);
     }
   }
@@ -95,7 +103,7 @@ export class Replay {
       return;
     }
     const id = this.#idOf(key);
-    if (id === undefined) this.unreadable += 1;
+    if (id === undefined) this.#unreadable += 1;
     else if (value !== null || this.#open.size > 0) entries.set(name, { id, key, value, offset });
   }
 

@@ -305,7 +305,7 @@ function summaryOf({ groupId, classic, consumer }: GroupState): ListedGroup {
 
 // Loads the group from its records in `__consumer_offsets`.
 
-export function restore(g: GroupState, records: readonly StoredRecord[]): void {
+function restore(g: GroupState, records: readonly StoredRecord[]): void {
   const { groupId } = g;
   for (const record of records) {
     const read = readRecord(record);

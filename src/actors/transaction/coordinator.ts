@@ -313,7 +313,7 @@ class TransactionCoordinator implements Handlers<Self> {
 type States = ReadonlyMap<string, TransactionState>;
 type Filters = TransactionCoordinatorProtocol["listTransactions"]["args"];
 
-export function listed(states: States, filters: Filters, nowMs: number): ListedTransaction[] {
+function listed(states: States, filters: Filters, nowMs: number): ListedTransaction[] {
   const statuses = new Set(filters.statuses);
   const producerIds = new Set(filters.producerIds);
   const { runsForMs } = filters;
@@ -327,10 +327,7 @@ export function listed(states: States, filters: Filters, nowMs: number): ListedT
   return transactions;
 }
 
-export function isKnown(
-  states: States,
-  transaction: ProducerIdentity & PartitionOfTransaction,
-): boolean {
+function isKnown(states: States, transaction: ProducerIdentity & PartitionOfTransaction): boolean {
   for (const state of states.values()) {
     const isSameProducer = state.producerId === transaction.producerId && isInProgress(state);
     if (isSameProducer && hasPartition(state, transaction)) return true;
@@ -346,7 +343,7 @@ const BATCH_CHARACTERS_MAX = 128 * 1024;
 /** Record size without the ID. */
 const RECORD_BYTES = 16;
 
-export class Expiration {
+class Expiration {
   readonly #states: ReadonlyMap<string, TransactionState>;
   readonly #onRemoved: (transactionalId: string) => void;
   readonly #journal: Journal;

@@ -89,7 +89,7 @@ export class MarkerWriter {
   }
 
   /**
-   * Resends the missing markers. Returns true if there are none, and only the final record is left.
+   * Resends the missing markers. Returns true if only the final record is left to write.
    */
   retry(): boolean {
     if (this.#left.length === 0) return true;

@@ -35,7 +35,7 @@ import type { MaybeState } from "./rules/index.ts";
 import { verify } from "./rules/index.ts";
 import { isInProgress, isPrepared } from "./state.ts";
 
-const TIME_OUT_AGAIN_MS = 10_000;
+const TIMEOUT_RETRY_MS = 10_000;
 /**
  * A producer has only a few requests in flight. Beyond this limit, requests get a retriable error.
  */
@@ -209,7 +209,7 @@ class Transaction implements Handlers<TransactionSelf> {
     const state = this.#state;
     if (state?.status !== "Ongoing") return;
     // The abort couldn't be written, so retry later.
-    this.#out.startTimer("timeOut", TIME_OUT_AGAIN_MS, "timeOut", { startedMs: state.startedMs });
+    this.#out.startTimer("timeOut", TIMEOUT_RETRY_MS, "timeOut", { startedMs: state.startedMs });
   }
 
   // ------------------------------------------------------------ ending a transaction

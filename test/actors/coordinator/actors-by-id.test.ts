@@ -29,7 +29,7 @@ test("stops an idle actor, unless a request to it is in flight", () => {
   actors.endIdle("a", 2);
   assert.deepEqual([notes.at(-1), actors.get("a"), actors.size], ["stop a", undefined, 1]);
   actors.endIdle("a", 2);
-  assert.equal(notes.length, 3, "it has ended already");
+  assert.equal(notes.length, 3, "the actor was already stopped");
 });
 
 test("stops all actors when the coordinator resigns", () => {

@@ -42,7 +42,7 @@ function stage() {
     recordErrors: [],
     errorMessage: null,
   };
-  const heard =
+  const onSettled =
     (name: string) =>
     (errorCode: ErrorCode): void => {
       settled.push(errorCode === ErrorCode.NONE ? name : `${name} failed ${errorCode}`);
@@ -52,13 +52,13 @@ function stage() {
     batches,
     settled,
     timers,
-    heard,
+    onSettled,
     pass: (ms: number) => {
       nowMs += ms;
     },
-    append: (name: string, size = 0) => journal.append([record(name, size)], heard(name)),
+    append: (name: string, size = 0) => journal.append([record(name, size)], onSettled(name)),
     alone: (name: string, make: () => readonly CoordinatorRecord[] = () => [record(name)]) =>
-      journal.appendAlone(make, heard(name)),
+      journal.appendAlone(make, onSettled(name)),
     answer: (errorCode: ErrorCode = ErrorCode.NONE) =>
       journal.appended(success({ ...reply, errorCode })),
   };
@@ -159,8 +159,8 @@ test("limits the number of entries that wait for a stuck disk", () => {
 });
 
 test("an append from a callback queues behind earlier entries", () => {
-  const { journal, append, answer, batches, heard } = stage();
-  journal.append([record("a")], () => journal.append([record("after a")], heard("after a")));
+  const { journal, append, answer, batches, onSettled } = stage();
+  journal.append([record("a")], () => journal.append([record("after a")], onSettled("after a")));
   append("b");
   answer();
   assert.deepEqual(batches, [["a"], ["b", "after a"]]);
@@ -173,7 +173,7 @@ test("lingers briefly for recently answered clients when syncs are slow", () => 
   append("c");
   pass(20);
   answer();
-  assert.deepEqual(batches, [["a"], ["b", "c"]], "one alone is not waited for");
+  assert.deepEqual(batches, [["a"], ["b", "c"]], "no lingering after a single entry");
   append("a");
   pass(20);
   answer();

@@ -100,6 +100,6 @@ test("rolls back a rejected change and all that depend on it", () => {
   answerWrite(harness, ErrorCode.NOT_ENOUGH_REPLICAS);
   const gone = refused(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   assert.deepEqual([asked[0]!.value, asked[1]!.value, asked[2]!.value], [counted(1), gone, gone]);
-  assert.deepEqual(reader.value, gone, "it had seen what is no longer there");
+  assert.deepEqual(reader.value, gone, "the read saw a change that was rolled back");
   assert.deepEqual(add(harness, "a", 0).value, counted(1));
 });

@@ -18,7 +18,7 @@ test("creates groups on their first request, lists them, and restores them after
   assert.deepEqual(stage.ids([], ["share"]), []);
 
   const later = stage.restart();
-  assert.deepEqual(later.ids(), ["a", "b"], "c has never been stored");
+  assert.deepEqual(later.ids(), ["a", "b"], "c was never stored");
   assert.deepEqual([later.offset("a"), later.offset("b")], [5, 7]);
   const loaded = later.harness.logged.find(
     ({ event }) => event === "loaded groups from a partition of __consumer_offsets",
@@ -197,7 +197,7 @@ test("removes the offsets of a topic that was deleted while the group had no coo
   stage.harness.disk.open();
   stage.harness.advance(20);
   assert.deepEqual([stage.offset("a"), stage.offset("a", "u")], [-1, 7]);
-  assert.equal(stage.offset("b"), 3, "nobody knows which topic that was");
+  assert.equal(stage.offset("b"), 3, "an offset without a topic ID is kept");
   // Other nodes may know topics that this coordinator doesn't know yet.
   stage.commitTo("NNNNNNNNNNNNNNNNNNNNNA", "a", 1, "new");
   assert.equal(stage.offset("a", "new"), 1);

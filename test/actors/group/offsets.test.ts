@@ -245,7 +245,7 @@ test("DeleteGroups requires an empty group, and removes all of its records", () 
   assert.equal(answerOf(stage.delete()).errorCode, ErrorCode.NONE);
   assert.equal(stage.state, "unknown");
   assert.deepEqual(stage.log.stored(), []);
-  assert.equal(stage.join().value.generationId, 1, "the next of its name begins anew");
+  assert.equal(stage.join().value.generationId, 1, "a new group with the same ID starts over");
 });
 
 test("deleting a group also removes a commit that was in flight", () => {

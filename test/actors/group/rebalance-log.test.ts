@@ -8,7 +8,7 @@ import { GroupStage as ConsumerStage, Member } from "./consumer/stage.ts";
 import { GroupStage } from "./stage.ts";
 
 const lastOf = (stage: GroupStage): RebalanceOver => {
-  const last = stage.told().at(-1)!;
+  const last = stage.historyEvents().at(-1)!;
   assert.equal(last.what, "shared");
   return last as RebalanceOver;
 };
@@ -63,31 +63,31 @@ test("reports a finished rebalance with no members when the last one leaves", ()
   const stage = new GroupStage();
   const [only] = stage.stable(1);
   stage.leave({ memberId: only!.memberId, groupInstanceId: null, reason: "closed" });
-  const [began, over] = stage.told().slice(-2);
+  const [began, over] = stage.historyEvents().slice(-2);
   assert.equal(began!.what === "rebalance" && began!.reason, "closed");
   assert.equal(over!.what === "shared" && over!.members, 0);
 });
 
 test("a consumer group's rebalance finishes when the last member reaches its target", () => {
   const stage = new ConsumerStage({ topics: { t: 2 } });
-  const told = () =>
+  const historyEvents = () =>
     stage.harness.heard
       .filter(({ message }) => message === "noted")
       .flatMap(({ args }) => args["events"] as readonly HistoryEvent[]);
   const [a, b] = ["a", "b"].map((id) => new Member(stage, id, { subscribedTopicNames: ["t"] }));
   a!.join();
   assert.deepEqual(
-    told().map(({ what }) => what),
+    historyEvents().map(({ what }) => what),
     ["rebalance", "shared"],
   );
   b!.join();
   stage.advance(2_000);
-  assert.equal(told().length, 3, "a has not given up what b is to have");
+  assert.equal(historyEvents().length, 3, "a hasn't revoked b's partition yet");
   a!.beat();
   a!.beat();
   stage.advance(1_000);
   b!.beat();
-  const over = told().at(-1)!;
+  const over = historyEvents().at(-1)!;
   assert.ok(over.what === "shared");
   assert.deepEqual([over.members, over.tookMs, over.generation], [2, 3_000, 3]);
   assert.equal(over.last[0]?.member, "b");

@@ -356,7 +356,7 @@ export class GroupStage {
   }
 
   /** Returns the events that the group reported to the node's history. */
-  told(): readonly HistoryEvent[] {
+  historyEvents(): readonly HistoryEvent[] {
     const noted = this.harness.heard.filter(({ message }) => message === "noted");
     return noted.flatMap(({ args }) => args["events"] as readonly HistoryEvent[]);
   }

@@ -45,7 +45,7 @@ function clusterWithGroup() {
       delivered += 1;
     });
   }
-  cluster.until("all records are there", () => delivered === NODES * RECORDS);
+  cluster.until("all records are delivered", () => delivered === NODES * RECORDS);
 
   let coordinator = 0;
   cluster.until("the group has a coordinator", () => {
@@ -84,7 +84,7 @@ function rowsOf(reading: PartitionsReading) {
 function read(cluster: SimCluster, nodeId: number): NodeReport {
   let report: NodeReport | undefined;
   cluster.node(nodeId).read((told) => (report = told));
-  cluster.until("the node has told", () => report !== undefined);
+  cluster.until("the node has reported", () => report !== undefined);
   return report!;
 }
 

@@ -118,7 +118,7 @@ test("discards its data when the clock is set back by hours", () => {
     all(table.begin(step));
     table.note("a", 7, 7);
   }
-  assert.equal(all(table.begin(20_000)), false, "by minutes: it is waited for");
+  assert.equal(all(table.begin(20_000)), false, "set back by minutes: wait for the clock");
   for (let step = 10_000; step <= 10_030; step++) {
     assert.ok(all(table.begin(step)));
     table.note("a", 1, 1);

@@ -117,10 +117,10 @@ describe("links of two nodes", () => {
     );
     stage.pass(3_000);
     assert.deepEqual(stage.replies.get(1), [ErrorCode.NOT_LEADER_OR_FOLLOWER]);
-    assert.equal(stage.replies.has(2), false, "it has been asked, and may take its time");
+    assert.equal(stage.replies.has(2), false, "a sent question has a longer timeout");
     stage.nodes.opened(2, 0);
     stage.turn();
-    assert.equal(stage.sent.length, 1, "nobody waits for that any more");
+    assert.equal(stage.sent.length, 1, "a timed-out question isn't sent");
   });
 
   test("fail sent questions when the stream closes, and keep the unsent ones", () => {

@@ -31,11 +31,11 @@ test("answers EndTxn once the decision is durable, and completes once the marker
 test("doesn't add a topic that this node doesn't know, since it would get no marker", () => {
   const stage = new TransactionStage();
   const producer = stage.init();
-  stage.unheardOf.add(p0.topicName);
+  stage.unknownTopics.add(p0.topicName);
   const { UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
   assert.deepEqual(stage.add(producer, [p0]), [UNKNOWN_TOPIC_OR_PARTITION]);
   assert.equal(stage.status(), "Empty");
-  stage.unheardOf.clear();
+  stage.unknownTopics.clear();
   assert.deepEqual(stage.add(producer, [p0]), [NONE]);
   assert.equal(stage.status(), "Ongoing");
 });

@@ -62,7 +62,7 @@ test("a deleted topic doesn't block its transaction forever", () => {
     stage.mark(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     stage.harness.advance(1_000);
   }
-  assert.ok(tries > 1, "this node may not have heard of it yet");
+  assert.ok(tries > 1, "the topic may be too new for this node");
   assert.equal(stage.status(), "CompleteCommit");
 });
 
@@ -160,7 +160,7 @@ test("rejects more partitions than fit in a record, and keeps the transaction us
     return { topicName: `${at}`.padEnd(249, "x"), index: 0 };
   });
   const codes = new Set(stage.add(producer, many));
-  assert.deepEqual([...codes], [ErrorCode.UNKNOWN_SERVER_ERROR], "as Kafka tells it");
+  assert.deepEqual([...codes], [ErrorCode.UNKNOWN_SERVER_ERROR], "the same error as Kafka");
   assert.equal(stage.end(producer).errorCode, NONE);
   assert.deepEqual((stage.markers[0]!.args as { partitions: unknown }).partitions, [p0]);
 });

@@ -43,7 +43,7 @@ const states = {
 type Name = keyof typeof states;
 
 /** Summarizes a decision as its error name, its new state, or its kind. */
-function inAWord(decision: Decision): string {
+function summarize(decision: Decision): string {
   switch (decision.does) {
     case "refuse":
       return Object.entries(ErrorCode).find(([, code]) => code === decision.errorCode)![0];
@@ -88,29 +88,29 @@ describe("ending a transaction", () => {
   for (const name of Object.keys(states) as Name[]) {
     test(`matches Kafka in ${name}`, () => {
       const end = (...args: Parameters<typeof ending>): string =>
-        inAWord(decideEnd(states[name], ending(...args)));
+        summarize(decideEnd(states[name], ending(...args)));
       assert.deepEqual([end(true, 0, EPOCH), end(false, 0, EPOCH)], first[name]);
       assert.deepEqual([end(true, 0, retry), end(false, 0, EPOCH + 1)], [FENCED, FENCED]);
       const asked = [EPOCH, retry].flatMap((epoch) => [end(true, 2, epoch), end(false, 2, epoch)]);
       assert.deepEqual(asked, second[name]);
       if (name.startsWith("Prepare")) return;
       const other = { ...ending(true, 2, EPOCH), producerId: 8 };
-      assert.equal(inAWord(decideEnd(states[name], other)), "INVALID_PRODUCER_ID_MAPPING");
+      assert.equal(summarize(decideEnd(states[name], other)), "INVALID_PRODUCER_ID_MAPPING");
     });
   }
 
   test("rotates the producer ID when the epochs run out, and repeats the answer on a retry", () => {
     const last = { ...states.Ongoing, producerEpoch: 32_766 };
     const asked = ending(true, 2, 32_766);
-    assert.equal(inAWord(decideEnd(last, asked)), "needProducerId");
+    assert.equal(summarize(decideEnd(last, asked)), "needProducerId");
     const decision = decideEnd(last, { ...asked, freshProducerId: 9 });
     assert.ok(decision.does === "change");
     const after = completed(decision.to, nowMs);
     assert.deepEqual([after.producerId, after.producerEpoch], [9, 0]);
-    assert.equal(inAWord(decideEnd(after, asked)), "answer");
+    assert.equal(summarize(decideEnd(after, asked)), "answer");
     // The next transaction starts before the last one's markers are written.
     const next = { producerId: 9, producerEpoch: 0, partitions: [p0], transactionVersion: 2 };
-    assert.equal(inAWord(decideAdd(decision.to, { ...next, nowMs })), "wait");
+    assert.equal(summarize(decideAdd(decision.to, { ...next, nowMs })), "wait");
   });
 });
 
@@ -129,15 +129,15 @@ describe("a partition", () => {
   };
   for (const name of Object.keys(states) as Name[]) {
     test(`is added in ${name}`, () => {
-      assert.equal(inAWord(add(states[name])), expected[name]);
+      assert.equal(summarize(add(states[name])), expected[name]);
       if (expected[name] === "wait") return;
-      assert.equal(inAWord(add(states[name], retry)), FENCED);
-      assert.equal(inAWord(add(states[name], EPOCH, 8)), "INVALID_PRODUCER_ID_MAPPING");
+      assert.equal(summarize(add(states[name], retry)), FENCED);
+      assert.equal(summarize(add(states[name], EPOCH, 8)), "INVALID_PRODUCER_ID_MAPPING");
     });
   }
 
   test("isn't added for an unknown transactional ID", () => {
-    assert.equal(inAWord(add(undefined)), "INVALID_PRODUCER_ID_MAPPING");
+    assert.equal(summarize(add(undefined)), "INVALID_PRODUCER_ID_MAPPING");
   });
 
   test("fails verification if it isn't in the transaction", () => {
@@ -161,51 +161,59 @@ describe("a producer that initializes", () => {
   const idle = [states.Empty, states.CompleteCommit, states.CompleteAbort];
 
   test("gets the next epoch and fences the previous producer", () => {
-    for (const state of idle) assert.equal(inAWord(init(state)), "Empty 6");
+    for (const state of idle) assert.equal(summarize(init(state)), "Empty 6");
     for (const state of [states.PrepareAbort, states.PrepareCommit]) {
-      assert.equal(inAWord(init(state)), BUSY);
+      assert.equal(summarize(init(state)), BUSY);
     }
     const decision = init(states.Ongoing);
-    assert.equal(inAWord(decision), "PrepareAbort 6");
+    assert.equal(summarize(decision), "PrepareAbort 6");
     assert.ok(decision.does === "change" && decision.errorCode === ErrorCode[BUSY]);
   });
 
   test("resumes with its ID, gets the same answer on a retry, or is fenced", () => {
     for (const state of idle) {
-      assert.equal(inAWord(init(state, 7, EPOCH)), "Empty 6");
-      assert.equal(inAWord(init(state, 7, retry)), "Empty 5");
-      assert.equal(inAWord(init(state, 7, retry - 1)), FENCED);
-      assert.equal(inAWord(init(state, 8, EPOCH)), FENCED);
+      assert.equal(summarize(init(state, 7, EPOCH)), "Empty 6");
+      assert.equal(summarize(init(state, 7, retry)), "Empty 5");
+      assert.equal(summarize(init(state, 7, retry - 1)), FENCED);
+      assert.equal(summarize(init(state, 8, EPOCH)), FENCED);
       const other = init(state);
       assert.ok(other.does === "change");
-      assert.equal(inAWord(init(other.to, 7, EPOCH)), FENCED, "somebody has come in between");
+      assert.equal(
+        summarize(init(other.to, 7, EPOCH)),
+        FENCED,
+        "another producer took over in between",
+      );
     }
   });
 
   test("gets a new ID when its epochs run out", () => {
     for (const state of idle) {
       const last = { ...state, producerEpoch: 32_766, lastProducerEpoch: 32_765 };
-      assert.equal(inAWord(init(last)), "needProducerId");
+      assert.equal(summarize(init(last)), "needProducerId");
       const decision = init(last, 7, 32_766, 9);
-      assert.equal(inAWord(decision), "Empty 0");
+      assert.equal(summarize(decision), "Empty 0");
       assert.ok(decision.does === "change" && decision.to.producerId === 9);
-      assert.equal(inAWord(init(decision.to, 7, 32_766)), "Empty 0", "it has not heard of it");
-      assert.equal(inAWord(init(decision.to, 7, 32_765)), FENCED);
+      assert.equal(
+        summarize(init(decision.to, 7, 32_766)),
+        "Empty 0",
+        "the producer missed its new ID",
+      );
+      assert.equal(summarize(init(decision.to, 7, 32_765)), FENCED);
     }
   });
 
   test("fences its predecessor with the last epoch, and then gets a new ID", () => {
     const last = { ...states.Ongoing, producerEpoch: 32_766 };
     const decision = init(last);
-    assert.equal(inAWord(decision), "PrepareAbort 32767");
+    assert.equal(summarize(decision), "PrepareAbort 32767");
     assert.ok(decision.does === "change");
     const after = completed(decision.to, nowMs);
     for (const [id, epoch] of [
       [-1, -1],
       [7, 32_766],
     ] as const) {
-      assert.equal(inAWord(init(after, id, epoch)), "needProducerId");
-      assert.equal(inAWord(init(after, id, epoch, 9)), "Empty 0");
+      assert.equal(summarize(init(after, id, epoch)), "needProducerId");
+      assert.equal(summarize(init(after, id, epoch, 9)), "Empty 0");
     }
   });
 });

@@ -47,7 +47,7 @@ export class TransactionStage {
   readonly #options: Options;
   #freshIds = 1_000;
   /** Topics that this node's metadata doesn't have yet. */
-  readonly unheardOf = new Set<string>();
+  readonly unknownTopics = new Set<string>();
 
   constructor(options: Options = {}) {
     const { disk = memoryDisk(), config = {}, clusterVersion = 2, leaderEpoch = 0 } = options;
@@ -89,7 +89,7 @@ export class TransactionStage {
     for (const { args } of this.harness.unanswered("locate")) {
       const { partitions } = args as { partitions: readonly PartitionOfTransaction[] };
       const places = partitions.map(({ topicName }) =>
-        this.unheardOf.has(topicName) ? null : { topicId: TOPIC_ID, leaderId: 1 },
+        this.unknownTopics.has(topicName) ? null : { topicId: TOPIC_ID, leaderId: 1 },
       );
       this.harness.answer("locate", { places });
     }
@@ -115,7 +115,8 @@ export class TransactionStage {
     if (!("needsProducerId" in first)) return first;
     const freshProducerId = this.#freshIds++;
     const second = this.ask("initProducerId", { ...args, freshProducerId }).value;
-    if ("needsProducerId" in second) throw new Error("one producer id is not enough");
+    if ("needsProducerId" in second)
+      throw new Error("the coordinator asked for a second producer ID");
     return second;
   }
 
@@ -145,7 +146,8 @@ export class TransactionStage {
     if (!("needsProducerId" in first)) return first;
     const freshProducerId = this.#freshIds++;
     const second = this.ask("endTransaction", { ...args, freshProducerId }).value;
-    if ("needsProducerId" in second) throw new Error("one producer id is not enough");
+    if ("needsProducerId" in second)
+      throw new Error("the coordinator asked for a second producer ID");
     return second;
   }
 

@@ -8,7 +8,7 @@
 import { assert } from "../../../../protocol/src/base/assert.ts";
 import { isSame } from "../../../../protocol/src/base/bytes.ts";
 import { ErrorCode } from "../../../../protocol/src/kafka/error-codes.ts";
-import { GroupMetadataValue } from "../../../../protocol/src/kafka/records/group/02-group-metadata.ts";
+import type { GroupMetadataValue } from "../../../../protocol/src/kafka/records/group/02-group-metadata.ts";
 import type { ReplyTo } from "../../../runtime/actor.ts";
 import type { CoordinatorRecord } from "../../coordinator/records.ts";
 import { readSubscribedTopics } from "../embedded-protocol.ts";

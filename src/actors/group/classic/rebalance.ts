@@ -90,8 +90,8 @@ export function initialJoinDue(g: GroupState, delay: InitialDelay): void {
   const leftMs = Math.max(remainingMs - Math.max(delayMs, 1), 0);
   if (remainingMs > 0 && classic.takeNewMemberAdded()) {
     const longerMs = Math.min(config.initialRebalanceDelayMs, remainingMs);
-    const grace = { graceMs: PENDING_JOIN_GRACE_MS };
-    return scheduleInitialDelay(g, { delayMs: longerMs, remainingMs: leftMs, ...grace });
+    const next = { delayMs: longerMs, remainingMs: leftMs, graceMs: PENDING_JOIN_GRACE_MS };
+    return scheduleInitialDelay(g, next);
   }
   const expectsMore = classic.pendingJoins.size > 0 && graceMs > 0 && remainingMs > 0;
   if (!expectsMore) return completeJoin(g);

@@ -104,7 +104,7 @@ function describedBy(
   };
 }
 
-/** Returns the partitions that the member owns. With an eager assignor, there are none. */
+/** Returns the partitions that the member owns. The list is empty with an eager assignor. */
 function listed(
   { ownedPartitions }: ConsumerProtocolSubscription,
   { topics }: GroupContext,

@@ -176,7 +176,7 @@ export type MemberLookup =
   | Refusal;
 
 /** `memberId` comes from the request or was just generated. Doesn't change the group. */
-export function findMember(
+function findMember(
   group: ConsumerGroup,
   memberId: string,
   args: ConsumerHeartbeatArgs,
@@ -265,7 +265,7 @@ function isWithin(owned: ListedPartitions | null, assigned: Owned): boolean {
 // ------------------------------------------------------------ leaving and expiring
 
 /** Handles a heartbeat with a leave epoch. */
-export function leave(
+function leave(
   change: Change,
   args: ConsumerHeartbeatArgs,
   context: GroupContext,

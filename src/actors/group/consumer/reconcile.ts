@@ -242,7 +242,7 @@ type ReconcileInput = {
 };
 
 /** Returns the same object if there's nothing to do. */
-export function reconcile(input: ReconcileInput): Member {
+function reconcile(input: ReconcileInput): Member {
   const { group, member } = input;
   switch (member.state) {
     case MemberState.STABLE:

@@ -66,14 +66,14 @@ test("stores the group as empty when its last member expires", () => {
   assert.equal(stage.restart().state, "Empty");
   assert.equal(stage.heartbeat(only!), ErrorCode.UNKNOWN_MEMBER_ID);
   const again = stage.join().value;
-  assert.equal(again.generationId, 3, "generations go on");
+  assert.equal(again.generationId, 3, "the generation keeps increasing");
 });
 
 test("rejects heartbeats from unknown members and other generations, but accepts one before the sync", () => {
   const stage = new GroupStage();
   assert.equal(stage.heartbeat({ memberId: "m", generationId: 1 }), ErrorCode.UNKNOWN_MEMBER_ID);
   const first = stage.join().value;
-  assert.equal(stage.heartbeat(first), ErrorCode.NONE, "it has still to sync");
+  assert.equal(stage.heartbeat(first), ErrorCode.NONE, "allowed before the sync");
   assert.equal(stage.heartbeat({ ...first, generationId: 2 }), ErrorCode.ILLEGAL_GENERATION);
 });
 
@@ -116,7 +116,7 @@ test("stops waiting for a pending member that leaves before using its ID", () =>
   const [leader] = stage.stable(1);
   const { memberId } = stage.join({ requiresKnownMemberId: true }).value;
   const joining = stage.join({ memberId: leader!.memberId });
-  assert.ok(!joining.answered, "the one on its way is waited for");
+  assert.ok(!joining.answered, "the join waits for the pending member");
   assert.deepEqual(stage.leave({ memberId }), [ErrorCode.NONE]);
   assert.equal(joining.value.generationId, 2);
 });

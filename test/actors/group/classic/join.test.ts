@@ -147,7 +147,7 @@ test("extends the initial rebalance delay as members join, up to the rebalance t
   stage.advance(2_500);
   const second = stage.join({ rebalanceTimeoutMs: 7_000 });
   stage.advance(1_000);
-  assert.ok(!first.answered, "the second prolongs the wait");
+  assert.ok(!first.answered, "the second join extends the delay");
   stage.advance(2_000);
   const third = stage.join({ rebalanceTimeoutMs: 7_000 });
   stage.advance(1_000);
@@ -195,7 +195,7 @@ test("an unchanged follower rejoins the current generation; other rejoins start 
   stage.sync({ ...leader!, generationId: 3 });
   assert.equal(stage.state, "Stable");
   stage.join({ memberId: leader!.memberId });
-  assert.equal(stage.state, "PreparingRebalance", "a leader that joins has its reason");
+  assert.equal(stage.state, "PreparingRebalance", "a rejoining leader always causes a rebalance");
 });
 
 test("a member's second join replaces its first", () => {

@@ -43,8 +43,8 @@ class ClassicPlayer implements Player {
   }
 
   act(): void {
-    if (this.#join !== undefined) return this.#hearJoin(this.#join);
-    if (this.#sync !== undefined) return this.#hearSync(this.#sync);
+    if (this.#join !== undefined) return this.#handleJoinReply(this.#join);
+    if (this.#sync !== undefined) return this.#handleSyncReply(this.#sync);
     if (!this.isIn) return this.#joinAgain();
     const errorCode = this.#client.heartbeat();
     if (errorCode === ErrorCode.NONE) return;
@@ -55,10 +55,10 @@ class ClassicPlayer implements Player {
   #joinAgain(): void {
     this.isIn = true;
     this.#join = this.#client.askToJoin();
-    if (this.#join.answered) this.#hearJoin(this.#join);
+    if (this.#join.answered) this.#handleJoinReply(this.#join);
   }
 
-  #hearJoin(join: Reply<"joinGroup">): void {
+  #handleJoinReply(join: Reply<"joinGroup">): void {
     if (!join.answered) return;
     this.#join = undefined;
     const reply = join.value;
@@ -70,10 +70,10 @@ class ClassicPlayer implements Player {
     const shares = this.#shares(reply.members.map(({ memberId }) => memberId));
     const args = { ...this.#client.inGeneration, protocolType: null, protocolName: null };
     this.#sync = this.#client.stage.ask("syncGroup", { ...args, assignments: shares });
-    this.#hearSync(this.#sync);
+    this.#handleSyncReply(this.#sync);
   }
 
-  #hearSync(sync: Reply<"syncGroup">): void {
+  #handleSyncReply(sync: Reply<"syncGroup">): void {
     if (!sync.answered) return;
     this.#sync = undefined;
     const reply = sync.value;
@@ -145,14 +145,14 @@ class ConsumerPlayer implements Player {
   }
 }
 
-type Step = { readonly do: "act" | "leave" | "wait" | "start anew"; readonly who: number };
+type Step = { readonly do: "act" | "leave" | "wait" | "restart"; readonly who: number };
 
 const step: fc.Arbitrary<Step> = fc.record({
   do: fc.oneof(
     { weight: 12, arbitrary: fc.constant("act" as const) },
     { weight: 2, arbitrary: fc.constant("leave" as const) },
     { weight: 2, arbitrary: fc.constant("wait" as const) },
-    { weight: 1, arbitrary: fc.constant("start anew" as const) },
+    { weight: 1, arbitrary: fc.constant("restart" as const) },
   ),
   who: fc.nat({ max: 3 }),
 });

@@ -310,7 +310,7 @@ describe("an invalid heartbeat", () => {
     ["no owned partitions", { topicPartitions: null }, ErrorCode.INVALID_REQUEST],
     ["no subscription", { subscribedTopicNames: null }, ErrorCode.INVALID_REQUEST],
     ["an epoch below -2", { memberEpoch: -3 }, ErrorCode.INVALID_REQUEST],
-    ["a static leave of nobody", { memberEpoch: -2 }, ErrorCode.INVALID_REQUEST],
+    ["a static leave without an instance id", { memberEpoch: -2 }, ErrorCode.INVALID_REQUEST],
     ["an unknown assignor", { serverAssignor: "mine" }, ErrorCode.UNSUPPORTED_ASSIGNOR],
     ["a bad pattern", { subscribedTopicRegex: "(" }, ErrorCode.INVALID_REGULAR_EXPRESSION],
   ];

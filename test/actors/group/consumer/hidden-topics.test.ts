@@ -42,7 +42,7 @@ describe("a pattern from a client that can't see all topics", () => {
     const member = new Member(stage, "m", { subscribedTopicNames: null, subscribedTopicRegex });
     assert.equal(beat(member, member.joinArgs(), ["a2"]), 1);
     assert.deepEqual(member.owns("a1", "a2"), ["a1-0"]);
-    assert.equal(beat(member, member.args(), ["a2"]), 0, "nothing is to be matched");
+    assert.equal(beat(member, member.args(), ["a2"]), 0, "no pattern needs resolving");
   });
 
   it("matches only authorized new topics, even if a classic member's request comes first", () => {

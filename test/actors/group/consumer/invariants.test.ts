@@ -30,7 +30,7 @@ type Step =
   | { readonly do: "stall"; readonly who: number }
   | { readonly do: "wait"; readonly ms: number }
   | { readonly do: "change topics"; readonly to: Topics }
-  | { readonly do: "start anew" };
+  | { readonly do: "restart" };
 
 const who = fc.nat({ max: MEMBERS - 1 });
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -81,7 +81,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       to: fc.dictionary(fc.constantFrom(...NAMES), fc.integer({ min: 1, max: 5 })),
     }),
   },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant("start anew" as const) }) },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant("restart" as const) }) },
 );
 
 /** A client that may be slow to apply its assignment. Every second one is static. */
@@ -167,7 +167,7 @@ class Play {
       case "change topics":
         this.topics = next.to;
         return this.stage.haveTopics(next.to);
-      case "start anew":
+      case "restart":
         return this.#startAnew();
       default:
     }
@@ -290,7 +290,7 @@ it("a consumer group keeps its invariants under random operations", () => {
             { do: "subscribe by pattern", who: 3, to: ".*" },
             { do: "beat", who: 3, slowly: false },
             { do: "change topics", to: { v: 1 } },
-            { do: "start anew" },
+            { do: "restart" },
           ],
         ],
       ],
