@@ -134,15 +134,11 @@ describe("broker settings", () => {
   });
 
   const refused: readonly (readonly [string, Record<string, string>, RegExp])[] = [
-    ["a number that is none", { "num.partitions": "many" }, /Not a number of type INT/],
+    ["an invalid number", { "num.partitions": "many" }, /Not a number of type INT/],
     ["no partitions", { "num.partitions": "0" }, /Value must be at least 1/],
-    [
-      "a listener of no form",
-      { listeners: "127.0.0.1:9092" },
-      /not of the form NAME:\/\/host:port/,
-    ],
-    ["a port beyond the last", { listeners: "PLAINTEXT://h:70000" }, /not a valid port/],
-    ["a name without protocol", { listeners: "OUTSIDE://h:1" }, /no security protocol/],
+    ["a malformed listener", { listeners: "127.0.0.1:9092" }, /not of the form NAME:\/\/host:port/],
+    ["a port out of range", { listeners: "PLAINTEXT://h:70000" }, /not a valid port/],
+    ["a listener name without a protocol", { listeners: "OUTSIDE://h:1" }, /no security protocol/],
     ["TLS without a key", { listeners: "SSL://h:1" }, /SSL uses SSL: set ssl\.keystore\.location/],
     ["no listener for clients", { listeners: "CONTROLLER://h:1" }, /add one for clients/],
     [
@@ -150,25 +146,17 @@ describe("broker settings", () => {
       { listeners: "PLAINTEXT://h:1,CONTROLLER://h:1" },
       /a different port/,
     ],
-    [
-      "an address nobody can reach",
-      { "advertised.listeners": "PLAINTEXT://0.0.0.0:1" },
-      /0\.0\.0\.0/,
-    ],
+    ["an unreachable address", { "advertised.listeners": "PLAINTEXT://0.0.0.0:1" }, /0\.0\.0\.0/],
     ["a listener not advertised", { "advertised.listeners": "CONTROLLER://h:1" }, /is missing/],
-    ["a queue below one request", { "queued.max.request.bytes": "1000" }, /larger or equal/],
+    ["a queue smaller than one request", { "queued.max.request.bytes": "1000" }, /larger or equal/],
     ["two ids that differ", { "node.id": "1", "broker.id": "2" }, /differ/],
-    ["retention of nothing", { "log.retention.ms": "0" }, /unlimited \(-1\)/],
+    ["zero retention", { "log.retention.ms": "0" }, /unlimited \(-1\)/],
     ["a jitter below 0", { "log.roll.jitter.ms": "-1" }, /jitter/],
-    ["a controller alone", { "process.roles": "controller" }, /process\.roles/],
+    ["a controller-only node", { "process.roles": "controller" }, /process\.roles/],
     ["no directory", { "log.dirs": "" }, /'log.dirs' must not be empty/],
     ["a directory without a name", { "log.dirs": "/a," }, /'log.dirs' values must not be empty/],
-    ["a limit without count", { "max.connections.per.ip.overrides": "1.2.3.4" }, /address:count/],
-    [
-      "a flush policy of no meaning",
-      { "gofka.flush.policy": "interval:0" },
-      /String must be one of/,
-    ],
+    ["a limit without a count", { "max.connections.per.ip.overrides": "1.2.3.4" }, /address:count/],
+    ["an invalid flush policy", { "gofka.flush.policy": "interval:0" }, /String must be one of/],
   ];
   for (const [what, properties, line] of refused) {
     test(`reject ${what}`, () => {

@@ -103,7 +103,7 @@ describe("DescribeConfigs", () => {
     );
     assert.deepEqual([minutes?.value, minutes?.source], [null, 5]);
     assert.deepEqual([hours?.value, hours?.source], ["100", 4]);
-    assert.deepEqual([ms?.value, ms?.source], [null, 5], "unset, whatever stands in its place");
+    assert.deepEqual([ms?.value, ms?.source], [null, 5], "unset, even if a synonym is set");
   });
 
   test("keeps every digit of a 64-bit number", () => {

@@ -39,13 +39,13 @@ const stricter: readonly (readonly [key: RegExp, value: RegExp, why: string])[] 
     /^-/,
     "-1 means forever, and topics allow no other negative value",
   ],
-  [/^log\.flush\.interval\.ms$/, /^-/, "a topic may not say it: Kafka fails when it applies it"],
+  [/^log\.flush\.interval\.ms$/, /^-/, "invalid for a topic, so Kafka fails when it applies it"],
   [/throttled\.rate$|alter\.log\.dirs\.io/, /./, "Kafka's start does not know the key"],
   [/throttled\.rate$|alter\.log\.dirs\.io/, /^$/, "Kafka's start does not know the key"],
-  [/throttled\.replicas$/, /^,$/, "no list of replicas"],
-  [/^config\.providers$/, /,/, "a provider needs a name; Kafka's start refuses it, too"],
-  [/^max\.connections$|^max\.connection\.creation\.rate$/, /^0$/, "nobody could connect"],
-  [/^authorizer\.class\.name$|^cordoned\.log\.dirs$/, /./, "it would guard nothing"],
+  [/throttled\.replicas$/, /^,$/, "not a list of replicas"],
+  [/^config\.providers$/, /,/, "a provider needs a name; Kafka also rejects it at startup"],
+  [/^max\.connections$|^max\.connection\.creation\.rate$/, /^0$/, "no client could connect"],
+  [/^authorizer\.class\.name$|^cordoned\.log\.dirs$/, /./, "it would protect nothing"],
 ];
 
 /** Values that Gofka accepts and Kafka rejects, with the reason. */

@@ -29,7 +29,7 @@ describe("client listeners", () => {
       ["PLAINTEXT a:1 a:8", "OUTSIDE :::2 o:9"],
     ],
     [
-      "those of controllers apart",
+      "separately from controller listeners",
       {
         ...names,
         listeners: "C://:3,OUTSIDE://b:2",
@@ -43,12 +43,12 @@ describe("client listeners", () => {
       ["PLAINTEXT 127.0.0.1:1 127.0.0.1:1", "OUTSIDE ::1:1 ::1:1"],
     ],
     [
-      "several of any port",
+      "several with port 0",
       { ...names, listeners: "PLAINTEXT://a:0,OUTSIDE://a:0" },
       ["PLAINTEXT a:0 a:0", "OUTSIDE a:0 a:0"],
     ],
     [
-      "the one that nodes are to use among themselves, in any case",
+      "the inter-broker listener, ignoring case",
       { ...two, "inter.broker.listener.name": "outside" },
       ["PLAINTEXT a:1 a:1", "OUTSIDE :::2 :2"],
     ],
@@ -114,7 +114,7 @@ describe("client listeners", () => {
       /^advertised\.listeners: there is no SAFE in listeners$/,
     ],
     [
-      "a name for nodes that is not advertised",
+      "an inter-broker listener that isn't advertised",
       { ...two, "inter.broker.listener.name": "SAFE" },
       /^inter\.broker\.listener\.name: SAFE is not among .* PLAINTEXT, OUTSIDE$/,
     ],
@@ -125,7 +125,7 @@ describe("client listeners", () => {
       /different port/,
     ],
     [
-      "an address that nobody can connect to",
+      "an unreachable address",
       { ...two, "advertised.listeners": "PLAINTEXT://a:1,OUTSIDE://[::]:2" },
       /^advertised\.listeners: clients cannot connect to ::;/,
     ],

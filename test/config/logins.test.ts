@@ -52,7 +52,7 @@ describe("a SASL listener", () => {
       /the module com\.example\.Ldap is not supported/,
     ],
     [
-      "a line that is cut off",
+      "a truncated line",
       { "sasl.enabled.mechanisms": "PLAIN", [plainKey]: plainUsers.slice(0, -1) },
       /has to end with a semicolon/,
     ],

@@ -14,8 +14,8 @@ describe("server.properties", () => {
     ["an equals sign", "a=b", { a: "b" }],
     ["a colon", "a:b", { a: "b" }],
     ["blanks", "a b", { a: "b" }],
-    ["blanks around the sign", " a \t= b ", { a: "b " }],
-    ["a value with signs in it", "a=b=c:d", { a: "b=c:d" }],
+    ["spaces around the separator", " a \t= b ", { a: "b " }],
+    ["a value that contains separators", "a=b=c:d", { a: "b=c:d" }],
     ["no value", "a\nb=", { a: "", b: "" }],
     ["comments and blank lines", "# x=1\n\n  ! y=2\na=b # c", { a: "b # c" }],
     ["all kinds of line ends", "a=1\r\nb=2\rc=3\n", { a: "1", b: "2", c: "3" }],
@@ -25,12 +25,12 @@ describe("server.properties", () => {
     ["a comment is not continued", "# a\\\nb=2", { b: "2" }],
     ["the end inside a continued line", "a=1\\", { a: "1" }],
     ["escapes", "a=\\t\\n\\u0041\\q\\=\\:", { a: "\t\nAq=:" }],
-    ["an escaped sign in the key", "a\\=b\\ c=1", { "a=b c": "1" }],
-    ["a key twice: the last holds", "a=1\na=2", { a: "2" }],
+    ["an escaped separator in the key", "a\\=b\\ c=1", { "a=b c": "1" }],
+    ["a repeated key, of which the last wins", "a=1\na=2", { a: "2" }],
     ["no-break spaces", "\u00a0a\u00a0=\u00a01\nb\u00a02", { a: "1", b: "2" }],
     ["a form feed between pages", "a=1\n\f\nb\f=\f2", { a: "1", b: "2" }],
     ["a byte order mark where files were joined", "a=1\n\uFEFFb=2", { a: "1", b: "2" }],
-    ["a name that objects have by themselves", "constructor=1", { constructor: "1" }],
+    ["a key that is an Object.prototype property", "constructor=1", { constructor: "1" }],
   ];
   for (const [what, source, expected] of cases) {
     test(what, () => assert.deepEqual(parsed(source), expected));

@@ -61,7 +61,7 @@ describe("topic settings", () => {
       {},
       { "log.retention.ms": "2000", "num.partitions": "9" },
     );
-    assert.equal(settings.numPartitions, 1, "a key that may not change does not");
+    assert.equal(settings.numPartitions, 1, "a read-only key is ignored");
     assert.equal(settings.topicDefaults.retentionMs, 2000);
     assert.equal(resolveTopicSettings(settings, { "retention.ms": "3000" }).retentionMs, 3000);
     const own = withDynamicConfigs(
@@ -69,7 +69,11 @@ describe("topic settings", () => {
       { "log.retention.ms": "4000" },
       settings.dynamicDefaultProperties,
     );
-    assert.equal(own.topicDefaults.retentionMs, 4000, "this broker's before all brokers'");
+    assert.equal(
+      own.topicDefaults.retentionMs,
+      4000,
+      "this broker's value overrides the cluster default",
+    );
   });
 
   test("ignore an override that the current rules reject", () => {

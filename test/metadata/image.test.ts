@@ -103,7 +103,7 @@ describe("metadata image", () => {
       [after?.isr, after?.leader, after?.leaderEpoch, after?.partitionEpoch, after?.replicas],
       [[1, 2], 2, 1, 2, [1]],
     );
-    assert.equal(before?.partitionEpoch, 0, "what was handed out does not change");
+    assert.equal(before?.partitionEpoch, 0, "a returned object doesn't change");
   });
 
   test("fences, unfences, changes and unregisters brokers", () => {

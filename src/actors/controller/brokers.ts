@@ -212,7 +212,7 @@ export function brokerEpochError(
   return isCurrent ? ErrorCode.NONE : ErrorCode.STALE_BROKER_EPOCH;
 }
 
-// Which replicas of a starting broker still have every record they acknowledged? Each data
+// A starting broker keeps a replica eligible only if it has every acknowledged record. Each data
 // directory records the broker epoch that last used it, and whether all writes of that run
 // survived. A directory with an older epoch than the cluster knows was restored from a copy, and
 // lacks later records (KIP-966).

@@ -110,6 +110,7 @@ export class Publisher {
 
 const NO_IMAGE = -1;
 
+/** The offset that each worker has applied. A restarted worker joins again and starts over. */
 class WorkerTable {
   readonly #applied = new Map<number, number>();
 

@@ -295,6 +295,7 @@ type Waiter = {
   readonly fail: (errorCode: ErrorCode) => void;
 };
 
+/** Replies that wait for an offset of the metadata log, each with a deadline. */
 export class Waiters {
   /** In arrival order, which is also offset order. */
   #queue: Waiter[] = [];

@@ -1,4 +1,4 @@
-// What happens to partitions when brokers register, stop, are fenced or are unregistered.
+// Partition leadership when brokers register, stop, are fenced or are unregistered.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
@@ -251,7 +251,7 @@ describe("a session", () => {
     assert.deepEqual(overdue(1001), [3]);
     assert.deepEqual(overdue(1901), [2, 3]);
     sessions.heartbeat(image, beat(idOf(1)), 1900);
-    assert.deepEqual(overdue(1901), [2, 3], "nothing is believed of another incarnation");
+    assert.deepEqual(overdue(1901), [2, 3], "another incarnation's heartbeat is ignored");
   });
 
   test("unfences a broker only once it's ready", () => {
@@ -269,7 +269,7 @@ describe("a session", () => {
     sessions.begin(image, 0);
     const other = brokerOf({ ...settingsOf(), nodeId: 2 }, idOf(803));
     const { incarnationId } = image.brokers().get(2)!;
-    assert.equal(sessions.isTaken(image, other, 0), false, "nobody has spoken for it");
+    assert.equal(sessions.isTaken(image, other, 0), false, "the broker hasn't sent a heartbeat");
     sessions.heartbeat(image, beat(incarnationId), 0);
     assert.equal(sessions.isTaken(image, other, 1000), true);
     assert.equal(sessions.isTaken(image, image.brokers().get(2)!, 1000), false);
@@ -353,7 +353,7 @@ describe("an election", () => {
     assert.deepEqual(
       all.results.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
       [1],
-      "of all there are, those that are as they should be are not told of",
+      "partitions that need no election are omitted",
     );
   });
 });

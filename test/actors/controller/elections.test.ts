@@ -104,14 +104,14 @@ class Cluster {
     const told = JSON.stringify({ at, old, now, acknowledged: this.#acknowledged[at] });
     const elr = now.eligibleLeaderReplicas ?? [];
     assert.ok(now.leader === -1 || now.isr.includes(now.leader), `a leader is in sync: ${told}`);
-    assert.ok(!elr.some((id) => now.isr.includes(id)), `nobody is in both sets: ${told}`);
+    assert.ok(!elr.some((id) => now.isr.includes(id)), `no replica is in both sets: ${told}`);
     assert.ok(now.leaderEpoch >= old.leaderEpoch && now.partitionEpoch >= old.partitionEpoch, told);
     assert.ok(now === old || now.partitionEpoch > old.partitionEpoch, told);
     assert.ok(now.leader === old.leader || now.leaderEpoch > old.leaderEpoch, told);
     const joined = now.isr.filter((id) => id !== now.leader && !old.isr.includes(id));
     const logs = this.#logs[at]!;
     const isComplete = joined.every((id) => logs.get(id)!.records >= this.#acknowledged[at]!);
-    assert.ok(isComplete, `who joins has everything that is acknowledged: ${told}`);
+    assert.ok(isComplete, `a replica that joins the ISR has every acknowledged record: ${told}`);
     if (now.leader === old.leader || now.leader === -1) return;
     this.counts.elections += 1;
     const log = logs.get(now.leader)!;

@@ -204,11 +204,15 @@ describe("a controller", () => {
     const controller = new Leading(earlier);
     controller.register(newBroker(2));
     assert.equal(controller.isAskingForVoters, false, "broker 3 is old");
-    assert.equal(controller.register(oldBroker(2)).errorCode, ErrorCode.NONE, "it may go back");
+    assert.equal(
+      controller.register(oldBroker(2)).errorCode,
+      ErrorCode.NONE,
+      "it may be downgraded",
+    );
     controller.register(newBroker(2));
     controller.register(newBroker(3));
     controller.tellVoters([1, 2, 3, 4]);
-    assert.deepEqual(controller.commitProposed(), [], "voter 4 has told nothing");
+    assert.deepEqual(controller.commitProposed(), [], "voter 4 isn't registered");
     controller.register(newBroker(4));
     controller.tellVoters([1, 2, 3, 4]);
     assert.deepEqual(controller.commitProposed(), [raised]);

@@ -72,7 +72,7 @@ describe("requests to another controller", () => {
     forwarding.lost(2);
     assert.deepEqual(heard.splice(0), ["lost"]);
     ask();
-    assert.deepEqual(heard.splice(0), ["noLeader"], "nobody would hear it");
+    assert.deepEqual(heard.splice(0), ["noLeader"], "nothing is sent to a disconnected node");
     forwarding.reached(2);
     ask();
     forwarding.failPendingExcept(2);

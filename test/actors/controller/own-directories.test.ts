@@ -44,7 +44,7 @@ describe("a node's data directories", () => {
     stage.blocked[0] = ["a"];
     stage.pass(500);
     stage.blocked[0] = [];
-    assert.deepEqual(stage.pass(6_000).length, 1, "that was long ago");
+    assert.deepEqual(stage.pass(6_000).length, 1, "the delay has been reset");
   });
 
   test("are all blocked while a worker is silent", () => {

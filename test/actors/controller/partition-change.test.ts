@@ -80,7 +80,11 @@ describe("a partition whose brokers leave and return", () => {
     assert.equal(partition.change({}, [1, 2]), "2/9 isr 2 elr 3");
     assert.equal(partition.state.leaderRecoveryState, 0, "nothing is lost");
     const grown = partition.change({ isr: [2, 1] }, [1, 2]);
-    assert.equal(grown, "2/9 isr 2,1 elr ", "who was eligible lacks what is acknowledged now");
+    assert.equal(
+      grown,
+      "2/9 isr 2,1 elr ",
+      "formerly eligible replicas lack the newly acknowledged records",
+    );
   });
 
   test("keeps its leader and epoch when a follower leaves or joins", () => {
@@ -95,7 +99,7 @@ describe("a partition whose brokers leave and return", () => {
     const partition = new Partition({ isr: [3], leader: 3, eligibleLeaderReplicas: [2] });
     assert.equal(partition.change(partition.without(3), []), "none/6 isr  elr 2,3 last 3");
     assert.equal(partition.change({ unclean: 3 }, []), "none/6 isr  elr 2 last 3");
-    assert.equal(partition.change({}, [3]), "nothing", "one that is eligible may come back");
+    assert.equal(partition.change({}, [3]), "nothing", "an eligible replica may come back");
     assert.equal(partition.change({ unclean: 2 }, []), "none/6 isr  elr  last 3,2");
     assert.equal(partition.change({}, [1, 2]), "nothing");
     assert.equal(partition.change({}, [1, 2, 3]), "3/7 isr 3 elr  last 2");
@@ -141,7 +145,7 @@ describe("a partition whose brokers leave and return", () => {
     assert.equal(partition.change({}, [1, 3]), "1/6 isr 1 elr ");
     assert.equal(partition.state.leaderRecoveryState, 1);
     const clean = new Partition(lost, { isUncleanAllowed: true });
-    assert.equal(clean.change({}, [1, 2, 3]), "2/6 isr 2 elr ", "not without need");
+    assert.equal(clean.change({}, [1, 2, 3]), "2/6 isr 2 elr ", "a clean election is preferred");
   });
 
   test("waits for a sole replica, and elects it again however it stopped", () => {
@@ -193,7 +197,7 @@ describe("a partition that is reassigned", () => {
     assert.deepEqual(partition.state.addingReplicas, [2, 3]);
     assert.deepEqual(partition.state.directories, ["d1", "d2", "d3"]);
     partition.change({ isr: [1, 2] }, [1, 2, 3]);
-    assert.deepEqual(partition.state.addingReplicas, [2, 3], "one is still awaited");
+    assert.deepEqual(partition.state.addingReplicas, [2, 3], "one replica is still catching up");
     assert.equal(partition.change({ isr: [1, 2, 3] }, [1, 2, 3]), "1/5 isr 1,2,3 elr ");
     assert.deepEqual(partition.state.addingReplicas, []);
   });

@@ -54,9 +54,9 @@ describe("publisher", () => {
     publisher.applied(1, 4);
     assert.equal(publisher.appliedByAll(), 4);
     publisher.applied(1, 3);
-    assert.equal(publisher.appliedByAll(), 4, "a late message takes nothing back");
+    assert.equal(publisher.appliedByAll(), 4, "a late message doesn't lower the offset");
     publisher.joined(0);
-    assert.equal(publisher.appliedByAll(), -1, "its successor starts from nothing");
+    assert.equal(publisher.appliedByAll(), -1, "a restarted worker has no image");
   });
 
   test("is ready only when all workers have the first image, not just those that have joined", () => {

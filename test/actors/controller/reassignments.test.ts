@@ -137,7 +137,7 @@ describe("a reassignment", () => {
       /^INVALID_REPLICA_ASSIGNMENT Unable to revert .* unclean/,
     );
     apply(context, unfencing(context, context.image.brokers().get(2)!));
-    assert.equal(partitionOf(context).leader, 2, "it is a replica still");
+    assert.equal(partitionOf(context).leader, 2, "it's still a replica");
   });
 
   test("doesn't complete if that would leave fewer than min.insync.replicas in sync", () => {
@@ -151,7 +151,7 @@ describe("a reassignment", () => {
         [4, 2, 3, 1],
         [1, 4],
       ],
-      "what both have 4 would have alone",
+      "broker 4 would hold the only copy",
     );
     inSync(context, [1, 4, 2]);
     const after = partitionOf(context);

@@ -21,7 +21,7 @@ test("a replaced node stops without publishing the other registration to its wor
   };
   follower.tell("workerJoined", { workerIndex: 0 });
   registered(idOf(1), 1);
-  assert.deepEqual(follower.stops, [], "a run of it that has ended");
+  assert.deepEqual(follower.stops, [], "an earlier incarnation");
   registered(own, 2);
   const { length } = follower.published;
   assert.ok(length > 0);

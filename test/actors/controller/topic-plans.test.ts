@@ -82,8 +82,13 @@ describe("CreateTopics", () => {
     ],
     ["no replicas", topic("new", 3, 0), "INVALID_REPLICATION_FACTOR", noReplicas],
     ["no partitions", topic("new", 0), "INVALID_PARTITIONS", nonPositive],
-    ["fewer than none", topic("new", -2), "INVALID_PARTITIONS", nonPositive],
-    ["neither: replicas first", topic("new", 0, 0), "INVALID_REPLICATION_FACTOR", noReplicas],
+    ["a negative count", topic("new", -2), "INVALID_PARTITIONS", nonPositive],
+    [
+      "both counts invalid, replicas checked first",
+      topic("new", 0, 0),
+      "INVALID_REPLICATION_FACTOR",
+      noReplicas,
+    ],
     [
       "an unknown configuration",
       configured("new", "foo", "1"),
@@ -91,7 +96,7 @@ describe("CreateTopics", () => {
       "Unknown topic config name: foo",
     ],
     [
-      "a bad value, before the replicas",
+      "a bad config, checked before the replicas",
       { ...configured("new", "retention.ms", "x"), replicationFactor: 5 },
       "INVALID_CONFIG",
       notALong,
@@ -102,33 +107,33 @@ describe("CreateTopics", () => {
       "INVALID_CONFIG",
       "Null value not supported for topic configs: retention.ms",
     ],
-    ["a placement", placed("new", [1], [1]), ...taken],
+    ["a manual assignment", placed("new", [1], [1]), ...taken],
     [
-      "a placement and a count",
+      "an assignment and a partition count",
       { ...placed("new", [1]), partitionCount: 1 },
       "INVALID_REQUEST",
       "A manual partition assignment was specified, but numPartitions was not set to -1.",
     ],
     [
-      "a placement and replicas",
+      "an assignment and a replication factor",
       { ...placed("new", [1]), replicationFactor: 1 },
       "INVALID_REQUEST",
       "A manual partition assignment was specified, but replication factor was not set to -1.",
     ],
     [
-      "nobody placed",
+      "an empty replica list",
       placed("new", []),
       "INVALID_REPLICA_ASSIGNMENT",
       "The manual partition assignment includes an empty replica list.",
     ],
     [
-      "a stranger placed",
+      "an unregistered broker",
       placed("new", [7]),
       "INVALID_REPLICA_ASSIGNMENT",
       "The manual partition assignment includes broker 7, but no such broker is registered.",
     ],
     [
-      "somebody placed twice",
+      "a broker assigned twice",
       placed("new", [1, 1]),
       "INVALID_REPLICA_ASSIGNMENT",
       "The manual partition assignment includes the broker 1 more than once.",
@@ -140,7 +145,7 @@ describe("CreateTopics", () => {
       gap,
     ],
     [
-      "not from 0",
+      "partitions not numbered from 0",
       { ...placed("new"), assignments: [{ index: 1, brokerIds: [1] }] },
       "INVALID_REPLICA_ASSIGNMENT",
       gap,
@@ -206,7 +211,7 @@ describe("CreateTopics", () => {
       assert.equal(new Set(replicas).size, 2);
     }
     const leading = partitions.slice(0, 3).map(({ leader }) => leader);
-    assert.deepEqual(new Set(leading), new Set([1, 2, 3]), "each in its turn");
+    assert.deepEqual(new Set(leading), new Set([1, 2, 3]), "the brokers lead in turn");
     assert.deepEqual(partitions[0]!.directories, [directoryId, directoryId]);
     assert.deepEqual([partitions[0]!.leaderEpoch, partitions[0]!.partitionEpoch], [0, 0]);
   });
@@ -303,16 +308,16 @@ describe("CreatePartitions", () => {
       "The topic a.b currently has 3 partition(s); 2 would not be an increase.",
     ],
     [
-      "fewer than none",
+      "a negative count",
       "a.b",
       -1,
       null,
       "INVALID_PARTITIONS",
       "The topic a.b currently has 3 partition(s); -1 would not be an increase.",
     ],
-    ["of nothing", "nope", 5, null, "UNKNOWN_TOPIC_OR_PARTITION", null],
+    ["an unknown topic", "nope", 5, null, "UNKNOWN_TOPIC_OR_PARTITION", null],
     [
-      "placed too few",
+      "too few assignments",
       "a.b",
       5,
       [[1]],
@@ -320,7 +325,7 @@ describe("CreatePartitions", () => {
       "Attempted to add 2 additional partition(s), but only 1 assignment(s) were specified.",
     ],
     [
-      "placed on a stranger",
+      "assigned to an unregistered broker",
       "a.b",
       4,
       [[9]],
@@ -328,7 +333,7 @@ describe("CreatePartitions", () => {
       "The manual partition assignment includes broker 9, but no such broker is registered.",
     ],
     [
-      "placed with other replicas",
+      "assigned a different number of replicas",
       "a.b",
       4,
       [[]],

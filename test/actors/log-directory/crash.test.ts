@@ -65,5 +65,5 @@ test("a reported directory identity survives a power failure, wherever the previ
       assert.deepEqual(live(disk, seed + 2000), second, `seed ${seed}, dead at ${operation}`);
     }
   }
-  assert.ok(told > SEEDS, "most die before they have told anything");
+  assert.ok(told > SEEDS, "most runs die before they reply");
 });

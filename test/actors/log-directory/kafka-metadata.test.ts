@@ -44,7 +44,7 @@ function read(files: Files): KafkaMetadata {
   const before = byHand.list(DIRECTORY).map((name) => [name, byHand.read(`${DIRECTORY}/${name}`)]);
   const metadata = driverOver(disk).run(readKafkaMetadata(DIRECTORY));
   const after = byHand.list(DIRECTORY).map((name) => [name, byHand.read(`${DIRECTORY}/${name}`)]);
-  assert.deepEqual(after, before, "nothing there is changed");
+  assert.deepEqual(after, before, "the directory is unchanged");
   return metadata;
 }
 
@@ -296,13 +296,13 @@ describe("a damaged metadata log", () => {
   const nonsense = [
     ["a topic twice", [topic(1, "a"), topic(1, "b")]],
     ["a name twice", [topic(1, "a"), topic(2, "a")]],
-    ["a partition of no topic", [partition(1, 0)]],
+    ["a partition of an unknown topic", [partition(1, 0)]],
     ["a partition out of order", [topic(1, "a"), partition(1, 7)]],
-    ["a change of no partition", [topic(1, "a"), newLeader(1, 0)]],
-    ["the end of nothing", [removal(1)]],
-    ["a broker that is not there", [{ kind: "FenceBrokerRecord", value: { id: 1, epoch: 1 } }]],
-    ["a transaction in another", [begin, begin]],
-    ["the end of no transaction", [end]],
+    ["a change to an unknown partition", [topic(1, "a"), newLeader(1, 0)]],
+    ["the removal of an unknown topic", [removal(1)]],
+    ["an unregistered broker", [{ kind: "FenceBrokerRecord", value: { id: 1, epoch: 1 } }]],
+    ["a nested transaction", [begin, begin]],
+    ["an end record without a transaction", [end]],
   ] as const;
   for (const [what, records] of nonsense) {
     it(`is rejected if it contains ${what}`, () => {

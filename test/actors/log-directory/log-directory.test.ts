@@ -108,16 +108,16 @@ describe("preparing an existing data directory", () => {
       bench.refusal(4),
       `${DIRECTORY} belongs to node 3, but this node is 4; set node.id=3 or choose another directory`,
     );
-    assert.ok(bench.read(MARK) !== undefined, "the mark is for the node that may start here");
+    assert.ok(bench.read(MARK) !== undefined, "the mark is kept for the directory's own node");
   });
 
   const damaged: readonly [string, string][] = [
-    ["nothing", ""],
+    ["no content", ""],
     ["another version", "version=2\nnode.id=1\ncluster.id=x\n"],
-    ["no node", "version=1\ncluster.id=x\n"],
-    ["a node below 0", "version=1\nnode.id=-1\ncluster.id=x\n"],
-    ["no cluster", "version=1\nnode.id=1\n"],
-    ["a directory id that is none", "version=1\nnode.id=1\ncluster.id=x\ndirectory.id=short\n"],
+    ["no node id", "version=1\ncluster.id=x\n"],
+    ["a negative node id", "version=1\nnode.id=-1\ncluster.id=x\n"],
+    ["no cluster id", "version=1\nnode.id=1\n"],
+    ["an invalid directory id", "version=1\nnode.id=1\ncluster.id=x\ndirectory.id=short\n"],
   ];
   for (const [what, text] of damaged) {
     it(`rejects a meta.properties with ${what}`, () => {
@@ -172,8 +172,8 @@ describe("the clean shutdown mark", () => {
   });
 
   for (const [what, text, isClean] of [
-    ["of Kafka's", '{"version":0,"brokerEpoch":17}', true],
-    ["of a Kafka before 3.7, empty", "", true],
+    ["from Kafka", '{"version":0,"brokerEpoch":17}', true],
+    ["that is empty, as before Kafka 3.7", "", true],
     ["that is damaged", "{", false],
   ] as const) {
     it(`handles a mark ${what}`, () => {

@@ -18,13 +18,17 @@ test("a follower is caught up once it reaches the leader's current or previous l
   const { lastFetchMs, lastCaughtUpMs } = times.of(2);
   assert.deepEqual({ lastFetchMs, lastCaughtUpMs }, { lastFetchMs: 100, lastCaughtUpMs: -1 });
   heard(times, leader(20), 10, 200);
-  assert.equal(times.of(2).lastCaughtUpMs, 100, "it has what there was at its last word");
+  assert.equal(
+    times.of(2).lastCaughtUpMs,
+    100,
+    "it has reached the log end as of its previous reply",
+  );
   heard(times, leader(20), 20, 300);
   assert.equal(times.of(2).lastCaughtUpMs, 300);
   heard(times, leader(30), 20, 400, 2);
-  assert.equal(times.of(2).lastFetchMs, 300, "a word of another term says nothing");
+  assert.equal(times.of(2).lastFetchMs, 300, "a reply from another term is ignored");
   heard(times, { ...leader(30), role: { name: "follower" } }, 30, 500);
-  assert.equal(times.of(2).lastFetchMs, 300, "nor does one to a follower");
+  assert.equal(times.of(2).lastFetchMs, 300, "a follower ignores replies");
   times.clear();
   assert.equal(times.of(2).lastFetchMs, -1);
 });

@@ -1,4 +1,4 @@
-// What a Raft node with a full disk still accepts, and how it reports the rest.
+// A Raft node with a full disk: which writes it still accepts, and how it reports the rest.
 
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";

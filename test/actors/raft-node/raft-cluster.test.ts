@@ -78,7 +78,7 @@ describe("a quorum of Raft nodes", () => {
       );
       assert.ok(lost.outcome === undefined || !lost.outcome.ok || !lost.outcome.value.ok);
       cluster.commit("kept");
-      cluster.until("it is told", () => read.outcome !== undefined);
+      cluster.until("it's notified", () => read.outcome !== undefined);
       assert.ok(read.outcome?.ok === true && !read.outcome.value.ok, "no stale read");
       cluster.network.mendAll();
       cluster.allHave(["before", "kept"]);

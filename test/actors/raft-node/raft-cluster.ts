@@ -41,7 +41,7 @@ class Listener {
       this.texts = [];
       this.snapshots += 1;
     } else {
-      assert(lastOffset > this.lastOffset, "what is committed only moves forward");
+      assert(lastOffset > this.lastOffset, "the committed offset only increases");
     }
     this.texts.push(...entries.map(({ record }) => new TextDecoder().decode(record)));
     this.lastOffset = lastOffset;
@@ -175,7 +175,7 @@ export class ClusterNode {
 }
 
 function unused(): never {
-  throw new Error("a Raft node needs no such thing");
+  throw new Error("a Raft node doesn't use this");
 }
 
 function playedBy(controller: Listener): AnyKind {

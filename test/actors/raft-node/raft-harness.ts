@@ -81,7 +81,7 @@ export class RaftLife {
       this.entries = [];
       this.snapshots += 1;
     } else {
-      assert.ok(lastOffset > this.lastOffset, "what is committed only moves forward");
+      assert.ok(lastOffset > this.lastOffset, "the committed offset only increases");
     }
     for (const { offset, record } of entries) {
       this.entries.push([offset, new TextDecoder().decode(record)]);

@@ -66,7 +66,7 @@ describe("a single Raft node", () => {
     assert.deepEqual(add(2).value, { result: "busy" });
     life.settle(20 * 1000);
     assert.deepEqual(nobody.value, { result: "notCaughtUp" });
-    assert.equal(add(2).answered, false, "another one has its chance");
+    assert.equal(add(2).answered, false, "another change can start");
   });
 
   test("delivers nothing until the controller subscribes", () => {
@@ -260,7 +260,7 @@ describe("metadata snapshots", () => {
       damage(disk, newest, position);
       const life = started(disk);
       assert.deepEqual(life.texts(), everything, `byte ${position}`);
-      assert.ok(names(disk).includes(`${newest}.damaged`), "kept for whoever looks into it");
+      assert.ok(names(disk).includes(`${newest}.damaged`), "kept for investigation");
     }
   });
 

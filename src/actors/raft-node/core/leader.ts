@@ -1,7 +1,7 @@
 // The leader appends proposals, replicates them, and decides when they're committed. It steps down
 // if a majority stops responding.
 //
-// It may send entries before its own disk has synced them, but counts itself only for synced
+// The leader may send entries before its disk has synced them, but counts itself only for synced
 // entries. Otherwise, one power failure could undo a commit.
 
 import { becomeFollower } from "./following.ts";

@@ -40,14 +40,14 @@ export class Checker {
     const { disk } = node;
     const { term, votedFor } = disk.vote;
     const logTerm = Math.max(disk.log.start.epoch, disk.log.batches.at(-1)?.epoch ?? 0);
-    assert(message.term <= Math.max(term, logTerm), "a term is on disk before it is told of");
+    assert(message.term <= Math.max(term, logTerm), "a term is on disk before it's revealed");
     const disc = `${node.id} ${node.options.directoryId}`;
-    assert(message.term >= (this.terms.get(disc) ?? 0), "a term never goes back");
+    assert(message.term >= (this.terms.get(disc) ?? 0), "a term never decreases");
     this.terms.set(disc, message.term);
     if (message.kind !== "voteReply" || !message.granted) return;
-    assert(term === message.term && votedFor === to, "a vote is on disk before it is told of");
+    assert(term === message.term && votedFor === to, "a vote is on disk before it's revealed");
     const vote = `${disc} ${term}`;
-    assert((this.votes.get(vote) ?? to) === to, "nobody votes twice in a term");
+    assert((this.votes.get(vote) ?? to) === to, "no node votes twice in a term");
     this.votes.set(vote, to);
   }
 

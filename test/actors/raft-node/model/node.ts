@@ -267,7 +267,7 @@ export class ModelNode {
   private install(place: LogPlace): void {
     const text = this.chunks.map((chunk) => decoder.decode(chunk)).join("");
     const snapshot = JSON.parse(text) as ModelSnapshot;
-    assert(snapshot.place.offset === place.offset, "the chunks are of the snapshot asked for");
+    assert(snapshot.place.offset === place.offset, "the chunks belong to the requested snapshot");
     this.write({ op: "keepSnapshot", snapshot });
     this.write({ op: "resetTo", place });
   }

@@ -44,12 +44,12 @@ export const plantedBugs: Readonly<Record<string, Spoil>> = {
       if (node.state.role.name === "leader") node.state.durableEnd = node.state.log.end;
     },
   },
-  "voters are changed before a commit in the own term": {
+  "voters are changed before a commit in the leader's term": {
     beforeStep: whenLeading((role) => {
       role.announced = true;
     }),
   },
-  "an append that comes late cuts off what followed it": {
+  "a late append truncates later entries": {
     beforeStep: (node, envelope) => {
       if (envelope?.message.kind !== "append") return;
       const { from, term, prevEpoch, batches } = envelope.message;
@@ -60,8 +60,8 @@ export const plantedBugs: Readonly<Record<string, Spoil>> = {
       if (end < state.log.end) node.cutOff(end);
     },
   },
-  "a snapshot does not say who votes": { forgetsVoters: true },
-  "whoever asks gets the vote, whatever its log": {
+  "a snapshot omits the voters": { forgetsVoters: true },
+  "any candidate gets the vote, whatever its log": {
     message: (message) =>
       message.kind === "voteRequest" || message.kind === "preVoteRequest"
         ? { ...message, lastEpoch: 1_000_000 }
