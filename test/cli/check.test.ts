@@ -137,9 +137,9 @@ describe("gofka start --check", () => {
   });
 
   const wrong: readonly (readonly [string, readonly string[], RegExp])[] = [
-    ["a setting", ["--set", "num.partition=1"], /unknown configuration num\.partition/],
+    ["an unknown setting", ["--set", "num.partition=1"], /unknown configuration num\.partition/],
     [
-      "an address",
+      "an address of another machine",
       ["--set", "listeners=A://192.0.2.1:0", "--set", "listener.security.protocol.map=A:PLAINTEXT"],
       /192\.0\.2\.1:0: this machine does not have that address/,
     ],
@@ -149,13 +149,13 @@ describe("gofka start --check", () => {
       /cannot use the data directory .*: ENOTDIR/,
     ],
     [
-      "a directory of other things",
+      "a directory with unrelated files",
       ["--data-dir", import.meta.dirname],
       /is not a Kafka data directory/,
     ],
   ];
   for (const [what, words, message] of wrong) {
-    it(`rejects ${what} that is invalid`, async (t) => {
+    it(`rejects ${what}`, async (t) => {
       const { code, errors } = await check(t, ["--check", "--port", "0", ...words]);
       assert.equal(code, 1);
       assert.equal(errors.length, 1, errors.join("\n"));

@@ -52,7 +52,7 @@ describe("a canceled start", () => {
     for (const delayMs of [150, 250, 350, 450, 600, 800]) {
       const program = runGofka(t, ["start", "--port", "0", "--data-dir", data]);
       const sentMs = performance.now() + delayMs;
-      await until("it is under way", () => performance.now() > sentMs);
+      await until("the delay has passed", () => performance.now() > sentMs);
       program.signal("SIGTERM");
       const { code, signal } = await program.ended();
       // If the signal arrives before our code runs, it kills the process, which is also clean.

@@ -162,7 +162,7 @@ describe("gofka start errors", () => {
     const options: Options = process.getuid?.() === 0 ? { uid: NOBODY } : {};
     const sources = ["-r", import.meta.filename];
     if (options.uid !== undefined && spawnSync("test", sources, options).status !== 0) {
-      return t.skip("root has the sources where nobody else may read them");
+      return t.skip("only root can read the sources");
     }
     chmodSync(parent, 0o555);
     try {

@@ -131,7 +131,7 @@ describe("gofka start", () => {
     assert.deepEqual(await later.values("t", 1), VALUES);
     const kept = await later.values("t", 0);
     assert.deepEqual(kept.slice(0, producing.acked.length), producing.acked);
-    assert.deepEqual(await later.produce("t", 2, ["goes on"]), [0]);
+    assert.deepEqual(await later.produce("t", 2, ["after restart"]), [0]);
     await stop(next);
   });
 

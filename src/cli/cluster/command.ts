@@ -5,7 +5,7 @@ import { StartRefused } from "../../base/start-refused.ts";
 import { wantsHelp } from "../options.ts";
 import type { ClusterArguments } from "./arguments.ts";
 import { clusterUsage, parseClusterArguments } from "./arguments.ts";
-import type { FoundProcess } from "./node-process.ts";
+import type { ProcessStatus } from "./node-process.ts";
 import { findProcess, launch, sendSignal, within } from "./node-process.ts";
 import type { ClusterPlan, NodePlan } from "./plan.ts";
 import { addressOf, discardPlan, newPlan, readPlan, refuseOwnSettings, writePlan } from "./plan.ts";
@@ -169,7 +169,7 @@ function refuseOtherPlan(plan: ClusterPlan, args: ClusterArguments): void {
 
 // ------------------------------------------------------------------ signals
 
-type NodeProcess = FoundProcess & { readonly node: NodePlan };
+type NodeProcess = ProcessStatus & { readonly node: NodePlan };
 
 /** Signals the nodes and waits for them to exit. */
 async function end(

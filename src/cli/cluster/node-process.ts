@@ -15,7 +15,7 @@ import { statOf } from "../../storage/directory-lock/processes.ts";
 import type { ClusterPlan, NodePlan } from "./plan.ts";
 import { dataOf, logOf, wordsOf } from "./plan.ts";
 
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 const LOG_TAIL_LINES = 5;
 
 /** `dist/main.js` in the package, `src/main.ts` when running from source. */
@@ -78,7 +78,7 @@ async function untilReady(
     const text = textFrom(path, from);
     if (/^Gofka \S+ ready at /m.test(text)) return;
     if (wasOver) throw new StartRefused(`node ${nodeId} did not start: ${failureReason(text)}`);
-    await pause(LOOK_EVERY_MS);
+    await pause(POLL_INTERVAL_MS);
   }
 }
 
@@ -96,15 +96,15 @@ export function textFrom(path: string, from: number): string {
 /** Returns the node's error messages, or the end of its log if it printed none. */
 function failureReason(text: string): string {
   const lines = text.trim().split("\n");
-  const complaints = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
-  if (complaints.length > 0) return complaints.map((line) => line.slice(7)).join("; ");
+  const errors = lines.filter((line) => /^gofka: (?!warning: )/.test(line));
+  if (errors.length > 0) return errors.map((line) => line.slice(7)).join("; ");
   return lines.slice(-LOG_TAIL_LINES).join("\n") || "the process exited without logging anything";
 }
 
 export type NodeState = "running" | "paused" | "stopped";
-export type FoundProcess = { readonly state: NodeState; readonly pid: number | undefined };
+export type ProcessStatus = { readonly state: NodeState; readonly pid: number | undefined };
 
-export function findProcess(folder: string, nodeId: number): FoundProcess {
+export function findProcess(folder: string, nodeId: number): ProcessStatus {
   const directory = dataOf(folder, nodeId);
   const pid = existsSync(directory) ? holderOf(directory) : undefined;
   if (pid === undefined) return { state: "stopped", pid };
@@ -140,7 +140,7 @@ export async function within(timeoutMs: number, holds: () => boolean): Promise<b
   const until = monotonicMs() + timeoutMs;
   while (!holds()) {
     if (monotonicMs() > until) return false;
-    await pause(LOOK_EVERY_MS);
+    await pause(POLL_INTERVAL_MS);
   }
   return true;
 }

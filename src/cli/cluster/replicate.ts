@@ -19,7 +19,7 @@ const reassignApi = {
 };
 const PER_REQUEST = 1_000;
 const CHANGED_WITHIN_MS = 60_000;
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 const REPORT_EVERY_MS = 1_000;
 /** Give up after this long without progress: a node is down or its disk is full. */
 const STALLED_MS = 60_000;
@@ -69,7 +69,7 @@ async function change(node: NodePlan, grown: readonly Grown[]): Promise<void> {
   const answer = await askNode(
     node,
     (client) => ask(client, reassignApi, body),
-    CHANGED_WITHIN_MS + LOOK_EVERY_MS,
+    CHANGED_WITHIN_MS + POLL_INTERVAL_MS,
   );
   if (!answer.ok) throw new StartRefused(`cannot reassign replicas: ${answer.detail}`);
   const { errorCode, errorMessage, responses } = answer.value;
@@ -108,6 +108,6 @@ async function untilInSync(
       say(progress);
       [reported, reportedMs] = [done, nowMs];
     }
-    await pause(LOOK_EVERY_MS);
+    await pause(POLL_INTERVAL_MS);
   }
 }

@@ -271,5 +271,5 @@ export class GofkaCluster implements AsyncDisposable {
 }
 
 function isPortTaken(error: unknown): boolean {
-  return error instanceof StartRefused && /EADDRINUSE|it is in use/.test(error.message);
+  return error instanceof StartRefused && error.code === "PORT_IN_USE";
 }

@@ -13,7 +13,7 @@ import {
   viewPartitions,
   viewQuorum,
 } from "./cluster-view.ts";
-import type { FoundProcess } from "./node-process.ts";
+import type { ProcessStatus } from "./node-process.ts";
 import { findProcess } from "./node-process.ts";
 import type { ClusterPlan, NodePlan } from "./plan.ts";
 import { addressOf } from "./plan.ts";
@@ -23,7 +23,7 @@ const UNHEALTHY = 3;
 const PARTITIONS_SHOWN = 20;
 /** Time to wait for an election if a majority is running. */
 const ELECTION_WITHIN_MS = 5_000;
-const LOOK_WITHIN_MS = 3_000;
+const HEALTH_TIMEOUT_MS = 3_000;
 
 export async function showStatus(
   plan: ClusterPlan,
@@ -66,7 +66,7 @@ async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
   const health = await askNodes(running, async (client) => {
     try {
       return success(
-        await checkClusterHealth(new AdminRequests(client, { timeoutMs: LOOK_WITHIN_MS })),
+        await checkClusterHealth(new AdminRequests(client, { timeoutMs: HEALTH_TIMEOUT_MS })),
       );
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
@@ -81,10 +81,7 @@ async function showProblems(running: readonly NodePlan[]): Promise<boolean> {
   return problems.length === 0;
 }
 
-/**
- * Prints leader counts and under-replicated partitions. Returns true if there are none of the
- * latter.
- */
+/** Prints leader counts and under-replicated partitions. Returns true if all are in sync. */
 async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): Promise<boolean> {
   const view = await viewPartitions(running);
   if (!view.ok) {
@@ -118,7 +115,7 @@ async function showPartitions(plan: ClusterPlan, running: readonly NodePlan[]): 
 
 function rowOf(
   node: NodePlan,
-  { state, pid }: FoundProcess,
+  { state, pid }: ProcessStatus,
   quorum: QuorumView | undefined,
 ): string[] {
   const { nodeId } = node;

@@ -67,7 +67,7 @@ export function pageOf(called: string, command: Verb): string {
     (each) => each !== "",
   );
   const parts = [`Usage: ${usage.join(" ")}\n`, `${sentence(description)}\n`];
-  if (details !== undefined) parts.push(`${details.trim()}\n`);
+  if (details !== undefined) parts.push(...details.trim().split("\n\n").map(paragraph));
   if (options.length > 0) {
     const lines = options.map(([name, spec]) => optionLine(name, spec, variableOf(command, name)));
     parts.push(`Options:\n${lines.join("\n")}\n`);
@@ -86,6 +86,11 @@ export function pageOf(called: string, command: Verb): string {
   return parts.join("\n");
 }
 
+/** Wraps a paragraph, unless it is indented like a code block. */
+function paragraph(text: string): string {
+  return text.startsWith(" ") ? `${text}\n` : wrapped(text, "");
+}
+
 function sentence(description: string): string {
   return `${description.charAt(0).toUpperCase()}${description.slice(1)}.`;
 }
@@ -95,7 +100,7 @@ function optionLine(name: string, spec: OptionSpec, variable: string | undefined
   const notes = [
     among === undefined ? "" : `; one of: ${among.join(", ")}`,
     isMany === true ? " (repeatable)" : "",
-    variable === undefined ? "" : ` [env: ${variable}]`,
+    variable === undefined ? "" : ` [$${variable}]`,
   ];
   return line(optionText(name, spec), description + notes.join(""), 30);
 }

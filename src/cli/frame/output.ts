@@ -174,7 +174,7 @@ function yamlBlock(raw: Value, indent: string): string {
     if (value.length === 0) return " []";
     const items = (value as readonly Value[]).map((each) => {
       const text = yamlBlock(each, `${indent}  `);
-      // The first line of a block goes on the same line as its dash.
+      // The first line of a block shares a line with its dash.
       return `${indent}-${text.startsWith("\n") ? ` ${text.slice(indent.length + 3)}` : `${text}\n`}`;
     });
     return `\n${items.join("")}`;

@@ -116,8 +116,8 @@ function silentOf(began: readonly RebalanceStart[], changes: readonly MemberChan
 function silentSentences({ silent }: Facts): string[] {
   if (silent.length === 0) return [];
   const names = namesInLine(silent, SLOW_SHOWN);
-  const whose = silent.length === 1 ? "its process" : "their processes";
-  return [`${names} stopped sending heartbeats: ${whose} may have died.`];
+  const processes = silent.length === 1 ? "its process" : "their processes";
+  return [`${names} stopped sending heartbeats: ${processes} may have died.`];
 }
 
 function mainSentence(facts: Facts): string {

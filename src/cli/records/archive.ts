@@ -170,8 +170,8 @@ export function writeWhole(path: string, value: object): void {
 
 // ---------------------------------------------------------------- reading
 
-export type FoundSegment = SegmentFile & { readonly path: string };
-type Archive = { readonly topic: TopicFile; readonly segments: readonly FoundSegment[] };
+export type ArchivedSegment = SegmentFile & { readonly path: string };
+type Archive = { readonly topic: TopicFile; readonly segments: readonly ArchivedSegment[] };
 
 /** `folder` holds topic.json, or is a parent directory that contains exactly one topic. */
 export function openArchive(folder: string): Archive {
@@ -216,7 +216,7 @@ function readJson(path: string): unknown {
 }
 
 /** Throws if the file's size or checksum doesn't match its metadata. */
-export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
+export function checkSegment({ path, bytes, sha256 }: ArchivedSegment): void {
   const found = statSync(path, { throwIfNoEntry: false })?.size;
   if (found !== bytes)
     throw new CommandError(`${path} has ${found ?? "no"} bytes, expected ${bytes}`);
@@ -227,7 +227,7 @@ export function checkSegment({ path, bytes, sha256 }: FoundSegment): void {
 }
 
 /** Skips transaction markers and aborted records. */
-export function* recordsIn(segment: FoundSegment): Generator<readonly FetchedRecord[]> {
+export function* recordsIn(segment: ArchivedSegment): Generator<readonly FetchedRecord[]> {
   const aborted = new AbortedTransactions(segment.abortedTransactions);
   let offset = segment.startOffset;
   for (const { batch } of batchesIn(segment.path)) {

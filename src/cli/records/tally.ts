@@ -8,13 +8,14 @@ import { ExitCode, explainError, hintFor, messageOf } from "../frame/errors.ts";
 /** Lines that failed with the same message. */
 type Failure = { readonly error: ClientError; first: number; last: number; count: number };
 
+type Unit = "line" | "element";
+
 const SHOWN_MAX = 10;
 
 export class Tally {
-  unit: "line" | "element" = "line";
-  /** Number of the last line read. */
-  read: number;
-  written = 0;
+  private unit: Unit = "line";
+  private lastReadLine: number;
+  private writtenCount = 0;
   private readonly skipped: number;
   private unreadable: { readonly at: number; readonly why: string } | undefined;
   private begun = 0;
@@ -27,7 +28,24 @@ export class Tally {
   /** `skipped` is the value of `--skip`. */
   constructor(skipped = 0) {
     this.skipped = skipped;
-    this.read = skipped;
+    this.lastReadLine = skipped;
+  }
+
+  get lastRead(): number {
+    return this.lastReadLine;
+  }
+
+  get written(): number {
+    return this.writtenCount;
+  }
+
+  /** Sets whether messages refer to lines or to array elements. */
+  countIn(unit: Unit): void {
+    this.unit = unit;
+  }
+
+  markRead(line: number): void {
+    this.lastReadLine = line;
   }
 
   /** Records that line `at` can't be read, which ends the input. */
@@ -50,7 +68,7 @@ export class Tally {
   }
 
   private wrote(at: number): void {
-    this.written += 1;
+    this.writtenCount += 1;
     if (at !== this.firstOpen) return void this.ahead.add(at);
     do this.firstOpen += 1;
     while (this.ahead.delete(this.firstOpen));

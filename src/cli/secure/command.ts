@@ -122,21 +122,21 @@ class Secrets {
   }
 
   /** Loads the authority, creating it on first use. */
-  authority(whose: "clients" | "nodes"): Identity {
+  authority(purpose: "clients" | "nodes"): Identity {
     const name: readonly NamePart[] = [
       ["O", "Gofka"],
-      ["CN", `authority for ${whose} ${base64Of(randomBytes(6))}`],
+      ["CN", `authority for ${purpose} ${base64Of(randomBytes(6))}`],
     ];
-    const file = join(this.#root, "authorities", `${whose}.pem`);
+    const file = join(this.#root, "authorities", `${purpose}.pem`);
     if (!existsSync(file)) {
       const made = makeIdentity({ name, days: AUTHORITY_DAYS, isAuthority: true });
-      this.write(`authorities/${whose}.pem`, `${both(made)}`);
-      this.write(`authorities/${whose}.json`, JSON.stringify(name));
+      this.write(`authorities/${purpose}.pem`, `${both(made)}`);
+      this.write(`authorities/${purpose}.json`, JSON.stringify(name));
       return made;
     }
     const text = readFileSync(file, "utf8");
     const stored = JSON.parse(
-      readFileSync(join(this.#root, "authorities", `${whose}.json`), "utf8"),
+      readFileSync(join(this.#root, "authorities", `${purpose}.json`), "utf8"),
     );
     const certificate = text.slice(text.indexOf("-----BEGIN CERTIFICATE"));
     return { key: createPrivateKey(text), name: stored as readonly NamePart[], certificate };

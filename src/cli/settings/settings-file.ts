@@ -50,7 +50,7 @@ export function readSettingsFile(path: string): SettingsFile {
     ...legacy.filter((entry) => !isLatin1(entry)).map(unknownEncoding),
   ];
   if (problems.length > 0) return { problems: problems.map((line) => `${path}: ${line}`) };
-  const warnings = [...legacy.map(readAsLatin1), ...givenTwice(entries)];
+  const warnings = [...legacy.map(readAsLatin1), ...duplicateKeyWarnings(entries)];
   if (entries.length === 0) warnings.push("the file has no settings; using the defaults");
   return {
     settings: entries.map(({ line, key, value, rawValue }) => {
@@ -106,7 +106,7 @@ function shown({ key, value }: PropertyEntry): string {
 
 // ---------------------------------------------------------------- duplicate keys
 
-function givenTwice(entries: readonly PropertyEntry[]): readonly string[] {
+function duplicateKeyWarnings(entries: readonly PropertyEntry[]): readonly string[] {
   const last = new Map(entries.map((entry) => [entry.key, entry]));
   return entries.flatMap(({ key, value, line }) => {
     const holds = last.get(key);

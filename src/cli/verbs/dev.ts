@@ -17,7 +17,7 @@ import { logLevels, PORT_MAX } from "../options.ts";
 const PARTITIONS_MAX = 10_000;
 const STOP_WITHIN_MS = 4_000;
 const SERVED_WITHIN_MS = 10_000;
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 type WantedTopic = { readonly topic: string; readonly partitions: number };
 
@@ -148,7 +148,7 @@ async function untilServed(names: readonly string[], server: string): Promise<vo
         ({ error, partitions }) => error === null && partitions.every(({ leader }) => leader >= 0),
       );
       if (isServed || monotonicMs() > untilMs) return;
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
     }
   } finally {
     requests.cluster.close();

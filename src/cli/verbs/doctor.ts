@@ -86,7 +86,7 @@ async function follow(
       progress(`connecting to broker ${nodeId} at ${announced}`);
       const tried = await attempt(options, announced);
       try {
-        return await judge(tried, { nodeId, cluster, reachedBy: address });
+        return await diagnose(tried, { nodeId, cluster, reachedBy: address });
       } finally {
         close([tried]);
       }
@@ -101,7 +101,7 @@ type AdvertisedBroker = {
   readonly reachedBy: string;
 };
 
-async function judge(
+async function diagnose(
   { address, requests }: Attempt,
   { nodeId, cluster, reachedBy }: AdvertisedBroker,
 ): Promise<Finding> {

@@ -108,7 +108,7 @@ written, the command stops, reports the line, and prints the --skip value that r
     try {
       const chunks = inputOf(args, terminal, signal);
       const { unit, items: parts } = await open({ chunks, signal, say });
-      tally.unit = unit;
+      tally.countIn(unit);
       for await (const items of parts) {
         for (const { number, record, bytes } of items) {
           if (number <= skipped) continue;
@@ -116,7 +116,7 @@ written, the command stops, reports the line, and prints the --skip value that r
             tally.stop(number, record);
             break;
           }
-          tally.read = number;
+          tally.markRead(number);
           if (record === undefined) continue;
           oldestMs = Math.min(oldestMs, record.timestampMs ?? Infinity);
           const onDelivery = tally.begin(number);
@@ -134,7 +134,7 @@ written, the command stops, reports the line, and prints the --skip value that r
     if (errorReport !== undefined) {
       throw new CommandError(errorReport, interruption.exitCode || tally.exitCode);
     }
-    const next = signal.aborted ? `; to continue, add --skip ${tally.read}` : "";
+    const next = signal.aborted ? `; to continue, add --skip ${tally.lastRead}` : "";
     say(`${counted(tally.written, "record")} written to ${topic}${next}`);
     const warning = await deletionWarning(admin, topic, oldestMs);
     if (warning !== undefined) say(warning);

@@ -17,7 +17,7 @@ import { InputError } from "./input.ts";
 import type { NamedMessage } from "./convert.ts";
 import { namedMessage } from "./convert.ts";
 
-/** Describes the first difference, or returns undefined if there is none. */
+/** Describes the first difference, or returns undefined if they match. */
 export function verifyLine(text: string): string | undefined {
   let title = "";
   try {

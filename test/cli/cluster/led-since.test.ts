@@ -14,8 +14,8 @@ const view: QuorumView = {
 };
 
 test("prefers the election time that the node reports", (t) => {
-  const told = { ...view, leaderSinceMs: Date.UTC(2026, 0, 2) };
-  assert.equal(ledSince(scratchDirectory(t), told), "2026-01-02T00:00:00.000Z");
+  const reported = { ...view, leaderSinceMs: Date.UTC(2026, 0, 2) };
+  assert.equal(ledSince(scratchDirectory(t), reported), "2026-01-02T00:00:00.000Z");
 });
 
 test("falls back to the log line of the current term for an earlier release", (t) => {

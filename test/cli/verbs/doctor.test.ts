@@ -34,11 +34,11 @@ describe("gofka doctor", () => {
     await using node = await Gofka.start({ config });
     const { code, rows } = await asJson(`127.0.0.1:${node.port}`);
     assert.equal(code, 3);
-    const [, told] = rows;
-    assert.equal(told!["address"], `127.0.0.1:${nowhere}`);
-    assert.match(String(told!["found"]), /advertised address failed: nothing is listening/);
+    const [, reported] = rows;
+    assert.equal(reported!["address"], `127.0.0.1:${nowhere}`);
+    assert.match(String(reported!["found"]), /advertised address failed: nothing is listening/);
     const line = `on broker 1: advertised.listeners=PLAINTEXT://127.0.0.1:${node.port}`;
-    assert.equal(told!["next"], line);
+    assert.equal(reported!["next"], line);
   });
 
   it("detects an advertised address that belongs to another cluster", async () => {

@@ -175,7 +175,7 @@ it("history hides topics that the client may not describe", async () => {
   using client = clientOf(node);
   const options = { groupId: "billing", metadataMaxAgeMs: 100 };
   const consumer = await reading(client, "payroll", 1, options);
-  const told = async () => {
+  const changedTopics = async () => {
     const rows = await rowsOf(run, "history --group billing");
     return rows.flatMap(({ event }) => {
       const { what, topics } = event as { what: string; topics: readonly { name: string }[] };
@@ -183,9 +183,11 @@ it("history hides topics that the client may not describe", async () => {
     });
   };
   await run("topics add-partitions payroll --to 2");
-  while ((await told()).length === 0) await consumer.poll(100);
-  assert.deepEqual(await told(), [{ name: "payroll", partitionsBefore: 1, partitions: 2 }]);
+  while ((await changedTopics()).length === 0) await consumer.poll(100);
+  assert.deepEqual(await changedTopics(), [
+    { name: "payroll", partitionsBefore: 1, partitions: 2 },
+  ]);
   await run("acls create --allow User:bob --operation describe --topic payroll");
-  assert.deepEqual(await told(), []);
+  assert.deepEqual(await changedTopics(), []);
   await consumer.close();
 });

@@ -7,7 +7,7 @@ import { quorumOf, voterProblems } from "./voters.ts";
 export const command = verb({
   description: "show the leader of the metadata quorum and each member's lag",
   gives: {
-    leader: "ID of the leader; null if there is none",
+    leader: "ID of the leader; null if none",
     term: "current term (leader epoch)",
     committed: "high watermark of the metadata log",
     members: {

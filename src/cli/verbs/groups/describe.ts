@@ -21,7 +21,7 @@ const partitionFields = {
 const progressFields = {
   group: "group ID",
   state: "group state, such as Stable, Empty or PreparingRebalance",
-  lag: "total lag of the partitions whose lag is known; null if there are none",
+  lag: "sum of the known partition lags; null if all are unknown",
   members: "number of members",
   type: "classic, consumer, share or streams",
   assignor: { description: "partition assignment strategy", isRare: true },

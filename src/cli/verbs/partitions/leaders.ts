@@ -15,7 +15,7 @@ export const command = verb({
   gives: {
     topic: "topic name",
     partition: "partition number",
-    leader: "ID of the leader; null if there is none",
+    leader: "ID of the leader; null if none",
     preferred: "preferred leader (the first replica)",
     replicas: "brokers with a replica",
     inSync: "in-sync replicas",

@@ -23,7 +23,7 @@ import { readText } from "../input-file.ts";
 import type { PlacedPartition } from "./spread.ts";
 import { spread } from "./spread.ts";
 
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const ROWS_SHOWN = 30;
 const REPLICAS_MAX = 32_767;
 
@@ -204,7 +204,7 @@ async function arrive(
         return interruption.exitCode;
       }
       progress(`${own.size - left.length} of ${counted(own.size, "partition")} moved`);
-      await pause(LOOK_EVERY_MS);
+      await pause(POLL_INTERVAL_MS);
     }
   } finally {
     interruption.stop();

@@ -25,7 +25,7 @@ export const command = verb({
       description: "the topic's partitions",
       of: {
         partition: "partition number",
-        leader: "ID of the leader; null if there is none",
+        leader: "ID of the leader; null if none",
         replicas: "brokers with a replica, preferred leader first",
         inSync: "in-sync replicas",
         begin: "log start offset; null if unknown",

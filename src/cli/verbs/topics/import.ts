@@ -1,6 +1,6 @@
 // `gofka topics import`.
 
-import type { FoundSegment } from "../../records/archive.ts";
+import type { ArchivedSegment } from "../../records/archive.ts";
 import { checkSegment, openArchive, recordsIn } from "../../records/archive.ts";
 import { verb } from "../../frame/verb.ts";
 import type { MovedRecords } from "../../records/new-topic.ts";
@@ -38,7 +38,7 @@ ${aboutRetention}`,
   },
 });
 
-function* recordsOf(segments: readonly FoundSegment[]): Generator<MovedRecords> {
+function* recordsOf(segments: readonly ArchivedSegment[]): Generator<MovedRecords> {
   for (const segment of segments) {
     const { partition } = segment;
     for (const records of recordsIn(segment)) yield records.map((each) => ({ ...each, partition }));
