@@ -70,7 +70,7 @@ export function withNumberTexts<T>(result: T, source: unknown): T {
   return result;
 }
 
-/** The same for the function of a join, with both of its values. */
+/** Wraps a join function so that its result keeps the number texts of both inputs. */
 export function keepingNumberTexts<L, R, K, V>(
   join: (left: L, right: R, key: K) => V,
 ): (left: L, right: R, key: K) => V {

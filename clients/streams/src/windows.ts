@@ -18,22 +18,29 @@ type GraceOption = {
  */
 export type TimeWindows = {
   readonly kind: "time";
+  /** Window length in milliseconds. */
   readonly sizeMs: number;
+  /** Time between window starts in milliseconds. */
   readonly advanceMs: number;
+  /** Grace period in milliseconds. */
   readonly graceMs: number;
 };
 
 /** Sliding windows, as returned by `sliding()`. */
 export type SlidingWindows = {
   readonly kind: "sliding";
+  /** Largest time difference within a window, in milliseconds. */
   readonly differenceMs: number;
+  /** Grace period in milliseconds. */
   readonly graceMs: number;
 };
 
 /** Session windows, as returned by `session()`. */
 export type SessionWindows = {
   readonly kind: "session";
+  /** Longest gap within a session, in milliseconds. */
   readonly gapMs: number;
+  /** Grace period in milliseconds. */
   readonly graceMs: number;
 };
 
@@ -51,7 +58,10 @@ export function tumbling(size: Duration, options: GraceOption = {}): TimeWindows
  */
 export function hopping(
   size: Duration,
-  options: GraceOption & { readonly advance: Duration },
+  options: GraceOption & {
+    /** Time between window starts. At most `size`. */
+    readonly advance: Duration;
+  },
 ): TimeWindows {
   const graceMs = graceOf("hopping", options, ["advance"]);
   const { advance } = options;
@@ -106,7 +116,14 @@ export function checkWindows(windows: unknown): void {
  * The key of a windowed table, with times in milliseconds since 1970. `end` is inclusive for
  * sliding windows and sessions, and exclusive otherwise.
  */
-export type Windowed<K> = { readonly key: K; readonly start: number; readonly end: number };
+export type Windowed<K> = {
+  /** The record's key. */
+  readonly key: K;
+  /** Start of the window, inclusive. */
+  readonly start: number;
+  /** End of the window. */
+  readonly end: number;
+};
 
 /**
  * Serde for keys of windows of one size, in the format of Kafka Streams: the key, then the start.

@@ -114,6 +114,7 @@ export class TopologyTestDriver {
   /** Number of dropped records, such as late ones or those without a key. */
   droppedCount = 0;
 
+  /** Starts the topology. Throws if an option is invalid. */
   constructor(topology: Topology, options: TestDriverOptions = {}) {
     checkTopology(topology);
     checkGiven("new TopologyTestDriver()", options, rules);

@@ -58,7 +58,10 @@ export class GroupedStream<K, V> {
    */
   reduce(
     add: (aggregate: V, value: V) => V | null,
-    options: AggregateOptions & { readonly value?: Serde<V> } = {},
+    options: AggregateOptions & {
+      /** Serde for the result. Default: the stream's. */
+      readonly value?: Serde<V>;
+    } = {},
   ): Table<K, V> {
     checkFunctions("reduce(add, options)", { add });
     return this.#aggregate<V>(options, {
@@ -76,7 +79,10 @@ export class GroupedStream<K, V> {
   aggregate<A>(
     initial: () => A,
     add: Adder<K, V, A>,
-    options: AggregateOptions & { readonly value?: Serde<A> } = {},
+    options: AggregateOptions & {
+      /** Serde for the aggregate, which its store needs. */
+      readonly value?: Serde<A>;
+    } = {},
   ): Table<K, A> {
     checkFunctions("aggregate(initial, add, options)", { initial, add });
     const { value } = options;

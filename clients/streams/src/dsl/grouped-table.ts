@@ -68,7 +68,10 @@ export class GroupedTable<K, V> {
   /** Combines the values in each group. `remove` must undo `add`. */
   reduce(
     updates: Record<"add" | "remove", (aggregate: V, value: V) => V | null>,
-    options: AggregateOptions & { readonly value?: Serde<V> } = {},
+    options: AggregateOptions & {
+      /** Serde for the result. Default: the one passed to `groupBy`. */
+      readonly value?: Serde<V>;
+    } = {},
   ): Table<K, V> {
     const { add, remove } = updates;
     checkUpdates("reduce({ add, remove }, options)", updates, { add, remove });
@@ -84,7 +87,10 @@ export class GroupedTable<K, V> {
   /** Aggregates the rows in each group, starting from `initial()`. `remove` must undo `add`. */
   aggregate<A>(
     updates: { readonly initial: () => A } & Record<"add" | "remove", GroupUpdate<K, V, A>>,
-    options: AggregateOptions & { readonly value?: Serde<A> } = {},
+    options: AggregateOptions & {
+      /** Serde for the aggregate, which its store needs. */
+      readonly value?: Serde<A>;
+    } = {},
   ): Table<K, A> {
     const { initial, add, remove } = updates;
     const functions = { initial, add, remove };

@@ -292,7 +292,10 @@ export class Stream<K, V> {
    */
   to(
     topic: string | ((record: StreamRecord<K, V>) => string),
-    options: Named & KeyOption<K> & ValueOption<V> & { readonly partitionOf?: PartitionOf } = {},
+    options: Named &
+      KeyOption<K> &
+      ValueOption<V> &
+      Pick<RepartitionOptions<K, V>, "partitionOf"> = {},
   ): void {
     const { plan, step } = this.flow;
     checked("to", options, ["partitionOf"]);

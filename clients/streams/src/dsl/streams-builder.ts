@@ -47,6 +47,7 @@ export type StreamsBuilderOptions = {
 export class StreamsBuilder {
   readonly #plan: Plan;
 
+  /** Creates a builder with an empty topology. */
   constructor(options: StreamsBuilderOptions = {}) {
     checkEntry("new StreamsBuilder()", options, { isOptimized: aBoolean });
     const { isOptimized = false } = options;

@@ -290,7 +290,7 @@ export class Table<K, V> {
   #mapped<V2>(mapping: Mapping<K, V, V2>, options: TableOptions<V2>): Table<K, V2> {
     const { plan, step: before, sources, key } = this.flow;
     const { prefix, open, skipsAbsent = false, stores = [] } = mapping;
-    checkOptions("a table made of another", options, ["store", "history"]);
+    checkOptions("a derived table", options, ["store", "history"]);
     const skipsNumber = isUnnamedMaterialized(options) && prefix !== "KTABLE-TRANSFORMVALUES-";
     if (skipsNumber) plan.names.materialized(prefix);
     const name = plan.names.operator(prefix, options.name);

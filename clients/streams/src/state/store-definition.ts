@@ -52,7 +52,8 @@ export interface StoreDefinition<S = unknown> {
   readonly changelog?: Changelog | undefined;
   /** Default: rows and changelog records have the same keys. */
   readonly layout?: KeyLayout;
-  open(environment: StoreContext): S;
+  /** Creates the store over a task's rows. Called by the runtime. */
+  open(context: StoreContext): S;
 }
 
 export type Row = {

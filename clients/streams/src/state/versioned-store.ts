@@ -40,7 +40,9 @@ const DAY_MS = 86_400_000;
 export function versionedStore<K, V>(
   name: string,
   given: {
+    /** Serde for the keys. */
     readonly key: Serde<K>;
+    /** Serde for the values. */
     readonly value: Serde<V>;
     /** How long replaced versions can still be looked up, in stream time. */
     readonly history: Duration;

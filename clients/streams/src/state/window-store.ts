@@ -56,7 +56,13 @@ export type WindowStoreOptions<K, V> = {
  */
 export function windowStore<K, V>(
   name: string,
-  { size, ...options }: WindowStoreOptions<K, V> & { readonly size: Duration },
+  {
+    size,
+    ...options
+  }: WindowStoreOptions<K, V> & {
+    /** Length of each window. */
+    readonly size: Duration;
+  },
 ): StoreDefinition<WindowStore<K, V>> {
   checkStore("windowStore", name, options);
   const sizeMs = size === Infinity ? size : millisecondsOf(size, `the size of windows in ${name}`);

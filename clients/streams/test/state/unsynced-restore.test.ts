@@ -1,4 +1,4 @@
-// What an unsynced bulk restore leaves on disk after a process crash or a power loss.
+// The on-disk state of an unsynced bulk restore after a process crash or a power loss.
 
 import assert from "node:assert/strict";
 import fs, { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
