@@ -1,12 +1,14 @@
-// Reads CSV (RFC 4180) line by line, with any separator. Spaces around cells are left out, unless a cell is in quotes.
+// A line-by-line CSV parser (RFC 4180) for any separator. Unquoted cells are trimmed.
 
-/** In this order where a line has as many of one as of another. */
+/** In order of preference, for ties. */
 const separators = [",", ";", "\t", "|"];
-/** Far more than any spreadsheet keeps in a cell. A quote that isn't closed would collect the rest of the file. */
+/** Far more than any spreadsheet cell. Stops an unclosed quote from swallowing the whole file. */
 const CELL_LENGTH_MAX = 16 * 1024 * 1024;
 const spaces = / */y;
 
-/** The separator that the line has most of, outside quotes. Undefined: it has none. */
+/**
+ * Returns the most frequent separator outside quotes, or undefined if the line has no separator.
+ */
 export function separatorIn(line: string): string | undefined {
   const bare = line.replace(/"[^"]*(?:"|$)/g, "");
   let best: string | undefined;
@@ -21,7 +23,7 @@ export function separatorIn(line: string): string | undefined {
 export class CsvReader {
   private readonly separator: string;
   private cells: string[] = [];
-  /** A cell in quotes that goes on in the next line. */
+  /** A quoted cell that continues on the next line. */
   private open: string | undefined;
 
   constructor(separator: string) {
@@ -33,7 +35,10 @@ export class CsvReader {
     return this.open !== undefined;
   }
 
-  /** Takes a line without its end. Returns the row once it is whole. Throws a SyntaxError if a quote is misplaced. */
+  /**
+   * Takes a line without its newline, and returns the row once it's complete. Throws a SyntaxError
+   * for a misplaced quote.
+   */
   read(line: string): readonly string[] | undefined {
     for (let at = 0; ;) {
       const start = this.isOpen ? at : quoteAt(line, at);
@@ -53,7 +58,7 @@ export class CsvReader {
     }
   }
 
-  /** Returns the place behind the closing quote. Undefined: it is in a later line. */
+  /** Returns the index after the closing quote, or undefined if that's on a later line. */
   private readQuoted(line: string, start: number): number | undefined {
     let cell = this.open ?? "";
     for (let at = start; ;) {
@@ -81,7 +86,7 @@ export class CsvReader {
   }
 }
 
-/** The place behind the quote that opens the cell at `at`. Undefined: it has none. */
+/** Returns the index after the cell's opening quote, or undefined if the cell is unquoted. */
 function quoteAt(line: string, at: number): number | undefined {
   spaces.lastIndex = at;
   const start = at + (spaces.exec(line)?.[0].length ?? 0);

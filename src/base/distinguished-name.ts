@@ -1,5 +1,5 @@
-// Names in certificates, as Java writes them (RFC 2253, `X500Principal.getName`), since ACLs and mapping rules of
-// Kafka are made for that: the last part first, and unusual attributes by their numbers.
+// Formats certificate names like Java's `X500Principal.getName` (RFC 2253), which Kafka's ACLs and
+// mapping rules expect: last component first, and uncommon attributes by OID.
 
 import type { Der } from "../../protocol/src/base/der.ts";
 import { objectIdOf, partOf, partsOf, readDer, Tag } from "../../protocol/src/base/der.ts";
@@ -16,11 +16,10 @@ const keywords: ReadonlyMap<string, string> = new Map([
   ["0.9.2342.19200300.100.1.1", "UID"],
 ]);
 
-/** Of the certificate's subject. */
 export function subjectOf(certificate: Uint8Array): string {
   const signed = partOf(readDer(certificate), 0, Tag.SEQUENCE);
   const parts = partsOf(signed);
-  // A version comes first where it is not the oldest; then number, algorithm, issuer and validity.
+  // The subject follows the optional version, serial number, algorithm, issuer and validity.
   const subject = parts[parts[0]?.tag === 0xa0 ? 5 : 4];
   return subject === undefined ? "" : distinguishedName(subject);
 }

@@ -1,4 +1,4 @@
-// What the system's error numbers come to, by the names Node.js gives them.
+// Maps Node.js system errors to fault codes.
 
 import type { Fault, FaultCode } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
@@ -25,11 +25,11 @@ const CODES: ReadonlyMap<string, FaultCode> = new Map([
   ["ENAMETOOLONG", "EINVAL"],
 ]);
 
-/** What is not an answer of the system is a bug of ours and goes on its way. */
+/** Rethrows anything that isn't a system error, since that's a bug. */
 export function faultOf(error: unknown): Fault {
   const code = codeOf(error);
   if (code === undefined || !/^E[A-Z0-9]+$/.test(code)) throw error;
-  // Unknown trouble with a disk is trouble with the disk.
+  // Treat an unknown system error as a disk failure.
   return failure(CODES.get(code) ?? "EIO", error instanceof Error ? error.message : code);
 }
 

@@ -1,20 +1,20 @@
-// How often values of which size were seen: a sum and a few buckets, from which percentiles can be told.
-// Two buckets lie between a power of two and the next, so a percentile is off by half at most, and by a few
-// percent where there are many values. They are whole numbers from 0 up: bytes, or microseconds.
+// A compact histogram of non-negative integers, such as bytes or microseconds. There are two
+// buckets per power of two, so a percentile is off by at most 50%, and by a few percent with many
+// values.
 //
-// A histogram is `HISTOGRAM_CELLS` numbers somewhere in a Float64Array: the sum first, then the buckets.
-// Those of several workers are added number by number.
+// A histogram is `HISTOGRAM_CELLS` consecutive numbers in a Float64Array: the sum, then the
+// buckets. Histograms from several workers are merged by adding them cell by cell.
 //
 // Hot.
 
-/** The first bucket takes all below. */
+/** The first bucket holds all values below 2 to this power. */
 const SMALLEST_POWER = 5;
 const LARGEST_POWER = 28;
 const VALUE_MAX = 2 ** (LARGEST_POWER + 1) - 1;
 const BUCKETS = 2 * (LARGEST_POWER - SMALLEST_POWER + 1) + 1;
 
 export const HISTOGRAM_CELLS = 1 + BUCKETS;
-/** Where values of 0 are counted. */
+/** The cell that counts zeros. */
 export const ZEROS_AT = 1;
 
 function bucketOf(value: number): number {
@@ -24,14 +24,14 @@ function bucketOf(value: number): number {
   return 2 * (power - SMALLEST_POWER) + ((whole >>> (power - 1)) & 1) + 1;
 }
 
-/** The least value of a bucket, and the least of none behind the last. */
+/** Returns a bucket's lower bound. Also works for the index after the last bucket. */
 function beginOf(bucket: number): number {
   if (bucket === 0) return 0;
   const step = bucket - 1;
   return 2 ** (SMALLEST_POWER + (step >>> 1)) * (step % 2 === 0 ? 1 : 1.5);
 }
 
-/** Counts a value in the histogram that begins `at` a place of `cells`. */
+/** Records a value in the histogram that starts at `cells[at]`. */
 export function observe(cells: Float64Array, at: number, value: number): void {
   cells[at]! += value;
   cells[at + 1 + bucketOf(value)]! += 1;
@@ -43,7 +43,7 @@ export class Histogram {
   readonly #cells: Float64Array;
   readonly #buckets: Float64Array;
 
-  /** Without cells: it has seen nothing. */
+  /** An empty array gives an empty histogram. */
   constructor(given: Float64Array) {
     const cells = given.length === 0 ? new Float64Array(HISTOGRAM_CELLS) : given;
     this.#cells = cells;
@@ -56,18 +56,18 @@ export class Histogram {
     return new Histogram(this.#cells.map((count, at) => count + other.#cells[at]!));
   }
 
-  /** What has come since an earlier reading of the same. */
+  /** Returns the values recorded since an earlier reading. */
   since(before: Histogram): Histogram {
     return new Histogram(this.#cells.map((count, at) => count - before.#cells[at]!));
   }
 
-  /** How many values are below 2 to this power. */
+  /** Counts the values below 2 to this power. */
   below(power: number): number {
     const buckets = Math.max(0, 1 + 2 * (power - SMALLEST_POWER));
     return this.#buckets.subarray(0, buckets).reduce((sum, each) => sum + each, 0);
   }
 
-  /** The value that this share of all lies below: 0.5 is the median. 0 when there is none. */
+  /** Estimates a quantile, such as 0.5 for the median. Returns 0 for an empty histogram. */
   percentile(share: number): number {
     let left = share * this.count;
     for (const [bucket, count] of this.#buckets.entries()) {

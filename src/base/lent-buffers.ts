@@ -1,11 +1,11 @@
-// Buffers that were lent, and by how many they are held: who was handed one, and everyone it was passed on
-// to. Each gives it back once, in any order; after the last it is lent again. Who loses one instead keeps it
-// from being used again, and harms nobody; the garbage collector has it then.
+// Reference counting for pooled buffers. Each holder recycles a buffer once, in any order, and the
+// last one returns it to the pool. Forgetting to recycle is harmless: the buffer is garbage
+// collected instead of reused.
 
 import type { BufferPool } from "../../protocol/src/base/buffer-pool.ts";
 
 export class LentBuffers {
-  /** Smaller ones are not worth the trouble: they are not lent, and of them nothing is noted. */
+  /** Smaller buffers aren't pooled or tracked. */
   readonly bytesMin: number;
   readonly #pool: BufferPool;
   readonly #holders = new WeakMap<ArrayBuffer, number>();
@@ -15,20 +15,20 @@ export class LentBuffers {
     this.bytesMin = bytesMin;
   }
 
-  /** `length` bytes of any content, to one holder. */
+  /** Returns `length` uninitialized bytes, with one reference. */
   take(length: number): Uint8Array<ArrayBuffer> {
     const bytes = this.#pool.take(length);
     this.#holders.set(bytes.buffer, 1);
     return bytes;
   }
 
-  /** There is one holder more; of a buffer that was not lent nothing is noted. */
+  /** Adds a reference. Ignores buffers that aren't from the pool. */
   retain(buffer: ArrayBuffer): void {
     const holders = this.#holders.get(buffer);
     if (holders !== undefined) this.#holders.set(buffer, holders + 1);
   }
 
-  /** One holder gives it back. */
+  /** Releases one reference. */
   recycle(buffer: ArrayBuffer): void {
     const holders = this.#holders.get(buffer);
     if (holders === undefined) return;
@@ -37,12 +37,12 @@ export class LentBuffers {
     this.#pool.giveBack(buffer);
   }
 
-  /** Lent elsewhere, and moved here by its only holder: it belongs to this pool from now on. */
+  /** Adds a buffer that its only holder transferred from another pool. */
   adopt(buffer: ArrayBuffer): void {
     if (buffer.byteLength >= this.bytesMin) this.#holders.set(buffer, 1);
   }
 
-  /** The same bytes, to one holder. */
+  /** Returns a copy, with one reference. */
   copy(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
     if (bytes.length < this.bytesMin) return new Uint8Array(bytes);
     const copy = this.take(bytes.length);

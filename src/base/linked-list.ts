@@ -1,11 +1,11 @@
-// A doubly linked list of things that carry their own links, each in one list at most: added at the end and
-// taken out from anywhere in constant time, with nothing allocated. Who leaves lets go of its neighbours:
-// one that has grown old would keep all that came after it from being collected young.
+// An intrusive doubly linked list with O(1) append and removal and no allocations. An item can be
+// in at most one list. Removal clears its links, because a dead item in V8's old generation would
+// otherwise keep all its successors from being collected young.
 
 export interface Linked<T> {
   before: T | undefined;
   after: T | undefined;
-  /** Whether it is in a list. */
+  /** Whether the item is in a list. */
   isLinked: boolean;
 }
 
@@ -18,7 +18,7 @@ export class LinkedList<T extends Linked<T>> {
     return this.#size;
   }
 
-  /** Stays where it is if it is in the list. */
+  /** Appends the item, unless it's already in a list. */
   add(item: T): void {
     if (item.isLinked) return;
     item.isLinked = true;
@@ -29,7 +29,7 @@ export class LinkedList<T extends Linked<T>> {
     this.#size += 1;
   }
 
-  /** False when it is in no list. */
+  /** Returns false if the item isn't in a list. */
   delete(item: T): boolean {
     const { before, after } = item;
     if (!item.isLinked) return false;
@@ -44,7 +44,7 @@ export class LinkedList<T extends Linked<T>> {
     return true;
   }
 
-  /** Those that are there now, in order; they may be taken out meanwhile. */
+  /** Returns a copy, so items can be removed while iterating. */
   all(): T[] {
     const items: T[] = [];
     for (let item = this.first; item !== undefined; item = item.after) items.push(item);

@@ -1,4 +1,4 @@
-// What the fields of a message from another node must look like, before anybody uses them.
+// Validators for the fields of messages from other nodes.
 
 export type Check = (value: unknown) => boolean;
 

@@ -1,9 +1,8 @@
-// Seeded pseudo-random numbers for the simulator and for tests: sfc32 (small fast counter, from the
-// PractRand suite), split into named streams. A stream depends on its seed and its name alone, never
-// on how much was drawn from another one: taking a fault out of a run leaves the rest as it was.
-// Not for secrets.
+// Seeded pseudorandom numbers for the simulator and tests: sfc32 from PractRand, split into named
+// streams. A stream depends only on its seed and name, so removing one fault from a run doesn't
+// change the rest. Not cryptographically secure.
 
-/** Murmur3's finaliser: every bit of the input moves about half the bits of the output. */
+/** Murmur3's finalizer. Each input bit affects about half of the output bits. */
 function mix32(value: number): number {
   let mixed = value ^ (value >>> 16);
   mixed = Math.imul(mixed, 0x85ebca6b);
@@ -29,7 +28,7 @@ export class Prng {
   #c: number;
   #counter = 1;
 
-  /** `seed`: any safe integer. */
+  /** `seed` can be any safe integer. */
   constructor(seed: number, name = "") {
     this.seed = seed;
     this.name = name;
@@ -41,7 +40,7 @@ export class Prng {
     for (let round = 0; round < 12; round++) this.uint32();
   }
 
-  /** The stream `name` below this one. The same whenever it is made. */
+  /** Returns the child stream `name`, which doesn't depend on this stream's position. */
   stream(name: string): Prng {
     return new Prng(this.seed, this.name === "" ? name : `${this.name}/${name}`);
   }
@@ -66,22 +65,22 @@ export class Prng {
     return Math.floor(this.float() * bound);
   }
 
-  /** Uniform in [least, most], both included. */
+  /** Uniform in [least, most]. */
   between(least: number, most: number): number {
     return least + this.below(most - least + 1);
   }
 
-  /** True with the given probability. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.float() < probability;
   }
 
-  /** One of the items; the list must not be empty. */
+  /** Returns a random item. The list must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)]!;
   }
 
-  /** Puts the items in random order, in place. */
+  /** Shuffles in place. */
   shuffle<T>(items: T[]): T[] {
     for (let last = items.length - 1; last > 0; last--) {
       const other = this.below(last + 1);

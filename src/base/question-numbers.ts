@@ -1,8 +1,7 @@
-// Numbers of questions to other nodes, by which their answers are known. One that was asked by a process which has ended
-// since may be answered to the next one of that node, and must not be taken there for the answer to another question: so
-// each process begins to count somewhere else.
+// Picks a random first correlation ID for requests to other nodes. A reply to a dead process can
+// reach its successor, which must not mistake it for the reply to one of its own requests.
 
-/** So many questions lie between two beginnings at the least. */
+/** Minimum distance between two different starting IDs. */
 const APART = 2 ** 16;
 
 export function firstQuestion({ uint32 }: { readonly uint32: () => number }): number {

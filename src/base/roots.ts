@@ -1,11 +1,12 @@
-// Which of several directories a path lies in: each may be a disk of its own, with a queue of its own.
+// Finds the root directory that contains a path. Each root may be a separate disk with its own
+// queue.
 
-/** The innermost first, where one lies in another. */
+/** Sorts roots so that a nested one comes before its parent. */
 export function innermostFirst(roots: readonly string[]): readonly string[] {
   return [...new Set(roots)].sort((a, b) => b.length - a.length);
 }
 
-/** Of roots as `innermostFirst` gives them; "": in none of them. */
+/** Returns the root that contains `path`, or "". `roots` must come from `innermostFirst`. */
 export function rootOf(roots: readonly string[], path: string): string {
   for (const root of roots) if (path === root || isBelow(root, path)) return root;
   return "";

@@ -1,8 +1,8 @@
-// Things that come and go very often, each in a slot of its own that a later one takes over.
+// A table of reusable slots for short-lived items.
 //
-// A Map or Set would do, but V8 gives one that becomes empty a new table, and the table before points to
-// the new one. Once such a table has grown old, all that follow grow old with it, and so does what was in
-// them: the garbage of every call would wait for a collection of the whole heap.
+// A Map or Set would work, but V8 gives one a new table when it empties, and links the old table to
+// the new. Once one table is in the old generation, all later tables and their contents are
+// promoted too. Every call's garbage would then wait for a full collection.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 
@@ -14,7 +14,7 @@ export class Slots<T> {
     return this.#items.length - this.#free.length;
   }
 
-  /** The slot that it has until it is taken out. */
+  /** Stores the item and returns its slot. */
   put(item: T): number {
     const slot = this.#free.pop() ?? this.#items.length;
     this.#items[slot] = item;
@@ -31,7 +31,7 @@ export class Slots<T> {
     this.#free.push(slot);
   }
 
-  /** Those that are there now, by slot; they may be taken out meanwhile. */
+  /** Returns a copy in slot order, so items can be removed while iterating. */
   all(): T[] {
     return this.#items.filter((item) => item !== undefined);
   }

@@ -1,23 +1,25 @@
-// Why a node could not be started, for people and for programs: one sentence, and a code that stays the
-// same when the sentence changes.
+// The error for a node that can't start: a one-sentence message for people, and a stable code for
+// programs.
 
 export type StartRefusedCode =
-  /** An option of `Gofka.start` or `Gofka.startCluster` that does not exist, or has a wrong value. */
+  /** An option of `Gofka.start` or `Gofka.startCluster` is unknown or invalid. */
   | "INVALID_OPTION"
-  /** A setting of `server.properties`, or the file itself. */
+  /** A broker setting, or the `server.properties` file itself, is invalid. */
   | "INVALID_SETTING"
-  /** Another program listens on the port. */
+  /** Another program is listening on the port. */
   | "PORT_IN_USE"
-  /** The address is not this machine's, or the port is not this user's to take. */
+  /** The address doesn't belong to this machine, or this user can't bind the port. */
   | "CANNOT_LISTEN"
-  /** Another node, of Gofka or of Kafka, works on the data directory. */
+  /** Another Gofka or Kafka node is using the data directory. */
   | "DIRECTORY_IN_USE"
-  /** The data directory cannot be read or written, holds other things, or is another node's. */
+  /** The data directory is inaccessible, contains unrelated files, or belongs to another node. */
   | "DIRECTORY_UNUSABLE"
-  /** Anything else; the message has it. */
+  /** Any other failure. See the message. */
   | "START_FAILED";
 
-/** The first that a sentence matches. A node of a cluster is another process: its words are all there is. */
+/**
+ * The first match wins. Codes are derived from the text, since that's all a child process reports.
+ */
 const sentences: readonly (readonly [RegExp, StartRefusedCode])[] = [
   [/EADDRINUSE|cannot listen on .*: (?:it|the port) is in use/, "PORT_IN_USE"],
   [/cannot listen on /, "CANNOT_LISTEN"],
@@ -39,7 +41,7 @@ function codeOf(message: string): StartRefusedCode {
   return sentences.find(([pattern]) => pattern.test(message))?.[1] ?? "START_FAILED";
 }
 
-/** One sentence of what is wrong and what to do about it: for people, without a stack. */
+/** A node or cluster couldn't start. `message` says why and what to do, and `code` is stable. */
 export class StartRefused extends Error {
   override readonly name = "StartRefused";
   readonly code: StartRefusedCode;
@@ -50,7 +52,9 @@ export class StartRefused extends Error {
   }
 }
 
-/** Parts of the published package have classes of their own, so `instanceof` may say no to one of these. */
+/**
+ * Use this instead of `instanceof`, since each bundle in the package has its own copy of the class.
+ */
 export function isStartRefused(error: unknown): error is StartRefused {
   return error instanceof Error && error.name === "StartRefused";
 }

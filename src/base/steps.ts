@@ -1,6 +1,6 @@
-// Sequential code over callbacks without promises: a generator yields *steps*, functions that take a
-// callback, and is resumed with what the callback was given. The order of things is then decided by
-// whoever calls back, the simulator included, and never by the microtask queue.
+// Sequential code over callbacks, without promises. A generator yields *steps*, functions that take
+// a callback, and is resumed with the callback's argument. The order of events then depends only on
+// the callbacks, which the simulator controls, and never on the microtask queue.
 
 export type Step<T> = (done: (value: T) => void) => void;
 export type Steps<T> = Generator<Step<unknown>, T, unknown>;
@@ -10,7 +10,7 @@ export function* take<T>(step: Step<T>): Steps<T> {
   return (yield step as Step<unknown>) as T;
 }
 
-/** Waits for all of them; values in the order given. */
+/** Waits for all steps, and returns their values in order. */
 export function* takeAll<T>(steps: readonly Step<T>[]): Steps<T[]> {
   if (steps.length === 0) return [];
   return yield* take<T[]>((done) => {
@@ -35,7 +35,7 @@ export function runSteps<T>(steps: Steps<T>, done: (value: T) => void): void {
   resume(undefined);
 }
 
-/** One run of a step that several wait for. */
+/** Wraps a step so that it runs once, however many callers wait for it. */
 export function shared(step: Step<null>): Step<null> {
   const waiting: ((value: null) => void)[] = [];
   let state: "idle" | "running" | "done" = "idle";

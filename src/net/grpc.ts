@@ -1,5 +1,5 @@
-// What the Peers port needs to know of gRPC: how to load it, its options, how a hello is written into
-// metadata, and what its status codes mean to us.
+// gRPC details for the Peers port: lazy loading, channel options, credentials, the hello in stream
+// metadata, and the mapping of status codes to faults.
 
 import type * as grpcJs from "@grpc/grpc-js";
 import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
@@ -13,7 +13,7 @@ let loading: Promise<Grpc> | undefined;
 
 export function loadGrpc(): Promise<Grpc> {
   loading ??= import("@grpc/grpc-js").then((grpc) => {
-    // It would write to stderr what the port's events say already.
+    // gRPC would log errors to stderr that the port already reports.
     grpc.setLogVerbosity(grpc.logVerbosity.NONE);
     return grpc;
   });
@@ -25,30 +25,30 @@ const NODE_KEY = "gofka-node-id";
 const DIRECTORY_KEY = "gofka-directory-id";
 const HOST_KEY = "gofka-host";
 
-/** A peer that says nothing for this long, and then not even this, is gone. */
+/** A peer is pinged after this idle time, and is considered dead if it doesn't reply in time. */
 const KEEP_ALIVE_MS = 10_000;
 const KEEP_ALIVE_TIMEOUT_MS = 5_000;
 /**
- * Who has dialled for the control lane looks sooner: what was lost the system sends again after 3, 6, 12 seconds,
- * and a new connection is there at once. Nothing is lost with the old one that cannot be said again.
+ * The dialer checks the control lane more often. TCP retransmits after 3, 6 and 12 seconds, whereas
+ * reconnecting is immediate, and control messages can be resent.
  */
 const CONTROL_KEEP_ALIVE_MS = 1_000;
 const CONTROL_KEEP_ALIVE_TIMEOUT_MS = 3_000;
-/** Streams of one connection: two lanes, and room for those that have just ended. */
+/** Streams per connection: two lanes, plus room for streams that just ended. */
 const STREAMS_MAX = 16;
-/** Bytes on their way per stream; HTTP/2's own 64 KiB would wait for the other side all the time. */
+/** Flow control window per stream. HTTP/2's default of 64 KiB would stall constantly. */
 const WINDOW_BYTES = 4 * 1024 * 1024;
 
-/** It is all that gRPC hears when the other side hangs up before a word is said. */
+/** Explains gRPC's bare "Failed to connect", which means that the peer hung up immediately. */
 const NOT_TAKEN =
   "the connection was ended by the other side: it may need TLS, or not trust the certificate of this node";
 
-/** Said to be a name or an address: gRPC would take `unix:9093` for a path. */
+/** The explicit scheme keeps gRPC from treating a host like `unix:9093` as a socket path. */
 export function targetOf(address: SocketAddress): string {
   return `dns:${bootstrapAddress(address)}`;
 }
 
-/** In a cluster of two releases both know these names. */
+/** These names must stay the same, so that different releases can run in one cluster. */
 export function methodOf(lane: PeerHello["lane"]): string {
   return lane === "control" ? "/gofka.Peers/control" : "/gofka.Peers/bulk";
 }
@@ -62,7 +62,7 @@ export function channelOptions({ messageBytesMax }: PeersOptions): grpcJs.Channe
     "grpc.keepalive_permit_without_calls": 1,
     "grpc.max_concurrent_streams": STREAMS_MAX,
     "grpc-node.flow_control_window": WINDOW_BYTES,
-    // Streams are opened anew by the runtime, which knows what may be said twice.
+    // The runtime reopens streams itself, since it knows which messages are safe to resend.
     "grpc.enable_retries": 0,
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_http_proxy": 0,
@@ -70,7 +70,6 @@ export function channelOptions({ messageBytesMax }: PeersOptions): grpcJs.Channe
   };
 }
 
-/** Of the side that dials. */
 export function dialOptions(lane: PeerHello["lane"], options: PeersOptions): grpcJs.ChannelOptions {
   const common = channelOptions(options);
   if (lane !== "control") return common;
@@ -93,7 +92,7 @@ export function metadataOf(
   return metadata;
 }
 
-/** Undefined when the other side is no Gofka. */
+/** Returns undefined if the peer isn't a Gofka node. */
 export function helloFrom(
   metadata: grpcJs.Metadata,
   lane: PeerHello["lane"],
@@ -101,7 +100,7 @@ export function helloFrom(
   const [clusterId] = metadata.get(CLUSTER_KEY);
   const nodeId = Number(metadata.get(NODE_KEY)[0] ?? NaN);
   const [directory] = metadata.get(DIRECTORY_KEY);
-  // A release that does not say has one end for all of its workers.
+  // Releases that omit the index have a single endpoint for all workers.
   const workerIndex = Number(metadata.get(HOST_KEY)[0] ?? 0);
   if (typeof clusterId !== "string" || !isCount(nodeId) || !isCount(workerIndex)) return undefined;
   const directoryId = typeof directory === "string" ? directory : null;
@@ -130,7 +129,7 @@ export function faultOfStatus(
   return failure(fault, plainText(status.details ?? status.message ?? "the connection broke"));
 }
 
-/** One line of what the system said, without gRPC's frame around it, and the same each time. */
+/** Strips gRPC's boilerplate and timestamps, so that the same error always has the same text. */
 function plainText(details: string): string {
   const bare = details
     .replace(/^No connection established\. Last error: (?:Error: )?/, "")

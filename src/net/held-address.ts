@@ -1,12 +1,13 @@
-// Holds a TCP address for one node of this machine, from before it listens there until it ends. Where several
-// threads listen on one address (SO_REUSEPORT) the system lets any process of the same user join them, and
-// would give it some of the clients: two nodes that are started at once must not both believe it is theirs.
+// ------------------------------------------------------------ reserving an address
 //
-// On Linux the address is held by an abstract Unix socket that is named after it: such names belong to the
-// network namespace, as TCP ports do, and end with their process, however that ends. Two names are equal or
-// not, while addresses may overlap: so who takes one reads those there are, and for as long nobody else does.
+// With SO_REUSEPORT, any process of the same user can join a listening address and take some of its
+// clients. A node therefore reserves its addresses from before it listens until it exits.
 //
-// Elsewhere nothing is held, and one thread listens: what it has the system refuses to others.
+// On Linux, the reservation is an abstract Unix socket named after the address. Like TCP ports,
+// those names are per network namespace and disappear with their process. Addresses can overlap
+// without being equal, so a node checks all existing names while holding a per-port lock.
+//
+// On other systems, nothing is reserved. One thread listens, and the OS keeps the port exclusive.
 
 import { readFileSync } from "node:fs";
 import type { Server } from "node:net";
@@ -18,9 +19,9 @@ import type { HeldAddress, ListenOptions } from "../runtime/ports.ts";
 import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 import { listenAddresses, overlaps } from "./listen-addresses.ts";
 
-/** All names that are taken, in this network namespace. */
+/** Lists all Unix socket names in this network namespace. */
 const NAMES = "/proc/net/unix";
-/** Another node reads the names, which takes a moment; one that stands still is not waited for. */
+/** Time to wait for the per-port lock. Its holder only needs a moment, unless it's paused. */
 const TURN_WITHIN_MS = 2_000;
 const TURN_PAUSE_MS = 5;
 
@@ -58,7 +59,7 @@ async function hold({ host, port, shared }: ListenOptions): Promise<Outcome<Held
     }
     return success({ canShare: shared && (await canReusePort(addresses[0]!)), release });
   } catch {
-    // A system that has no such sockets, or does not let them be seen.
+    // The system has no abstract sockets, or hides them.
     release();
     return success(notHeld);
   } finally {
@@ -76,13 +77,13 @@ function heldAddresses(port: number): readonly string[] {
     .split("\n")
     .flatMap((line) => {
       const at = line.indexOf(prefix);
-      // Releases of Node.js below 20 fill the name up, which is shown so.
+      // Node.js before 20 pads the name with null bytes, which appear as `@`.
       return at < 0 ? [] : [line.slice(at + prefix.length).replace(/@+$/, "")];
     })
     .filter((address) => address !== "");
 }
 
-/** Undefined: it cannot be had here, or whoever has it does not go on. */
+/** Takes the per-port lock. Returns undefined if it's unsupported or the wait times out. */
 async function takeTurn(port: number): Promise<Server | undefined> {
   const untilMs = monotonicMs() + TURN_WITHIN_MS;
   for (;;) {
@@ -93,7 +94,7 @@ async function takeTurn(port: number): Promise<Server | undefined> {
   }
 }
 
-/** The holder of the name, or the code of what is in the way. */
+/** Returns the server that holds the name, or an error code. */
 function takeName(name: string): Promise<Server | string> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());
@@ -103,7 +104,7 @@ function takeName(name: string): Promise<Server | string> {
   });
 }
 
-/** Kernels and sandboxes without SO_REUSEPORT say so when it is asked for. */
+/** Kernels and sandboxes without SO_REUSEPORT reject the option. */
 function canReusePort(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -1,6 +1,6 @@
-// Finds out whether another node can be reached, before a stream to it is opened. A first packet that is lost the
-// system sends again after 1, 3, 7 seconds and so on: a node that was cut off for a minute would be found half a
-// minute late. So a new connection is tried beside those that have had no answer yet.
+// Checks that a node is reachable before opening a stream. The OS resends a lost SYN after 1, 3, 7
+// seconds and so on, so a node that was unreachable for a minute would be noticed half a minute
+// late. The probe therefore keeps starting new attempts alongside the pending ones.
 
 import { connect } from "node:net";
 import type { Socket } from "node:net";
@@ -17,11 +17,11 @@ import type { SocketAddress } from "../runtime/ports.ts";
 import { socketFault } from "../../protocol/src/adapters/fault-codes.ts";
 
 const NEXT_TRY_MS = 500;
-/** Above the way to any node and back; who has not answered by then has not heard. */
+/** Longer than any round trip, so an attempt without a reply by then was lost. */
 const TRY_WITHIN_MS = 3_000;
 const KNOCK_WITHIN_MS = 10_000;
 
-/** Heard once: somebody listens there, or why not. */
+/** Calls `done` once, with success if something is listening. */
 export function knock(to: SocketAddress, done: (outcome: Outcome<null>) => void): void {
   const tries = new Set<Socket>();
   const settle = (outcome: Outcome<null>): void => {
@@ -38,7 +38,7 @@ export function knock(to: SocketAddress, done: (outcome: Outcome<null>) => void)
       tries.delete(socket);
       socket.destroy();
     });
-    // Whoever refuses is there; those that have not been answered would hear the same.
+    // An error is a definite answer, and the other attempts would get the same.
     socket.on("error", (error) => tries.has(socket) && settle(socketFault(error)));
     socket.once("connect", () => tries.has(socket) && settle(success(null)));
   };

@@ -1,5 +1,7 @@
-// What other machines call this one, as Kafka finds it out (`InetAddress.getCanonicalHostName`): its own name,
-// completed by what the system's table or DNS has for its address.
+// ------------------------------------------------------------ the machine's name
+//
+// Determined as in Kafka (`InetAddress.getCanonicalHostName`): the host name, completed by a
+// reverse lookup of its address.
 
 import { lookup, lookupService } from "node:dns/promises";
 import { hostname, networkInterfaces } from "node:os";
@@ -7,10 +9,10 @@ import { isIP } from "node:net";
 import { clearTimeout, setTimeout } from "../../protocol/src/base/timers.ts";
 import type { MachineName } from "../runtime/ports.ts";
 
-/** A name server that does not answer may take the system half a minute. */
+/** An unresponsive name server can stall a lookup for half a minute. */
 const ANSWER_WITHIN_MS = 2_000;
 
-/** Container engines name a container so, where nobody else does. */
+/** The default host name of a container. */
 const CONTAINER_ID = /^[0-9a-f]{12}$/;
 
 export function machineName(done: (name: MachineName) => void): void {
@@ -27,12 +29,12 @@ async function findName(own: string): Promise<MachineName> {
   const isOfUse = isIP(canonical) === 0 && !/^localhost\b/i.test(canonical);
   const name = isOfUse ? canonical : own;
   const doubt = CONTAINER_ID.test(name)
-    ? "a container id can be resolved in the same container network only"
+    ? "a container id only resolves within the same container network"
     : null;
   return { name, doubt };
 }
 
-/** Undefined: there is no answer, or it does not come in time. */
+/** Resolves to undefined if the lookup fails or times out. */
 function answered<T>(asked: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve) => {
     const silence = setTimeout(() => resolve(undefined), ANSWER_WITHIN_MS);
@@ -44,7 +46,7 @@ function answered<T>(asked: Promise<T>): Promise<T | undefined> {
   });
 }
 
-/** One that others may reach it at: IPv4 rather than IPv6. */
+/** Returns an external address, preferring IPv4. */
 function outwardAddress(): string | undefined {
   const outward = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])

@@ -1,7 +1,5 @@
-// Other nodes come in where clients do, by a TLS of their own: with certificates of the authority for nodes, which no
-// client has. Eight bytes before the handshake tell that one is meant.
-//
-// Loaded by the first listener that nodes come to in this way.
+// Lets other nodes connect on a client port with their own TLS, using certificates from the node
+// CA. An eight-byte prefix before the handshake identifies those connections.
 
 import { createServer } from "node:net";
 import type { Server, ServerOpts, Socket } from "node:net";
@@ -12,7 +10,7 @@ import type { TlsGuard } from "./tls-server.ts";
 export class NodeDoor {
   readonly #guard: TlsGuard;
   readonly #options: ServerOpts;
-  /** Never listens: connections are handed to it. */
+  /** Never listens. Connections are handed to it. */
   readonly #server: Server;
 
   constructor(guard: TlsGuard, options: ServerOpts, accepted: Accepted) {
@@ -25,7 +23,7 @@ export class NodeDoor {
     this.#guard.close();
   }
 
-  /** True: by the first that came it is a node's connection, and the caller's no more. */
+  /** Takes over the socket and returns true if its first bytes are the node prefix. */
   takes(socket: Socket, first: Uint8Array): boolean {
     const { length } = NODE_TLS_BEGINS;
     if (Buffer.compare(first.subarray(0, length), NODE_TLS_BEGINS) !== 0) return false;
@@ -33,7 +31,9 @@ export class NodeDoor {
     return true;
   }
 
-  /** A server that looks at what comes first, and has `server` do the rest for clients. */
+  /**
+   * Returns a server that checks each connection's first bytes, and passes clients on to `server`.
+   */
   before(server: Server, guard: TlsGuard): Server {
     return createServer(this.#options, (socket) => {
       const silent = guard.begins(socket);
@@ -46,7 +46,7 @@ export class NodeDoor {
   }
 }
 
-/** TLS begins with what has been read already. */
+/** Hands a socket to a TLS server, along with the bytes already read. */
 function hand(socket: Socket, read: Uint8Array, to: Server): void {
   socket.pause();
   if (read.length > 0) socket.unshift(read);

@@ -1,5 +1,3 @@
-// What a node shows and believes when it dials another one by gRPC.
-
 import { isIP } from "node:net";
 import type { PeerCertificate } from "node:tls";
 import type * as grpcJs from "@grpc/grpc-js";
@@ -7,10 +5,10 @@ import { nodeIdIn } from "../../protocol/src/base/node-certificate.ts";
 import type { NodeTls } from "../../protocol/src/base/tls-settings.ts";
 import type { Grpc } from "./grpc.ts";
 
-/** TLS has no name for a host that is an address; what the certificate says is looked at all the same. */
+/** SNI can't carry an IP address, so send this placeholder. The certificate is still checked. */
 const NAMELESS = "gofka-node";
 
-/** `certified` hears which node the other side's certificate names. Throws when there is nothing to show. */
+/** Calls `certified` with the node ID in the peer's certificate. Throws if our own is unusable. */
 export async function dialCredentials(
   grpc: Grpc,
   tls: NodeTls | null,

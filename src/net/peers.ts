@@ -1,8 +1,8 @@
-// The real Peers port: one bidirectional gRPC stream of bytes per peer and lane. Messages are bytes
-// in and bytes out, there is no schema: what they hold is the runtime's business. Each side tells who
-// it is in the stream's metadata, and checks the other's cluster before a single message passes.
+// The real Peers port: one bidirectional gRPC stream per peer and lane. Messages are opaque bytes
+// without a schema. Each side sends its identity in the stream's metadata, and checks the other's
+// cluster ID before any message passes.
 //
-// @grpc/grpc-js is loaded when the first listener or connection asks for it: a single node never does.
+// @grpc/grpc-js is loaded on first use, so a single node never loads it.
 
 import type { ConnectionInjector, Server, ServerDuplexStream } from "@grpc/grpc-js";
 import { assert } from "../../protocol/src/base/assert.ts";
@@ -38,23 +38,23 @@ import { plainAddress } from "../../protocol/src/adapters/tcp.ts";
 import { dialCredentials } from "./peer-tls.ts";
 import { TcpListener } from "./tcp-listener.ts";
 
-/** Bytes that may wait in a stream before `send` asks for patience, and when it has had enough. */
+/** `send` returns false above the high-water mark, and `drained` fires at the low-water mark. */
 const HIGH_WATER_BYTES = 4 * 1024 * 1024;
 const LOW_WATER_BYTES = 1024 * 1024;
 
-/** Of one that was reached just now: after that the way may be cut again, or it stands still. */
+/** The peer passed the probe, but may have been paused or become unreachable since. */
 const HELLO_WITHIN_MS = 5_000;
 
 type ServerCall = ServerDuplexStream<Uint8Array, Uint8Array>;
 type Call = { write(bytes: Uint8Array, sent: () => void): unknown; end(): unknown };
 
 /**
- * The last message of a stream that ends in good order: a broken one looks just like it to the side
- * that was called. No other message is empty.
+ * The last message of a graceful close. Without it, the server side can't tell a closed stream from
+ * a broken one. No other message is empty.
  */
 const goodbye = new Uint8Array(0);
 
-/** What both ends of a stream share: sending within bounds and ending once. */
+/** The logic shared by both ends of a stream: backpressure and closing once. */
 class Stream implements PeerStream {
   events: PeerStreamEvents | undefined;
   private readonly call: Call;
@@ -63,7 +63,7 @@ class Stream implements PeerStream {
   private waitingBytes = 0;
   private asksForPatience = false;
   private over = false;
-  /** Set when this side ended the stream in good order. */
+  /** Set when this side has closed the stream gracefully. */
   ending = false;
   peerSaidGoodbye = false;
 
@@ -101,7 +101,7 @@ class Stream implements PeerStream {
     else if (!this.over) this.events?.message(bytes);
   }
 
-  /** Heard at most once, whoever ends the stream and however often it is told. */
+  /** Emits `closed` at most once. */
   finish(outcome: Outcome<null>): void {
     if (this.over) return;
     this.over = true;
@@ -126,7 +126,7 @@ function certifiedNodeOf(call: ServerCall): number | null {
   return certificate === undefined ? null : nodeIdIn(certificate.raw);
 }
 
-/** `127.0.0.1:9093` or `[::1]:9093`. */
+/** Parses `127.0.0.1:9093` or `[::1]:9093`. */
 function remoteOf(call: ServerCall): SocketAddress {
   const text = call.getPeer();
   const colon = text.lastIndexOf(":");
@@ -200,7 +200,7 @@ function listen(
     close(done) {
       if (!open) return void setImmediate(done);
       open = false;
-      // Streams that are there stay; the connections end with their last stream.
+      // Existing streams stay open, and each connection closes with its last stream.
       listener.close(done);
       void opening.then(({ server }) => server.tryShutdown(() => {}));
     },
@@ -209,7 +209,7 @@ function listen(
 
 type OpenServer = { readonly server: Server; readonly injector: ConnectionInjector };
 
-/** TLS is the listener's: what comes to gRPC has been let in. */
+/** The TCP listener handles TLS, so gRPC only sees connections that passed it. */
 async function openServer(
   tls: NodeTls | null,
   options: PeersOptions,
@@ -288,7 +288,7 @@ async function open(
     }
     const doubt = tls?.isNamed === true ? certificateDoubt(hello.nodeId, certified) : null;
     if (doubt !== null) {
-      return stream.fail(failure("refused", `who answers at ${bootstrapAddress(to)} ${doubt}`));
+      return stream.fail(failure("refused", `the node at ${bootstrapAddress(to)} ${doubt}`));
     }
     opened = true;
     events.opened(hello, stream);
@@ -308,7 +308,7 @@ function reachedBy(to: SocketAddress): Promise<Outcome<null>> {
   return new Promise((resolve) => knock(to, resolve));
 }
 
-/** Without TLS where that is null: then whoever reaches the port is taken at its word. */
+/** If `tls` is null, connections are plaintext and peers aren't authenticated. */
 export function grpcPeers(tls: NodeTls | null): Peers {
   return {
     listen: (address, options, events) => listen(tls, address, options, events),

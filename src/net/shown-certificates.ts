@@ -1,5 +1,5 @@
-// Until when the certificates hold that listeners show. Files are read anew each time; one that a listener does not take for
-// its own, as tls-server.ts decides, says nothing of the one that is still in use.
+// Tracks when the listeners' certificates expire. Rereads the files on every call, but ignores a
+// replacement that the listener would refuse, since the old certificate then stays in use.
 
 import type { TlsSettings } from "../../protocol/src/base/tls-settings.ts";
 import type { TlsMaterial } from "./tls-material.ts";

@@ -34,7 +34,7 @@ function listen(options: TcpListenOptions, events: ListenerEvents): Listener {
 
 export const tcpSockets: NodeSockets = { ...tcpDialer, listen, hold: holdAddress, machineName };
 
-/** Its listeners and their connections don't keep the process alive. */
+/** Like `tcpSockets`, but listeners and their connections don't keep the process alive. */
 export const backgroundSockets: NodeSockets = {
   ...tcpSockets,
   listen: (options, events) => listen({ ...options, isBackground: true }, events),

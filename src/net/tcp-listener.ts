@@ -1,4 +1,4 @@
-// Listens for TCP connections, with or without TLS: at all addresses that a host has on this machine, or at none.
+// A TCP listener with optional TLS. It binds all of a host's local addresses, or fails as a whole.
 
 import { createServer } from "node:net";
 import type { Server, Socket } from "node:net";
@@ -13,34 +13,36 @@ import type { NodeDoor } from "./node-door.ts";
 import { socketOptions } from "../../protocol/src/adapters/tcp.ts";
 import type { TlsGuard } from "./tls-server.ts";
 
-/** Connections that may wait in the kernel to be accepted. */
+/** Connections that can wait in the kernel to be accepted. */
 const BACKLOG = 511;
 
-/** The machine has no such address, or none of its kind: IPv6 may be switched off. */
+/** Errors for an address or address family that this machine lacks, such as disabled IPv6. */
 const NOT_HERE: ReadonlySet<string | undefined> = new Set([
   "EADDRNOTAVAIL",
   "EAFNOSUPPORT",
   "EINVAL",
 ]);
-/** Any port that is free at one address may be taken at the next one. */
+/** A free port on one address may be taken on the next. */
 const ANY_PORT_TRIES = 10;
 
-/** `certificate`: what was shown in the handshake. */
+/** `certificate` is the peer's certificate from the handshake. */
 export type Accepted = (socket: Socket, certificate: Uint8Array | null) => void;
 
 export type TcpListenerEvents = Omit<ListenerEvents, "connection"> & {
-  /** `door`: without TLS for clients, what comes first may still show that it is for this one. */
+  /**
+   * `gate` is set on a plaintext listener, where the first bytes may still start the nodes' TLS.
+   */
   accepted(socket: Socket, certificate: Uint8Array | null, door: NodeDoor | undefined): void;
-  /** It has come by `nodeTls`. */
+  /** Called for connections that used `nodeTls`. */
   nodeAccepted?: Accepted;
 };
 
 export type TcpListenOptions = ListenOptions & {
-  /** What is spoken behind TLS (ALPN). */
+  /** ALPN protocols. */
   readonly protocols?: readonly string[];
-  /** Whether nodes alone are meant to come. */
+  /** Whether the listener is only for other nodes. */
   readonly isForNodes?: boolean;
-  /** Neither the listener nor its connections keep the process alive. */
+  /** If true, the listener and its connections don't keep the process alive. */
   readonly isBackground?: boolean;
 };
 
@@ -85,7 +87,7 @@ export class TcpListener implements Listener {
     setImmediate(done);
   }
 
-  /** TLS is loaded where a listener uses it. */
+  /** Loads the TLS modules only if the listener needs them. */
   async #readTls(): Promise<Outcome<unknown>> {
     const { tls, nodeTls, isForNodes = false } = this.#options;
     if (tls === undefined && nodeTls === undefined) return success(null);
@@ -104,7 +106,7 @@ export class TcpListener implements Listener {
       return read.ok ? success(new TlsGuard(settings, read.value, events, whose)) : read;
     };
     if (nodeTls !== undefined) {
-      // That its files were replaced is told by the listener that is for nodes alone.
+      // The listener for nodes already reports when these files are replaced.
       const { renewed: _, ...events } = this.#events;
       const guard = guardOf(nodeTls, "node", events);
       if (!guard.ok) return guard;
@@ -118,7 +120,7 @@ export class TcpListener implements Listener {
     return guard;
   }
 
-  /** The ports are free at once; Node's own callback would wait for every connection. */
+  /** Frees the ports immediately. Node's close callback would wait for every connection. */
   #closeAll(): void {
     for (const server of this.#servers.splice(0)) server.close();
   }
@@ -158,7 +160,7 @@ export class TcpListener implements Listener {
       server.once("error", reject);
       server.listen({ host, port, backlog, reusePort }, () => {
         server.removeListener("error", reject);
-        // A connection that could not be accepted, for want of descriptors say: the next one may be.
+        // Ignore accept errors, such as running out of descriptors. The next accept may succeed.
         server.on("error", () => {});
         if (this.#isClosed) server.close();
         else this.#servers.push(server);

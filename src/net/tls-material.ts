@@ -1,4 +1,5 @@
-// A listener's TLS, read from wherever its settings say and found to fit together.
+// Loads and validates a listener's key and certificates, and decides whether new ones may replace
+// them at runtime.
 
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import type { SecureContextOptions } from "node:tls";
@@ -11,11 +12,11 @@ import { readStore, UnusableStore } from "../../protocol/src/adapters/key-store.
 export type TlsMaterial = {
   readonly context: SecureContextOptions;
   readonly certificate: X509Certificate;
-  /** Why clients may not believe the node's certificate, if so. */
+  /** Why clients may reject the certificate, or null. */
   readonly doubt: string | null;
 };
 
-/** Loaded where it is asked for: most nodes never need it. */
+/** Loaded lazily, since most nodes don't use TLS. */
 const nodeTls = () => process.getBuiltinModule("node:tls");
 
 export function readTls(settings: TlsSettings, nowMs: number): Outcome<TlsMaterial> {
@@ -39,12 +40,12 @@ function materialOf(settings: TlsSettings, nowMs: number): TlsMaterial {
   const context: SecureContextOptions = {
     key: privateKey.export({ type: "pkcs8", format: "pem" }),
     cert: chain.map((each) => each.toString()).join(""),
-    // Without any the certificates that come with Node would count.
+    // Omitting `ca` would trust Node's bundled root certificates.
     ca: [...ca],
     minVersion: versionMin,
     maxVersion: versionMax,
     honorCipherOrder: true,
-    // A client that resumes a session isn't asked for its certificate, which may have expired since.
+    // A resumed session skips the client certificate check, and the certificate may have expired.
     secureOptions: constants.SSL_OP_NO_TICKET,
     ciphers: settings.ciphers ?? fastestFirst(nodeTls().DEFAULT_CIPHERS),
   };
@@ -55,7 +56,7 @@ function materialOf(settings: TlsSettings, nowMs: number): TlsMaterial {
 
 const FASTEST = "TLS_AES_128_GCM_SHA256";
 
-/** Node's own list, in which a cipher that takes a fifth more of the time to send comes before this one. */
+/** Moves the fastest cipher to the front. Node's default first choice takes 20% longer to send. */
 function fastestFirst(ciphers: string): string {
   return [FASTEST, ...ciphers.split(":").filter((each) => each !== FASTEST)].join(":");
 }
@@ -66,13 +67,13 @@ function unlocked(key: string, passphrase: string | null) {
   } catch {
     throw new UnusableStore(
       passphrase === null
-        ? "the private key cannot be read; if it is locked, set ssl.key.password"
+        ? "the private key cannot be read; if it is encrypted, set ssl.key.password"
         : "the private key cannot be opened with ssl.key.password",
     );
   }
 }
 
-/** The node's own first, then whoever has signed the one before; stores keep them in any order. */
+/** Orders the chain from the node's own certificate up. Key stores can hold them in any order. */
 function inOrder(texts: readonly string[], key: ReturnType<typeof unlocked>): X509Certificate[] {
   const all = texts.map((text) => new X509Certificate(text));
   const own = all.find((each) => each.checkPrivateKey(key));
@@ -87,12 +88,12 @@ function inOrder(texts: readonly string[], key: ReturnType<typeof unlocked>): X5
 }
 
 function doubtOf({ validFrom, validTo }: X509Certificate, nowMs: number): string | null {
-  if (nowMs > Date.parse(validTo)) return `the node's certificate has ended: ${validTo}`;
-  if (nowMs < Date.parse(validFrom)) return `the node's certificate begins only ${validFrom}`;
+  if (nowMs > Date.parse(validTo)) return `the node's certificate has expired: ${validTo}`;
+  if (nowMs < Date.parse(validFrom)) return `the node's certificate is not valid until ${validFrom}`;
   return null;
 }
 
-/** Why a certificate may not take the place of another (`SslFactory.CertificateEntries.ensureCompatible`). */
+/** Returns why `after` can't replace `before` (Kafka's `CertificateEntries.ensureCompatible`). */
 export function changeRefused(
   { mayChange }: TlsSettings,
   before: X509Certificate,
@@ -105,10 +106,10 @@ export function changeRefused(
   const hosts = hostsOf(after);
   const lost = hostsOf(before).filter((host) => !hosts.includes(host));
   if (mayChange.hosts || lost.length === 0) return undefined;
-  return `it is not for ${lost.join()} any more; ssl.allow.san.changes=true would allow that`;
+  return `it no longer covers ${lost.join()}; ssl.allow.san.changes=true would allow that`;
 }
 
-/** Why what was read anew does not take the place of what is in use. */
+/** Returns why reloaded files can't replace the ones in use, or undefined if they can. */
 export function renewalRefused(
   settings: TlsSettings,
   before: TlsMaterial,

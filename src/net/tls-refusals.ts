@@ -1,9 +1,9 @@
-// Why a TLS handshake came to nothing, for whoever looks after the node: OpenSSL's reasons name functions of its own.
+// Explains a failed TLS handshake to the operator. OpenSSL's own messages only name its internals.
 
 import type { X509Certificate } from "node:crypto";
 import { subjectOf } from "../base/distinguished-name.ts";
 
-export const TOO_LONG = "the TLS handshake takes too long";
+export const TOO_LONG = "the TLS handshake timed out";
 
 const reasons: ReadonlyMap<string, string> = new Map([
   [
@@ -13,11 +13,11 @@ const reasons: ReadonlyMap<string, string> = new Map([
   ["ERR_SSL_HTTP_REQUEST", "an HTTP request on a Kafka listener"],
   [
     "ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE",
-    "the client shows no certificate, and ssl.client.auth requires one",
+    "the client sent no certificate, but ssl.client.auth requires one",
   ],
   [
     "ERR_SSL_UNSUPPORTED_PROTOCOL",
-    "the client speaks none of the TLS versions in ssl.enabled.protocols",
+    "the client supports none of the TLS versions in ssl.enabled.protocols",
   ],
   ["ERR_SSL_NO_SHARED_CIPHER", "the client and ssl.cipher.suites have no cipher in common"],
   ["ERR_TLS_HANDSHAKE_TIMEOUT", TOO_LONG],
@@ -30,19 +30,19 @@ const ofNodes: ReadonlyMap<string, string> = new Map([
   ["ERR_TLS_HANDSHAKE_TIMEOUT", TOO_LONG],
 ]);
 const DOUBTED =
-  "the client does not believe the node's certificate: it has to trust the authority that has signed it, and to connect by a name that is in it";
+  "the client does not trust the node's certificate: it must trust the signing authority and connect by a name in the certificate";
 
-/** Nor is a client's certificate one of a node. */
+/** Explains why a node's certificate was rejected. A client's certificate isn't accepted either. */
 export function whyNoNode(
   certificate: X509Certificate | undefined,
   error: Error | string | null,
 ): string {
-  if (certificate === undefined) return "it shows no certificate";
+  if (certificate === undefined) return "it sent no certificate";
   const name = subjectOf(certificate.raw);
-  return `the authority for nodes has not signed its certificate for ${name}, or that has ended: ${String(error)}`;
+  return `the authority for nodes has not signed its certificate for ${name}, or it has expired: ${String(error)}`;
 }
 
-/** Why a client's certificate is rejected, and whose it is. */
+/** Explains why a client's certificate was rejected, and names its subject. */
 export function whyNoClient(certificate: X509Certificate | undefined, error: string): string {
   if (certificate === undefined) return `the client's certificate is not trusted: ${error}`;
   const name = subjectOf(certificate.raw);
@@ -55,7 +55,7 @@ export function whyNoClient(certificate: X509Certificate | undefined, error: str
   return `the certificate of ${name} is not trusted: ${error}`;
 }
 
-/** Null: it has gone without a word, as those do who only look whether the port is open. */
+/** Explains a failed handshake. Returns null if the peer just disconnected, as port scanners do. */
 export function whyNoTls(
   error: Error & { code?: string },
   whose: "client" | "node" = "client",
@@ -65,8 +65,9 @@ export function whyNoTls(
   const reason = (whose === "node" ? ofNodes : reasons).get(code);
   if (reason !== undefined) return reason;
   if (/ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE_|UNSUPPORTED_CERT)/.test(code)) {
-    return whose === "node" ? "it does not believe this node's certificate" : DOUBTED;
+    return whose === "node" ? "it does not trust this node's certificate" : DOUBTED;
   }
-  // The middle of `error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown ca:../deps/...`.
+  // Extracts the reason from `error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown
+  // ca:...`.
   return `the TLS handshake failed: ${message.split(":")[4] ?? message}`;
 }

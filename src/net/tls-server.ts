@@ -1,6 +1,6 @@
-// A listener's TLS: handshakes, and whom they let in. It looks after the files that its settings name: when one is
-// replaced, new connections use it, and those that are there go on; one that cannot be used is told of, and the old
-// one stays.
+// A listener's TLS: runs handshakes, authenticates peers and reloads replaced files. New
+// connections use the new files, and existing ones continue. If a new file is unusable, that's
+// reported and the old one stays in use.
 //
 // Loaded by the first listener that uses TLS.
 
@@ -20,17 +20,21 @@ import { TOO_LONG, whyNoClient, whyNoNode, whyNoTls } from "./tls-refusals.ts";
 
 const HANDSHAKE_MS = 10_000;
 /**
- * Handshakes under way at a time, and how many of them may be one address's. In a crowd the oldest makes room if it
- * has had time enough; otherwise who has come last tries again.
+ * Limits on concurrent handshakes, in total and per address. At a limit, the oldest handshake is
+ * dropped if it has had `ENOUGH_MS`. Otherwise the newest is.
  */
 const HANDSHAKES_MAX = 2_048;
 const HANDSHAKES_OF_ONE_MAX = 512;
 const ENOUGH_MS = 2_000;
-/** Files are looked at so often. To watch them would miss what is replaced by way of a link, as Kubernetes does. */
+/** Poll interval for the files. Watching would miss a symlink swap, which Kubernetes uses. */
 const LOOK_EVERY_MS = 1_000;
-/** Key and certificates may be two files, of which one is replaced after the other. */
+/**
+ * Wait after a change, because the key and the certificates may be replaced one after the other.
+ */
 const SETTLES_MS = 200;
-/** A certificate that begins only later is looked at again then, or after so long. */
+/**
+ * A certificate that isn't valid yet is checked again when it is, or at the latest after this time.
+ */
 const LATER_MS_MAX = 24 * 60 * 60 * 1000;
 
 type Handshake = { readonly address: string; readonly socket: Socket; readonly sinceMs: number };
@@ -39,14 +43,14 @@ export class TlsGuard {
   readonly #settings: TlsSettings;
   readonly #events: Pick<ListenerEvents, "refused" | "renewed">;
   readonly #servers = new Set<TlsServer>();
-  /** Who is let in: clients as the settings say, or nodes, all of which have a certificate. */
+  /** Clients authenticate as the settings require. Nodes always need a certificate. */
   readonly #whose: "client" | "node";
   readonly #handshakeMs: number;
   readonly #files: readonly string[];
-  /** Of clients whose handshake is under way, by address and port. */
+  /** Handshakes in progress, by address and port. */
   readonly #shaking = new Map<string, Handshake>();
   readonly #shakingOf = new Map<string, number>();
-  /** Certificates that clients have shown. */
+  /** The certificates that clients have presented. */
   readonly #shown = new WeakMap<TLSSocket, X509Certificate | undefined>();
   #material: TlsMaterial;
   #settling: NodeJS.Timeout | undefined;
@@ -69,7 +73,7 @@ export class TlsGuard {
     for (const file of this.#files) {
       watchFile(file, { interval: LOOK_EVERY_MS, persistent: false }, this.#fileChanged);
     }
-    // The watch looks first a little later, and takes what it finds then for what was there before.
+    // `watchFile` takes its baseline slightly later, so it would miss a change made right now.
     const before = this.#stamps();
     const look = (): void => void (this.#stamps() === before || this.#renew());
     this.#settling = setTimeout(look, LOOK_EVERY_MS).unref();
@@ -77,7 +81,7 @@ export class TlsGuard {
 
   createServer(options: ServerOpts, accepted: Accepted): Server {
     const { clientAuth } = this.#settings;
-    // Of nodes it is looked at afterwards, when it can be told who was there.
+    // Nodes are checked after the handshake, so that a rejection can name the certificate.
     const rejectUnauthorized = clientAuth === "required" && this.#whose === "client";
     const server = process.getBuiltinModule("node:tls").createServer({
       ...(options as TlsOptions),
@@ -90,7 +94,7 @@ export class TlsGuard {
     server.on("connection", (socket) => this.#counted(socket));
     server.on("tlsClientError", (error, socket) => {
       this.#refuse(socket, whyNoTls(error, this.#whose));
-      // Node tells that the time is over, and leaves the connection open.
+      // Node reports a handshake timeout but leaves the connection open.
       socket.destroy();
     });
     server.on("secureConnection", (socket) => this.#secured(socket, accepted));
@@ -106,7 +110,7 @@ export class TlsGuard {
 
   // ------------------------------------------------------------ handshakes
 
-  /** For connections whose first bytes somebody else looks at, before their handshake. */
+  /** Applies the handshake limits to a connection whose first bytes are inspected before TLS. */
   begins(socket: Socket): { spoke(): void } {
     this.#counted(socket);
     const tooLate = setTimeout(() => {
@@ -131,7 +135,7 @@ export class TlsGuard {
     }
   }
 
-  /** `address`: whose handshakes are too many; undefined: all together are. */
+  /** Drops one handshake, from `address` if that address is over its limit. */
   #makeRoom(latest: Socket, address: string | undefined): void {
     for (const shaking of this.#shaking.values()) {
       if (address !== undefined && shaking.address !== address) continue;
@@ -150,15 +154,16 @@ export class TlsGuard {
   }
 
   /**
-   * Node closes a connection whose certificate it rejects before it reports that, and nobody would know whose it was.
-   * Among the events of a server only this one has the socket during the handshake. The keys aren't looked at.
+   * Saves the client's certificate, because Node closes a rejected connection before reporting it.
+   * `keylog` is the only server event that has the socket during the handshake. The keys aren't
+   * used.
    */
   #rememberShown(socket: TLSSocket): void {
     if (this.#shown.has(socket)) return;
     this.#shown.set(socket, undefined);
     socket.prependOnceListener("secure", () => {
       this.#shown.set(socket, socket.getPeerX509Certificate());
-      // The socket keeps its address once it has been read.
+      // Reading the address caches it, so it's still available after the socket closes.
       void socket.remoteAddress;
     });
   }
@@ -190,7 +195,7 @@ export class TlsGuard {
 
   // ------------------------------------------------------------ replaced files
 
-  /** Changes with any of the files. */
+  /** Returns a fingerprint that changes when any of the files does. */
   #stamps(): string {
     const stats = this.#files.map((file) => statSync(file, { throwIfNoEntry: false }));
     return stats.map((stat) => `${stat?.ino} ${stat?.size} ${stat?.mtimeMs}`).join();
@@ -209,7 +214,7 @@ export class TlsGuard {
     if (!read.ok) return this.#events.renewed?.(read);
     const refused = renewalRefused(this.#settings, this.#material, read.value);
     if (refused !== undefined) {
-      // The clock of whoever has signed it may be ahead of this one.
+      // The issuer's clock may be ahead of ours.
       const beginsInMs = Date.parse(read.value.certificate.validFrom) - nowMs;
       if (beginsInMs > 0) this.#renewIn(Math.min(beginsInMs, LATER_MS_MAX));
       return this.#events.renewed?.(failure("refused", refused));

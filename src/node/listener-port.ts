@@ -83,7 +83,7 @@ function* withMachineName({ sockets, log }: Ports, config: BrokerSettings): Step
     log.write("info", "advertising this machine's name to clients and other nodes", { name });
   else {
     const event =
-      "clients and other nodes may not reach the advertised name of this machine: set advertised.listeners";
+      "clients and other nodes may be unable to reach this machine's advertised name: set advertised.listeners";
     log.write("warn", event, { name, doubt });
   }
   const named = <T extends SocketAddress>(place: T): T =>

@@ -147,7 +147,7 @@ export class Node {
       const told = yield* this.tryRequest(workerIndex, "tokenKeys", { listener, jwks });
       const problem = told.ok ? told.value.problem : told.detail;
       if (problem === null) continue;
-      const event = "the keys that sign tokens cannot be used";
+      const event = "the token signing keys are unusable";
       this.ports.log.write("error", event, { listener, problem });
     }
     return null;

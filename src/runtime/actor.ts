@@ -1,7 +1,7 @@
-// The whole actor contract. An actor is a synchronous state machine: it takes one message, changes
-// its own state, and writes what must happen next into its outbox. It never awaits, reads a clock or
-// opens a file. The worker carries the outbox out after the handler has returned, in the order written:
-// on a worker thread, on the main thread, or inside the simulator. All run the same actor code.
+// The actor contract. An actor is a synchronous state machine: it takes one message, changes its
+// own state, and writes what must happen next to its outbox. It never awaits, reads a clock or
+// opens a file. After the handler returns, the worker executes the outbox in order. The same actor
+// code runs on a worker thread, on the main thread and in the simulator.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type {
@@ -14,45 +14,50 @@ import type {
 import type { Routine } from "./routine.ts";
 import type { Span } from "./spans.ts";
 
-/** A `Call` is answered exactly once; a `Cast` never. A protocol names everything an actor hears. */
+/**
+ * A `Call` gets exactly one reply, and a `Cast` gets no reply. A protocol lists an actor's
+ * messages.
+ */
 export type Call<Args, Reply> = { readonly args: Args; readonly reply: Reply };
 export type Cast<Args> = { readonly args: Args; readonly reply?: never };
-// The one place where message types are erased: every use of a protocol names its own.
-// eslint-disable-next-line typescript/no-explicit-any
+// The only place where message types are erased. Every use of a protocol names its own.
 export type Protocol = Readonly<Record<string, Call<any, any> | Cast<any>>>;
 
 export type Calls<P> = { [K in keyof P]: P[K] extends { reply: unknown } ? K : never }[keyof P] &
   string;
 export type Casts<P> = Exclude<keyof P & string, Calls<P>>;
-/** The casts of `P` that can hold a `T`: where an outcome may be sent. */
+/** The casts of `P` that accept a `T`, and can therefore receive an outcome. */
 export type CastsTaking<P extends Protocol, T> = {
   [K in Casts<P>]: [T] extends [P[K]["args"]] ? K : never;
 }[Casts<P>];
 export type ArgsOf<P extends Protocol, K extends keyof P> = P[K]["args"];
 export type ReplyOf<P extends Protocol, K extends keyof P> = P[K]["reply"];
 
-/** An address, not a pointer: plain data that survives msgpack, restarts and a change of worker. */
+/** An actor's address. Plain data, so it survives msgpack, restarts and a change of worker. */
 export type ActorRef<P extends Protocol> = {
   readonly kind: string;
   readonly key: string;
   readonly protocol?: P;
 };
 
-/** The right to answer one call: now, or many messages later. Plain data. */
+/** A handle for replying to one call, now or many messages later. Plain data. */
 export type ReplyTo<R> = { readonly worker: number; readonly callId: number; readonly reply?: R };
 
-/** Names a kind for `spawn`, so that its messages.ts is all one needs to know to create one. */
+/** Names an actor kind for `spawn`, so that spawning only requires importing its messages.ts. */
 export type Spawnable<Settings> = { readonly kind: string; readonly settings?: Settings };
 
-/** Everything an actor may cause, carried out in the order written. */
+/** An actor's side effects. They're executed in order after the handler returns. */
 export interface Outbox<Self extends Protocol> {
   readonly self: ActorRef<Self>;
-  /** The index of the worker this actor lives on, and how many there are. */
+  /** Index of this actor's worker. */
   readonly workerIndex: number;
   readonly workerCount: number;
 
   tell<P extends Protocol, K extends Casts<P>>(to: ActorRef<P>, kind: K, args: ArgsOf<P, K>): void;
-  /** The outcome comes back as the cast `into`, beside the plain-data `context`. */
+  /**
+   * Calls another actor. The outcome arrives as the cast `into`, along with the plain-data
+   * `context`.
+   */
   ask<P extends Protocol, K extends Calls<P>, C>(
     to: ActorRef<P>,
     kind: K,
@@ -65,8 +70,8 @@ export interface Outbox<Self extends Protocol> {
   ): void;
   reply<R>(to: ReplyTo<R>, value: R): void;
   /**
-   * Hands a call that this actor holds on to another actor of this worker, which answers it instead.
-   * Its asker sees no difference; if nobody is there, it hears so.
+   * Forwards a pending call to another actor on this worker, which replies in its place. If that
+   * actor doesn't exist, the caller gets `noSuchActor`.
    */
   pass<P extends Protocol, K extends Calls<P>>(
     to: ActorRef<P>,
@@ -76,9 +81,9 @@ export interface Outbox<Self extends Protocol> {
   ): void;
 
   /**
-   * Runs a generator over as many turns as it needs (routine.ts). Each step is a turn of this actor:
-   * nothing else of the actor runs meanwhile, anything may run between two steps. Without `into` a
-   * fault that leaves the routine is an exception that escapes the actor.
+   * Runs a generator over multiple turns (routine.ts). Each step is a turn of this actor, so other
+   * messages can run between steps but not during one. Without `into`, an uncaught fault escapes
+   * the actor as an exception.
    */
   run<T, C>(
     routine: Routine<T>,
@@ -86,7 +91,7 @@ export interface Outbox<Self extends Protocol> {
   ): void;
   run(routine: Routine<void>): void;
 
-  /** Starting a timer under a name already running replaces it. Late at most, never early. */
+  /** Replaces any running timer with the same name. A timer may fire late, but never early. */
   startTimer<K extends Casts<Self>>(
     name: string,
     delayMs: number,
@@ -95,31 +100,31 @@ export interface Outbox<Self extends Protocol> {
   ): void;
   stopTimer(name: string): void;
 
-  /** Creates the actor on this worker (its placement must say so). No effect if it is there. */
+  /** Creates an actor, which must be placed on this worker. Does nothing if it already exists. */
   spawn<Settings>(kind: Spawnable<Settings>, key: string, settings: NoInfer<Settings>): void;
-  /** Ends an actor of this worker; calls it still holds hear `stopped`, its routines end. */
+  /** Stops an actor on this worker. Its routines end, and its pending calls fail with `stopped`. */
   stopActor(ref: ActorRef<Protocol>): void;
 
-  /** Sockets, for the actor that owns a listener (the front door). Events arrive as `SocketCasts`. */
+  /** For the actor that owns a listener (the front door). Events arrive as `SocketCasts`. */
   socket(command: SocketCommand): void;
 
-  /** Other nodes, for the actor that speaks to them. Events arrive as `PeerCasts`. */
+  /** For actors that talk to other nodes. Events arrive as `PeerCasts` or `BulkCasts`. */
   peer(command: PeerCommand): void;
 
   /**
-   * Says that `buffer` is owned by this actor alone and reaches one other, as one byte blob. When
-   * that one lives on another worker, the buffer is moved instead of copied.
+   * Declares that this actor is the only owner of `buffer` and sends it to one other actor as a
+   * single blob. If that actor is on another worker, the buffer is transferred instead of copied.
    */
   giveAway(buffer: ArrayBuffer): void;
 
   log(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
-  /** Of work that is traced; nobody may want it. */
+  /** Records a tracing span. Ignored if tracing is off. */
   span(span: Span): void;
-  /** Stops the whole node: for what no restart can mend. The reason is logged as fatal. */
+  /** Stops the node for an error that a worker restart can't fix. The reason is logged as fatal. */
   stopNode(reason: string): void;
 }
 
-/** What a socket-owning actor may do. Connection ids are unique within the worker's life. */
+/** Commands for an actor that owns sockets. Connection IDs are unique for the worker's lifetime. */
 export type SocketCommand =
   | { readonly do: "listen"; readonly listener: string; readonly options: ListenOptions }
   | { readonly do: "unlisten"; readonly listener: string }
@@ -127,12 +132,12 @@ export type SocketCommand =
       readonly do: "write";
       readonly connectionId: number;
       readonly chunks: readonly Uint8Array[];
-      /** `connectionBuffered` is heard in any case. */
+      /** Send `connectionBuffered` even if the write completes immediately. */
       readonly isTold?: boolean;
     }
   | { readonly do: "pause" | "resume" | "end" | "destroy"; readonly connectionId: number };
 
-/** What it hears. Mix into its protocol. */
+/** Socket events. Mix these into the owning actor's protocol. */
 export type SocketCasts = {
   listenerOpened: Cast<{ listener: string; address: SocketAddress }>;
   listenerFailed: Cast<{ listener: string; fault: Outcome<never> }>;
@@ -141,61 +146,64 @@ export type SocketCasts = {
     listener: string;
     remote: SocketAddress;
     local: SocketAddress;
-    /** The name in the certificate that the client has shown; null: none. */
+    /** Subject of the client's certificate, or null. */
     certifiedName: string | null;
   }>;
-  /** By TLS: no connection came of it. */
+  /** A TLS handshake failed. */
   connectionRefused: Cast<{ listener: string; remote: SocketAddress; reason: string }>;
-  /** A file with its keys or certificates was replaced. A fault: the old one is still used. */
+  /** A key or certificate file was replaced. After a fault, the old one stays in use. */
   listenerRenewed: Cast<{ listener: string; outcome: Outcome<null> }>;
   bytesReceived: Cast<{ connectionId: number; bytes: Uint8Array }>;
   /**
-   * Heard after each write that could not leave at once, or that asked for it: how much of what was
-   * written is waiting.
+   * Reports the bytes still buffered after a write that didn't complete immediately, or that
+   * requested this event.
    */
   connectionBuffered: Cast<{ connectionId: number; bufferedBytes: number }>;
-  /** All of it has left. */
+  /** All buffered bytes have been sent. */
   connectionDrained: Cast<{ connectionId: number }>;
   connectionClosed: Cast<{ connectionId: number; fault: Outcome<null> }>;
 };
 
 /**
- * Which node a stream goes to. On the bulk lane every worker has streams of its own, and so it may matter
- * which worker is at the other end; left out: whichever answers.
+ * The destination of a stream. On the bulk lane, each worker has its own streams. Without
+ * `workerIndex`, any worker of the node will do.
  */
 export type PeerTarget = { readonly nodeId: number; readonly workerIndex?: number };
 type OnLane = { readonly lane: PeerLaneName };
-/** A node, and what tells this run of it from those before. */
+/** A node and the ID that distinguishes its current process from earlier ones. */
 export type NodeRun = { readonly nodeId: number; readonly incarnationId: string };
 
 /**
- * What the actor that speaks to other nodes may do. The control lane is for what is small and can be
- * said again: a message is lost when there is no stream, or too much waits in it. The others are for what is
- * large: they lose nothing without saying so, and say when they are full (`BulkCasts`). Snapshots of the
- * metadata go where the quorum listens, as control does. Bulk has an end of its own on every worker that has
- * clients, and comes in where they do.
+ * Commands for actors that talk to other nodes. There are three lanes:
  *
- * Byte blobs are not copied for the bulk lane: nobody may change them after `send`. When they have left, the
- * disk of this worker gets the buffers back that it had lent, each of them once for a message. All blobs of a
- * message that came in are in one buffer, which this disk has lent as well: who gives it back (`recycle`, once)
- * spares a fresh one.
+ * - `control` is for small messages that can be resent. It drops a message if there's no stream or
+ *   the stream is backed up.
+ * - `snapshot` is for metadata snapshots, and shares the quorum's port with `control`.
+ * - `bulk` is for records. It ends at every worker that serves clients, on the client port.
+ *
+ * The last two report any loss, and apply backpressure (`BulkCasts`).
+ *
+ * The bulk lane doesn't copy blobs, so don't modify them after `send`. Once they're sent, each lent
+ * buffer is recycled, once per message. All blobs of a received message share one lent buffer,
+ * which the receiver should `recycle` once.
  */
 export type PeerCommand =
   /**
-   * Says who this node is, and listens for others on the lanes control and snapshot; null: only dials. Once
-   * per worker.
+   * Sets this node's identity and listens on the control and snapshot lanes. If `listen` is null,
+   * the node only dials. Once per worker.
    */
   | { readonly do: "join"; readonly hello: PeerIdentity; readonly listen: SocketAddress | null }
   /**
-   * Says who this node is on the bulk lane, and which run of each node is registered: said again whenever that
-   * changes. No other run is let in or dialled; while this node's own is not among them, none is.
+   * Sets this node's identity on the bulk lane, and the registered run of each node. Repeat it when
+   * those change. Only registered runs can connect, and only while this node's own run is
+   * registered.
    */
   | { readonly do: "joinBulk"; readonly hello: PeerIdentity; readonly runs: readonly NodeRun[] }
-  /** What is said on the channel is for this actor, as is which streams there are. */
+  /** Subscribes this actor to a channel's messages and to the lane's stream events. */
   | (OnLane & { readonly do: "hear"; readonly channel: string })
   /**
-   * Keeps a stream to the node: opened anew whenever it breaks, until all who dialled have forgotten it. A negative
-   * number stands for whichever node answers there.
+   * Keeps a stream to the node open, and reconnects until every actor that dialed has sent
+   * `forget`. A negative node ID matches any node at the address.
    */
   | (OnLane & PeerTarget & { readonly do: "dial"; readonly address: SocketAddress })
   | (OnLane & PeerTarget & { readonly do: "forget" })
@@ -206,7 +214,7 @@ export type PeerCommand =
         readonly message: unknown;
       });
 
-/** What it hears. Mix into its protocol. A message is whatever the other node has sent. */
+/** Control lane events. Mix these into the actor's protocol. Messages are unvalidated. */
 export type PeerCasts = {
   peersListening: Cast<{ address: SocketAddress }>;
   peersFailed: Cast<{ fault: Outcome<never> }>;
@@ -218,39 +226,41 @@ export type PeerCasts = {
 type BulkPeer = { nodeId: number; workerIndex: number; directoryId: string | null };
 
 /**
- * What is heard on the lanes bulk and snapshot. Messages arrive once and in the order sent, as long as the
- * stream is there. A `bulkOpened` for a worker that had a stream already: that one is gone.
+ * Bulk and snapshot lane events. Within a stream, messages arrive once and in order. A second
+ * `bulkOpened` for the same worker means that the earlier stream is gone.
  */
 export type BulkCasts = {
   bulkOpened: Cast<BulkPeer>;
   bulkMessage: Cast<BulkPeer & { message: unknown }>;
   /**
-   * To be heeded: what is sent before `bulkDrained` waits on this worker, and when that is too much the
-   * stream is ended.
+   * Stop sending until `bulkDrained`. Further messages queue on this worker, and the stream is
+   * closed if the queue grows too large.
    */
   bulkFull: Cast<BulkPeer>;
   bulkDrained: Cast<BulkPeer>;
   /**
-   * What was sent and not answered may not have arrived. Heard as well by who sends where there is no
-   * stream, with worker -1 where any was meant.
+   * Unanswered messages may have been lost. Also sent to an actor that sends without a stream, with
+   * worker -1 if it didn't name one.
    */
   bulkClosed: Cast<BulkPeer & { detail: string }>;
 };
 
-/** One method per message, so a missing handler does not compile: `produce` needs `onProduce`. */
+/** One method per message, so a missing handler is a compile error: `produce` needs `onProduce`. */
 export type Handlers<P extends Protocol> = {
   [K in keyof P & string as `on${Capitalize<K>}`]: P[K] extends { reply: infer R }
     ? (args: P[K]["args"], replyTo: ReplyTo<R>) => void
     : (args: P[K]["args"]) => void;
 };
 
-/** The only time and the only chance an actor can see. The simulator seeds both. */
+/** An actor's only source of time and randomness. The simulator controls both. */
 export type Environment = {
-  /** Wall clock, for record timestamps and retention. */
+  /** Wall-clock time, for record timestamps and retention. */
   wallMs(): number;
-  /** Never goes back, for durations. */
+  /** Monotonic time, for durations. */
   monotonicMs(): number;
-  /** How often this worker has stood still for so long that others may have taken its node for dead. */
+  /**
+   * Counts this worker's pauses that were long enough for other nodes to consider its node dead.
+   */
   standstills(): number;
   uint32(): number;
   bytes(length: number): Uint8Array<ArrayBuffer>;
@@ -261,15 +271,14 @@ export type ActorKind<P extends Protocol, Settings> = {
   readonly kind: string;
   readonly create: (settings: Settings, out: Outbox<P>, environment: Environment) => Handlers<P>;
   /**
-   * The worker an actor lives on follows from its key alone, the same on every worker. `asideIndex`: the worker
-   * that is kept free of what may be busy or wait for a disk; the first where there is none.
+   * Maps a key to a worker, with the same result on every worker. `asideIndex` is the metadata
+   * worker, which is kept free of busy or blocking actors, or 0 if there's no separate one.
    */
   readonly placeOn: (key: string, workerCount: number, asideIndex: number) => number;
-  /** A call that finds the mailbox full hears `mailboxFull`; a cast that does is a bug of ours. */
+  /** A call to a full mailbox fails with `mailboxFull`. A cast to a full mailbox is a bug. */
   readonly mailbox: { readonly messagesMax: number; readonly bytesMax: number };
 };
 
-/** The address of the actor `key` of a kind. */
 export function refTo<P extends Protocol>(kind: string, key: string): ActorRef<P> {
   return { kind, key };
 }

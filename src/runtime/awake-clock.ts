@@ -1,38 +1,40 @@
-// Time as the actors of a worker see it: it passes only while the worker can hear. A process that stood still
-// (SIGSTOP, a suspended machine, a long garbage collection) goes on with the deadlines it had: timers run
-// before sockets are read, and would judge everybody by messages that are still waiting to be read. So a
-// session, a rebalance or an election has as much time left as it had before.
+// A clock that stops while the worker is paused (SIGSTOP, a suspended machine, a long garbage
+// collection). After a pause, timers would fire before the sockets are read, and expire peers whose
+// heartbeats are still waiting. With this clock, a session, rebalance or election has as much time
+// left as before the pause.
 //
-// A tick notices it: when nothing has run for much longer than a tick, the time between does not count, and
-// what falls due right afterwards waits a moment for what has arrived, also by way of other workers.
+// A periodic tick detects pauses. The paused time doesn't count, and timers that are due right
+// afterward wait briefly for pending messages, including those from other workers.
 
 import type { Clock, TimerHandle } from "./ports.ts";
 
 const TICK_MS = 200;
-/** So long without a tick is no matter of load. */
+/** A gap this long between ticks can't be explained by load. */
 const STANDSTILL_MS = 1_000;
 /**
  * Time goes on over less, but this is enough for others to have taken the node's place, if its connections broke
  * meanwhile (controller/broker-sessions.ts).
  */
 export const REPLACED_WITHIN_MS = 400;
-/** Of each time that it stood still, so that deadlines come even to a worker that does little else. */
+/**
+ * This much of each pause still counts, so deadlines expire even on a worker that's mostly paused.
+ */
 const COUNTED_MS = 100;
-/** In which workers read what has arrived, and tell one another. */
+/** Time for workers to read pending messages and pass them to each other. */
 const CATCH_UP_MS = 250;
 
 type Timer = {
   readonly dueMs: number;
   readonly fire: () => void;
   handle: TimerHandle;
-  /** Once for each: however often the worker stands still, what is due comes. */
+  /** A timer is postponed only once, so that repeated pauses can't starve it. */
   hasWaited: boolean;
   isOver: boolean;
 };
 
 export class AwakeClock implements Clock {
   readonly #clock: Clock;
-  /** Of the clock below: when something last ran here. */
+  /** Time of the last activity, on the underlying clock. */
   #seenMs: number;
   #missedMs = 0;
   #caughtUpMs = -Infinity;
@@ -57,7 +59,7 @@ export class AwakeClock implements Clock {
     const nowMs = this.#clock.monotonicMs();
     const silentMs = nowMs - this.#seenMs;
     this.#seenMs = nowMs;
-    // Without timers there is no tick, and nothing to be late for.
+    // Without timers there's no tick, so a gap doesn't indicate a pause.
     if (silentMs < REPLACED_WITHIN_MS || this.#timers === 0) return nowMs - this.#missedMs;
     this.#standstills += 1;
     if (silentMs >= STANDSTILL_MS) {

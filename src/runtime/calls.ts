@@ -1,5 +1,5 @@
-// Calls that actors of this worker have made and that are not answered yet. Whatever happens, each is
-// settled exactly once: by its answer, its deadline, or the end of whoever was asked.
+// This worker's outgoing calls that are waiting for a reply. Each is settled exactly once: by its
+// reply, its timeout, or the death of the callee's worker.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -7,7 +7,7 @@ import { failure } from "../../protocol/src/base/outcome.ts";
 import { Slots } from "../base/slots.ts";
 import type { Deadline, Deadlines } from "./timers.ts";
 
-/** Somebody who is told, once, what came of something. */
+/** Receives an outcome, once. */
 export interface Waiter {
   settle(outcome: Outcome<unknown>): void;
 }
@@ -19,7 +19,7 @@ type PendingCall = {
   deadline: Deadline | undefined;
 };
 
-/** A call's id has its slot in the low bits and counts above them, all below 2^53. */
+/** A call ID has its slot in the low bits and a counter above them, and stays below 2^53. */
 const SLOT_BITS = 24;
 const COUNTS = 2 ** 28;
 
@@ -28,7 +28,10 @@ export class PendingCalls {
   private readonly calls = new Slots<PendingCall>();
   private count: number;
 
-  /** `firstCount` differs between incarnations of a worker, so a late answer to an old one is ignored. */
+  /**
+   * `firstCount` differs between a worker's incarnations, so late replies to an old one are
+   * ignored.
+   */
   constructor(deadlines: Deadlines, firstCount: number) {
     this.deadlines = deadlines;
     this.count = firstCount % COUNTS;
@@ -41,7 +44,7 @@ export class PendingCalls {
   open(waiter: Waiter, askedWorker: number, timeoutMs: number): number {
     const call: PendingCall = { id: 0, waiter, askedWorker, deadline: undefined };
     const slot = this.calls.put(call);
-    assert(slot < 2 ** SLOT_BITS, `${slot} calls wait for their answers`);
+    assert(slot < 2 ** SLOT_BITS, `${slot} calls are waiting for replies`);
     const id = this.count * 2 ** SLOT_BITS + slot;
     call.id = id;
     this.count = (this.count + 1) % COUNTS;
@@ -53,9 +56,9 @@ export class PendingCalls {
     return id;
   }
 
-  /** Ignored when the call was settled before, or by an earlier incarnation. */
+  /** Does nothing if the call is already settled or belongs to an earlier incarnation. */
   settle(id: number, outcome: Outcome<unknown>): void {
-    // Whole numbers keep their low 32 bits here, however large they are.
+    // Bitwise operators preserve the low 32 bits of any safe integer.
     const slot = id & (2 ** SLOT_BITS - 1);
     const call = this.calls.at(slot);
     if (call?.id !== id) return;

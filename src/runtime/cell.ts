@@ -1,6 +1,6 @@
-// A cell is one living actor on its worker: its handlers, its outbox, and all that must end with it.
-// The outbox only takes notes; the worker carries them out when the handler has returned, so a turn
-// that throws has done nothing to anyone.
+// A cell is one live actor: its handlers, its outbox, and the resources that end with it. The
+// outbox only records notes. The worker executes them after the handler returns, so a turn that
+// throws has no side effects.
 
 import { Slots } from "../base/slots.ts";
 import type {
@@ -22,7 +22,7 @@ export type AnyKind = ActorKind<Protocol, unknown>;
 export type AskOptions = { timeoutMs: number; context: unknown; into: string };
 export type RunOptions = { context: unknown; into: string };
 
-/** What an actor noted in its outbox during a turn. */
+/** A side effect that an actor recorded in its outbox. */
 export type Note =
   | { note: "tell"; to: ActorRef<Protocol>; kind: string; args: unknown }
   | { note: "ask"; to: ActorRef<Protocol>; kind: string; args: unknown; options: AskOptions }
@@ -46,7 +46,7 @@ export type Note =
   | { note: "span"; span: Span }
   | { note: "stopNode"; reason: string };
 
-/** What an actor gets as its `ReplyTo`, with the slot that it has among those not answered yet. */
+/** A `ReplyTo` with its slot in the actor's table of unanswered calls. */
 export type HeldCall = ReplyTo<unknown> & { slot: number };
 
 export class Cell {
@@ -58,7 +58,7 @@ export class Cell {
   queuedMessages = 0;
   queuedBytes = 0;
   readonly timers = new Map<string, TimerHandle>();
-  /** Calls it has taken and not yet answered. */
+  /** Calls that the actor has received but not yet answered. */
   readonly held = new Slots<HeldCall>();
 
   constructor(kind: AnyKind, key: string) {
@@ -67,7 +67,7 @@ export class Cell {
   }
 }
 
-/** The outbox as the actor sees it. Types are checked at its interface; here they are erased. */
+/** The `Outbox` implementation. The interface checks message types, so they're erased here. */
 export class OutboxOf implements Outbox<Protocol> {
   readonly self: ActorRef<Protocol>;
   readonly workerIndex: number;

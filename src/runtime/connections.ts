@@ -1,5 +1,5 @@
-// The sockets of one worker on behalf of the actors that own them: commands go out, events come in as
-// messages to the owner.
+// Manages a worker's sockets for the actors that own them. Executes their commands, and delivers
+// socket events to them as messages.
 
 import type { SocketCommand } from "./actor.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -11,12 +11,12 @@ import type { Connection, ConnectionEvents, Listener } from "./ports.ts";
 
 type Owned<T> = { readonly owner: Cell; readonly value: T };
 type OwnedConnection = Owned<Connection> & {
-  /** Buffers of what was written: when it has left, the disk they may have come from gets them. */
+  /** Buffers of pending writes. They're recycled once the writes have been sent. */
   readonly leaving: ArrayBuffer[];
   readonly newcomer: Newcomer;
 };
 
-/** So many newcomers may be turned away at a time and yet be waited for: a crowd of clients leaves at once. */
+/** Maximum rejected connections waiting to be identified. Beyond it, they're closed immediately. */
 const TURNED_AWAY_MAX = 16;
 
 const nothing = new Uint8Array(0);
@@ -64,7 +64,7 @@ export class Connections {
     newcomer.turnAway(this.worker.ports.clock, () => (this.turnedAway -= 1));
   }
 
-  /** Everything an actor owned ends with it. */
+  /** Closes everything that a stopped actor owned. */
   release(owner: Cell): void {
     for (const [name, listener] of [...this.listeners]) {
       if (listener.owner !== owner) continue;
@@ -124,7 +124,10 @@ export class Connections {
     return newcomer;
   }
 
-  /** The connection is its owner's, with its limits and its time, until the other node has shown itself. */
+  /**
+   * The connection counts as a client, with a client's limits and timeouts, until its hello is
+   * valid.
+   */
   private nodeCame(
     connection: Connection,
     rest: Uint8Array,
@@ -160,7 +163,7 @@ export class Connections {
     }
   }
 
-  /** All that was written to the connection has left: its buffers are of no use to anyone. */
+  /** Recycles the connection's buffers after all its writes have been sent. */
   private recycle(connectionId: number): void {
     const leaving = this.connections.get(connectionId)?.leaving ?? [];
     for (const buffer of leaving.splice(0)) this.worker.ports.disk.buffers?.recycle(buffer);

@@ -1,5 +1,3 @@
-// What a disk can be asked for: the operations of the Disk port (ports.ts).
-
 export type DirectoryEntry = {
   readonly name: string;
   readonly isDirectory: boolean;
@@ -8,49 +6,54 @@ export type DirectoryEntry = {
 };
 
 /**
- * The raw operations of a file system. Files are addressed by path; an adapter keeps its own bounded
- * cache of open descriptors. Nothing is durable before `datasync` (content) and `syncDirectory`
- * (names) have succeeded. Paths are absolute, or relative to whatever root the adapter was given.
- * EMFILE and EAGAIN say that the operation has not happened. Records find no room (ENOSPC) while some is left for
- * the rest: `storage/disk-reserve.ts`.
+ * Raw file system operations. Files are addressed by path, either absolute or relative to the
+ * adapter's root, and the adapter caches descriptors. Nothing is durable until `datasync` (content)
+ * and `syncDirectory` (names) have succeeded.
+ *
+ * EMFILE and EAGAIN mean that the operation had no effect. Writes of records get ENOSPC before the
+ * disk is completely full (see disk-reserve.ts).
  */
 export type DiskOperations = {
-  /** Makes an empty file. EEXIST when it is there. */
+  /** Creates an empty file. Fails with EEXIST if it exists. */
   create: { args: { path: string }; result: null };
-  /** Writes all chunks at `position`. The result may be short (disk full); then the rest did not
-   * happen and the next write will tell why. Never creates a file. */
+  /**
+   * Writes the chunks at `position` in an existing file. The write may be short, for example on a
+   * full disk. The next write then reports the error.
+   */
   write: {
     args: { path: string; position: number; chunks: readonly Uint8Array[] };
     result: { bytesWritten: number };
   };
-  /** Up to `length` bytes in an ArrayBuffer of their own; fewer only at the end of the file. */
+  /** Returns up to `length` bytes in their own ArrayBuffer, fewer only at the end of the file. */
   read: {
     args: { path: string; position: number; length: number };
     result: Uint8Array<ArrayBuffer>;
   };
   size: { args: { path: string }; result: number };
-  /** Makes the file's content durable. After one EIO the file must be taken for damaged: the kernel has
-   * marked its pages clean and a second call would lie. That it found no room is told as EIO, too. */
+  /**
+   * Makes the file's content durable. Treat the file as damaged after one EIO: the kernel has
+   * marked its pages clean, so a retry would falsely succeed. A full disk is also reported as EIO.
+   */
   datasync: { args: { path: string }; result: null };
   truncate: { args: { path: string; size: number }; result: null };
   rename: { args: { from: string; to: string }; result: null };
   unlink: { args: { path: string }; result: null };
-  /** Sorted by name (UTF-16 code units), so that the order never depends on the system. */
+  /** Sorted by name in UTF-16 code units, so the order is the same on every system. */
   list: { args: { path: string }; result: readonly DirectoryEntry[] };
-  /** Makes missing parents too; no error when it is there. */
+  /** Also creates missing parents. Succeeds if the directory exists. */
   makeDirectory: { args: { path: string }; result: null };
-  /** ENOTEMPTY when it holds anything. */
+  /** Fails with ENOTEMPTY unless the directory is empty. */
   removeDirectory: { args: { path: string }; result: null };
-  /** Makes creations, renames and removals of the directory's names durable. */
+  /** Makes file creations, renames and removals in the directory durable. */
   syncDirectory: { args: { path: string }; result: null };
-  /** `ownFreeBytes`: what this process may use, where some is kept for root. Default: `freeBytes`. */
+  /** `ownFreeBytes` includes the space reserved for root, if usable. Default: `freeBytes`. */
   space: {
     args: { path: string };
     result: { totalBytes: number; freeBytes: number; ownFreeBytes?: number };
   };
   /**
-   * Which run of the system holds what was written below this directory and not synced. As long as the answer is the
-   * same nothing of that is lost with a process; null: nobody can tell.
+   * Identifies the OS boot that caches the path's unsynced writes, or null if unknown. While the ID
+   * stays the same, those writes survive a process crash.
    */
   bootId: { args: { path: string }; result: string | null };
 };

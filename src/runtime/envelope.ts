@@ -1,9 +1,9 @@
-// The one envelope: what a flush sends to another worker. Its head is msgpack: a list of messages in
-// which every byte blob is only a number; the blobs travel beside it, moved where nobody else needs
-// them and copied to their exact size otherwise (a buffer once posted cannot be posted again).
-// The same bytes cross a MessagePort, a gRPC stream and the simulator's heap.
+// The envelope that carries messages between workers. Its head is a msgpack list of messages in
+// which each byte blob is replaced by an index. The blobs travel next to it. They're transferred if
+// the sender gave them away, and otherwise copied to their exact size, since a buffer can only be
+// transferred once.
 
-// Not "msgpackr": that one brings streams and a native decoder of strings, which here are few and short.
+// The main "msgpackr" entry also loads streams and a native string decoder, which we don't need.
 import { addExtension, Packr } from "msgpackr/pack";
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { FaultCode } from "../../protocol/src/base/outcome.ts";
@@ -22,11 +22,11 @@ export type ReplyMessage = readonly ["reply", callId: number, value: unknown];
 export type FaultMessage = readonly ["fault", callId: number, fault: FaultCode, detail: string];
 export type WorkerMessage = TellMessage | CallMessage | ReplyMessage | FaultMessage;
 
-/** msgpack extension type of a blob's number; any free application type would do. */
+/** msgpack extension type for a blob index. Any unused application type would work. */
 export const BLOB_EXTENSION = 0x10;
 
-// The extension's callbacks have no argument for context, so the blobs of the envelope at hand
-// stand here while pack or unpack runs; both are synchronous and never nest.
+// The extension callbacks take no context argument, so the current envelope's blobs are kept here.
+// Packing and unpacking are synchronous and never nest.
 let blobsAtHand: Uint8Array[] = [];
 
 addExtension({
@@ -42,17 +42,17 @@ addExtension({
   },
 });
 
-// Plain maps instead of msgpackr's records: an envelope must be readable without any state.
+// Plain maps instead of msgpackr's records, so that decoding needs no shared state.
 const packr = new Packr({ useRecords: false });
 
-/** Any plain data: its head, and the blobs that the head points at. */
+/** Encodes plain data as a head and the blobs that it refers to. */
 export function packWithBlobs(value: unknown): {
   readonly head: Uint8Array<ArrayBuffer>;
   readonly blobs: readonly Uint8Array[];
 } {
   const blobs: Uint8Array[] = [];
   blobsAtHand = blobs;
-  // pack answers with a view of its own pool, which the next call overwrites: copy it out.
+  // `pack` returns a view of its own pool, which the next call overwrites.
   const packed = packr.pack(value);
   const head = new Uint8Array(packed.byteLength);
   head.set(packed);
@@ -70,8 +70,8 @@ export function unpackWithBlobs(head: Uint8Array, blobs: readonly Uint8Array[]):
 }
 
 /**
- * A buffer that was `given` away moves if nothing else in the envelope points at it. What leaves in the
- * place of bytes that have to stay is copied to `buffers`, where there are any.
+ * A buffer in `given` is transferred if only one blob refers to it. Other blobs are copied, into
+ * `buffers` if provided.
  */
 export function encodeEnvelope(
   messages: readonly WorkerMessage[],

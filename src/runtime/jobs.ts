@@ -1,11 +1,11 @@
-// How jobs get their names: a table of pure functions becomes the one function that a job thread, or
-// the simulator, runs. The table itself belongs to whoever composes the node.
+// Turns a table of named pure functions into the single function that a job thread or the simulator
+// runs. The code that assembles the node provides the table.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, FaultRaised, success } from "../../protocol/src/base/outcome.ts";
 import type { Job } from "./ports.ts";
 
-/** A pure function of bytes. What it raises with `need` or `FaultRaised` becomes its outcome. */
+/** A pure function of bytes. A fault raised with `need` or `FaultRaised` becomes its outcome. */
 export type JobFunction = (input: Uint8Array, options: Job["options"]) => Uint8Array;
 export type RunJob = (job: Job) => Outcome<Uint8Array>;
 

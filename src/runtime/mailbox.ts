@@ -1,11 +1,10 @@
-// The worker's queue of turns and the per-actor mailbox bounds. All actors of a worker share one queue,
-// so messages are handled in the order in which they were sent, whoever they are for; each actor has
-// its own count of what waits for it, and its own bound.
+// The worker's queue of turns. All actors on a worker share it, so messages are handled in the
+// order they were sent. Each actor's mailbox is only a count of its queued messages and bytes.
 
 import type { Cell } from "./cell.ts";
 import type { ReplyTo } from "./actor.ts";
 
-/** One thing an actor will do: hear a message, or go on with a routine. */
+/** One unit of work for an actor: handling a message or resuming a routine. */
 export type Turn =
   | {
       readonly cell: Cell;
@@ -16,7 +15,7 @@ export type Turn =
     }
   | { readonly cell: Cell; readonly resume: () => void };
 
-/** First in, first out, in an array that is reused instead of shifted. */
+/** A FIFO queue that reuses its array instead of shifting it. */
 export class TurnQueue {
   private turns: (Turn | undefined)[] = [];
   private head = 0;
@@ -46,7 +45,7 @@ export class TurnQueue {
     return turn;
   }
 
-  /** What waits for actors that are there. Of many thousand actors only a few have anything waiting. */
+  /** Sums the messages queued for live actors. Cheaper than visiting thousands of idle actors. */
   weigh(): { readonly messages: number; readonly bytes: number } {
     let messages = 0;
     let bytes = 0;
@@ -66,7 +65,7 @@ export class TurnQueue {
   }
 }
 
-/** What a message weighs for the byte bound: the blobs it carries at its top level. */
+/** Returns a message's size for the mailbox limit: the bytes of its top-level blobs. */
 export function weightOf(args: unknown): number {
   let bytes = 0;
   if (typeof args === "object" && args !== null) {
@@ -80,7 +79,7 @@ export function weightOf(args: unknown): number {
 
 const methods = new Map<string, string>();
 
-/** The handler of a message: `produce` is heard by `onProduce`. */
+/** Returns a message's handler name, such as `onProduce` for `produce`. */
 export function methodOf(message: string): string {
   let method = methods.get(message);
   if (method === undefined) {

@@ -1,15 +1,9 @@
-// A connection that a worker has accepted and that has not spoken yet. Other nodes come in where clients do
-// (peer-bulk-hello.ts), and what comes first tells which it is.
-//
-// The owner may turn it away at once, as it does when there are too many clients. That is not meant for nodes:
-// else replicas would fall behind whenever clients crowd in. So a moment is waited for what it says.
-
 import { joined } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { BULK_BEGINS, beginsBulk } from "./peer-bulk-hello.ts";
 import type { Clock, Connection, ConnectionEvents, TimerHandle } from "./ports.ts";
 
-/** Both nodes and clients speak first. */
+/** Time that a rejected connection has to identify itself. Both nodes and clients send first. */
 const SPEAKS_WITHIN_MS = 1_000;
 const nothing = new Uint8Array(0);
 
@@ -17,7 +11,7 @@ export class Newcomer implements ConnectionEvents {
   readonly #connection: Connection;
   readonly #nodeCame: (rest: Uint8Array) => ConnectionEvents;
   #heard: ConnectionEvents;
-  /** What has come, while that is too little to tell. */
+  /** The bytes received so far, while there are too few to decide. */
   #first: Uint8Array | undefined = nothing;
   #turnedAway: { readonly clock: Clock; readonly timer: TimerHandle; done(): void } | undefined;
 
@@ -31,12 +25,12 @@ export class Newcomer implements ConnectionEvents {
     this.#nodeCame = nodeCame;
   }
 
-  /** Whether it may still be either. */
+  /** Whether the connection could still be either a client or a node. */
   get isNew(): boolean {
     return this.#first !== undefined;
   }
 
-  /** No client is wanted. `done`: it is known what it was. */
+  /** Closes the connection unless it turns out to be a node. Calls `done` once that's decided. */
   turnAway(clock: Clock, done: () => void): void {
     const timer = clock.startTimer(SPEAKS_WITHIN_MS, () => this.#connection.destroy());
     this.#turnedAway = { clock, timer, done };
@@ -63,7 +57,7 @@ export class Newcomer implements ConnectionEvents {
     this.#heard.closed(fault);
   }
 
-  /** Whether it had been turned away. */
+  /** Ends a pending rejection. Returns true if there was one. */
   #settle(): boolean {
     const turnedAway = this.#turnedAway;
     if (turnedAway === undefined) return false;

@@ -1,14 +1,14 @@
-// Long work of very many small steps: says when it is time to give way, about every millisecond. How many steps that are
-// depends on the machine, and on whether their code has been compiled yet.
+// Helps a long loop of small steps yield about once per millisecond. A fixed step count wouldn't
+// work, since speed depends on the machine and on JIT compilation.
 //
 //   if (pace.isDue()) yield* giveWay();
 
 import type { Environment } from "./actor.ts";
 
 const TURN_MS = 1;
-/** The clock is asked once for so many steps, where each is short. */
+/** Steps between clock reads. The default suits short steps. */
 const STEPS_UNSEEN = 16;
-/** Where no time passes within a turn, as in the simulator, steps are counted. */
+/** Fallback limit for the simulator, where no time passes within a turn. */
 const STEPS_MAX = 1_024;
 
 export class Pace {
@@ -22,7 +22,7 @@ export class Pace {
     this.#stepsUnseen = stepsUnseen;
   }
 
-  /** Asked after each step. Who hears yes gives way, and a new turn begins with the next question. */
+  /** Call after each step. If it returns true, yield. The next call starts a new time slice. */
   isDue(): boolean {
     this.#steps += 1;
     if ((this.#steps - 1) % this.#stepsUnseen !== 0) return false;

@@ -1,5 +1,5 @@
-// The order of operations on one path: they take effect as they were submitted, though some are under way
-// in the thread pool. Reads alone pass writes: nobody reads behind what has been answered.
+// Keeps operations on a path in submission order while some of them run in the thread pool. Only
+// reads may overtake writes, since callers never read past what has been acknowledged.
 
 import type { DiskRequest } from "./ports.ts";
 
@@ -10,12 +10,12 @@ export function pathsOf({ args }: DiskRequest): readonly string[] {
   return "path" in args ? [args.path] : [args.from, args.to];
 }
 
-/** Also when one is the directory of the other: renamed, it takes along what is in it. */
+/** Also true if one path contains the other, because renaming a directory moves its content. */
 function areRelated(one: string, other: string): boolean {
   return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
 }
 
-/** Whether a request has to wait for one of those that were submitted before it. */
+/** Whether a request must wait for any of the earlier ones. */
 export function mustFollow(
   request: DiskRequest,
   earlier: readonly { readonly request: DiskRequest }[],
@@ -29,24 +29,24 @@ export function mustFollow(
 }
 
 export class PathOrder {
-  /** What the pool works at. */
+  /** Paths with an operation in the thread pool. */
   readonly #underWay = new Map<string, Kind>();
-  /** What was asked of the same paths meanwhile, in order. */
+  /** Blocked requests, in submission order. */
   readonly #waiting: Waiting[] = [];
 
-  /** Nothing is under way, so that no request has to wait. */
+  /** True if no request would have to wait. */
   get isIdle(): boolean {
     return this.#underWay.size === 0 && this.#waiting.length === 0;
   }
 
-  /** Whether a request has to wait for what came before it: `run` is called when it is its turn. */
+  /** Returns true if the request must wait, in which case `run` is called later. */
   delay(request: DiskRequest, run: () => void): boolean {
     if (!this.#isHeldUp(request, this.#waiting)) return false;
     this.#waiting.push({ request, run });
     return true;
   }
 
-  /** The paths are being worked at. To be called when they are not any more. */
+  /** Marks the paths as busy. Call the returned function to release them. */
   begin(paths: readonly string[], kind: Kind): () => void {
     for (const path of paths) this.#underWay.set(path, kind);
     return () => {
@@ -54,7 +54,7 @@ export class PathOrder {
     };
   }
 
-  /** Who is run may ask for more, which then waits behind all that do. */
+  /** Runs the unblocked requests. Any requests that they submit queue behind the rest. */
   runWaiting(): void {
     const waiting = this.#waiting;
     for (let at = 0; at < waiting.length;) {

@@ -1,10 +1,10 @@
-// A worker's disk, on which faults that pass are waited out. No free file descriptor, no memory: the operation
-// has not happened, and the same one succeeds a moment later. Whoever asked for it would have to take the
-// fault for the end of a file or of a partition, so it is not told; for him the disk was slow.
+// A Disk wrapper that retries transient faults. When descriptors or memory run out, the operation
+// has no effect and succeeds a moment later. The caller would have to fail a whole partition on
+// that fault, so it only sees a slow disk instead.
 //
-// A full disk is told to whoever wants to put more on it. Operations that take no room meet it on some file
-// systems too (a rename needs a place in the directory), in the middle of what must not stay half done: these
-// are tried for a while.
+// ENOSPC is reported for operations that need space. Other operations can hit it too on some file
+// systems (a rename needs a directory entry), midway through work that must finish. Those are
+// retried for a while.
 
 import type { Fault, FaultCode, Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Clock, Disk, DiskOperation, DiskRequest, Logger } from "./ports.ts";
@@ -14,7 +14,7 @@ const RETRY_MS = 50;
 const ROOM_WITHIN_MS = 10_000;
 const TOLD_EVERY_MS = 60_000;
 
-/** Nothing is wrong with the disk, and others give back what is short. */
+/** Faults that don't indicate a bad disk, and clear up when other work releases resources. */
 const shortages: ReadonlySet<FaultCode> = new Set(["EMFILE", "EAGAIN"]);
 const takesRoom: ReadonlySet<DiskOperation> = new Set(["create", "write", "makeDirectory"]);
 
@@ -23,7 +23,7 @@ type Waiting = {
   readonly request: DiskRequest;
   readonly done: Done;
   readonly sinceMs: number;
-  /** What it met last; undefined: it waits for one before it. */
+  /** The last fault. Undefined if the request is only waiting for an earlier one. */
   fault: FaultCode | undefined;
   isUnderWay: boolean;
 };
@@ -40,7 +40,7 @@ export function patientDisk(ports: Ports): Disk {
 
 export class Patience {
   readonly #ports: Ports;
-  /** In the order submitted. */
+  /** In submission order. */
   #waiting: Waiting[] = [];
   #isTimerRunning = false;
   #toldMs = -Infinity;
@@ -85,7 +85,10 @@ export class Patience {
     });
   }
 
-  /** Those that waited for others alone go at once. What is still short for one is short for all. */
+  /**
+   * Requests that only waited for others run at once. A fault that recurs isn't retried for the
+   * rest.
+   */
   #tryAll(when: "again" | "at once"): void {
     const short = new Set<FaultCode>();
     for (const each of [...this.#waiting]) {
@@ -124,9 +127,9 @@ export class Patience {
     this.#toldMs = nowMs;
     const remedy =
       fault === "EMFILE"
-        ? "raise the limit on open files (ulimit -n, LimitNOFILE), or have fewer connections"
-        : "free the resource that the fault names";
-    this.#ports.log.write("warn", "disk operations fail and are tried again", {
+        ? "raise the limit on open files (ulimit -n, LimitNOFILE), or reduce the number of connections"
+        : "free the resource named in the fault";
+    this.#ports.log.write("warn", "disk operations are failing and will be retried", {
       fault,
       detail,
       remedy,

@@ -1,19 +1,19 @@
-// How a stream of the bulk lane begins. It comes to the port where a worker has its clients, so its first bytes
-// are none that a Kafka client can send: as a frame's length they would be more than a gigabyte, and the API
-// that follows does not exist.
+// The handshake of the bulk lane. Its streams arrive on the client port, so they start with bytes
+// that no Kafka client can send: a frame length of over 1 GB, followed by an API key that doesn't
+// exist.
 //
-// Then who dials says who it is and which run of the other node it means, by ids that nodes know from the
-// metadata and no client does. So nobody else is let in, and nothing of an earlier run either.
+// The dialer then sends its own incarnation ID and the one it expects. Nodes know these from the
+// metadata and clients don't, which keeps out both strangers and earlier runs of a node.
 
 import { decodePeerMessage, encodePeerMessage } from "./peer-envelope.ts";
 import type { PeerHello, PeersOptions } from "./ports.ts";
 
 /** "GofkaBk1". */
 export const BULK_BEGINS = Uint8Array.of(0x47, 0x6f, 0x66, 0x6b, 0x61, 0x42, 0x6b, 0x31);
-/** Of either side's hello. */
+/** Size limit for either side's hello. */
 export const HELLO_BYTES_MAX = 1024;
 
-/** Undefined: too little has come to tell. */
+/** Whether the bytes start a bulk stream. Returns undefined if there are too few to decide. */
 export function beginsBulk(bytes: Uint8Array): boolean | undefined {
   const count = Math.min(bytes.length, BULK_BEGINS.length);
   for (let at = 0; at < count; at++) {
@@ -22,21 +22,26 @@ export function beginsBulk(bytes: Uint8Array): boolean | undefined {
   return count === BULK_BEGINS.length ? true : undefined;
 }
 
-/** The system gives a connection to any of the workers that listen. One who may want another tries again. */
+/**
+ * The OS gives a connection to any listening worker, so the dialer may have to retry. It compares
+ * the refusal with this text, which therefore must never change.
+ */
 export const ANOTHER_WORKER = "another worker is wanted";
 
-/** Who this node is on the bulk lane. */
+/** This node's identity on the bulk lane. */
 export type BulkSelf = PeersOptions & {
-  /** The run of a node that is registered, this one's too. */
+  /** Returns a node's registered incarnation ID. Works for this node too. */
   readonly runOf: (nodeId: number) => string | undefined;
-  /** Whether this is the worker for one who wants that of an index, of which there may be fewer. */
+  /**
+   * Whether this worker serves the requested index. The dialer may have more workers than we do.
+   */
   readonly isWorker: (wanted: number) => boolean;
 };
 
 export type BulkWish = {
-  /** The run of the other node. */
+  /** The expected incarnation ID of the other node. */
   readonly to: string;
-  /** The index of its worker; null: any will do. */
+  /** The requested worker index, or null for any. */
   readonly wants: number | null;
 };
 
@@ -48,7 +53,7 @@ export function bulkRefusal(why: string): Uint8Array {
   return encodePeerMessage({ refused: why });
 }
 
-/** The other side as it may be spoken with, or why not. */
+/** Returns the peer's hello, or the reason to refuse it. */
 export function readBulkHello(bytes: Uint8Array, self: BulkSelf): PeerHello | string {
   const decoded = decodePeerMessage(bytes);
   const said: unknown = decoded.ok ? decoded.value : undefined;

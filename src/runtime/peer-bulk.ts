@@ -1,9 +1,8 @@
-// The bulk lane's streams: whole messages over a TCP connection of the Sockets port, without another encoding
-// than that of peer-envelope.ts. Large parts of a message leave as they are, and their buffers go back to the
-// disk that lent them when they have left.
+// The bulk lane's streams: framed messages over a TCP connection from the Sockets port. Large parts
+// of a message are sent without copying, and their buffers are recycled afterward.
 //
-// Both sides say every second that they are there: a connection whose packets are lost is found out within
-// three, where TCP alone would wait for as long as it had waited before.
+// Both sides send a heartbeat every second. That detects a dead connection in about three seconds,
+// whereas TCP would keep backing off.
 
 import { lengthOf } from "../../protocol/src/base/bytes.ts";
 import { certificateDoubt } from "../../protocol/src/base/node-certificate.ts";
@@ -35,20 +34,24 @@ import type {
 
 const HIGH_WATER_BYTES = 4 * 1024 * 1024;
 const CONNECT_WITHIN_MS = 1_000;
-/** Of four workers one is missed so often once in ten thousand times, of eight once in seventy. */
+/**
+ * This many tries miss the wanted worker 1 time in 10,000 with four workers, or 1 in 70 with eight.
+ */
 const WORKER_TRIES = 32;
 const TICK_MS = 1_000;
-/** Of the other side's silence. */
+/** Ticks without any bytes from the peer before the stream fails. */
 const SILENT_TICKS_MAX = 3;
-/** Until the other side has said who it is, however slowly it does. */
+/** Ticks allowed for the peer's hello, even if bytes keep trickling in. */
 const HELLO_TICKS_MAX = 5;
 
 const NOT_TAKEN =
-  "the other node ended the connection before it said who it is: it may be starting, of an earlier release, or not believe this node's certificate";
+  "the other node closed the connection during the handshake: it may be starting, running an earlier release, or not trust this node's certificate";
 
 export type BulkPorts = Pick<WorkerPorts, "clock" | "disk" | "sockets">;
 
-/** The other side has said who it is, or it is not to be spoken with. Returns whom to tell from then on. */
+/**
+ * Called with the peer's hello or the reason to refuse it. Returns the handlers for later events.
+ */
 type Greet = (hello: PeerHello | string, stream: BulkStream) => PeerStreamEvents;
 
 class BulkStream implements PeerStream, ConnectionEvents {
@@ -63,16 +66,16 @@ class BulkStream implements PeerStream, ConnectionEvents {
   #isEnding = false;
   #saidGoodbye = false;
   #isFull = false;
-  /** Since the last tick. */
+  /** Whether anything was sent since the last tick. */
   #hasSent = true;
   #silentTicks = 0;
   #ticks = 0;
   #timer: TimerHandle;
   #sentBytes = 0;
-  /** Lent buffers that were sent, and where each of them ends in all that was. */
+  /** Lent buffers in flight, with the stream position at which each group ends. */
   readonly #leaving: { readonly endsAt: number; readonly buffers: ReadonlySet<ArrayBuffer> }[] = [];
 
-  /** `events`: whom to tell until it is known who is there. */
+  /** `events` receives the events until the handshake is done. */
   constructor(
     ports: BulkPorts,
     connection: Connection,
@@ -114,7 +117,6 @@ class BulkStream implements PeerStream, ConnectionEvents {
     this.#connection.end();
   }
 
-  /** Says who this node is. */
   sayHello(wish: BulkWish, before: readonly Uint8Array[] = []): void {
     this.#write([...before, ...frameOf([bulkHello(this.#self, wish)])]);
   }
@@ -152,7 +154,7 @@ class BulkStream implements PeerStream, ConnectionEvents {
     }
   }
 
-  // ------------------------------------------------------------ hearing
+  // ------------------------------------------------------------ receiving
 
   bytes(chunk: Uint8Array): void {
     this.#silentTicks = 0;
@@ -190,7 +192,7 @@ class BulkStream implements PeerStream, ConnectionEvents {
     else this.#finish(fault.ok ? failure("ECONNRESET", "the connection broke") : fault);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ closing and heartbeats
 
   fail(fault: Fault): void {
     if (this.#isOver) return;
@@ -222,15 +224,15 @@ class BulkStream implements PeerStream, ConnectionEvents {
   }
 }
 
-/** Null where it is believed, and where nodes have no certificates. */
+/** Returns why the peer's certificate doesn't match its hello, or null if it does or TLS is off. */
 function doubtOf({ nodeId }: PeerHello, connection: Connection, ports: BulkPorts): string | null {
   if (ports.sockets.nodeTls === undefined) return null;
   return certificateDoubt(nodeId, connection.certifiedNode ?? null);
 }
 
 /**
- * A connection that began as the bulk lane does; `rest`: what came behind that. `doubted` is told why who came is not
- * believed.
+ * Accepts a connection that started with the bulk prefix. `rest` holds the bytes after the prefix.
+ * Calls `doubted` with the reason if the peer's certificate is rejected.
  */
 export function acceptBulk(
   ports: BulkPorts,
@@ -256,8 +258,8 @@ export function acceptBulk(
 }
 
 /**
- * `workerIndex`: which worker of the node is wanted. Partitions lie on workers by their names, so where there are as
- * many on both sides that of the same index spares each message a way between threads.
+ * Dials a node, preferring its worker `workerIndex`. Partitions are placed by name, so with equal
+ * worker counts, the same index saves every message a hop between threads.
  */
 export function dialBulk(
   ports: BulkPorts,
@@ -278,7 +280,7 @@ export function dialBulk(
   const opened = (connection: Connection): void => {
     stream = new BulkStream(ports, connection, self, events, (said, its) => {
       const doubt = typeof said === "string" ? null : doubtOf(said, connection, ports);
-      const hello = doubt === null ? said : `who answers ${doubt}`;
+      const hello = doubt === null ? said : `the other node ${doubt}`;
       if (hello === ANOTHER_WORKER) {
         its.close();
         dialBulk(ports, { nodeId, workerIndex }, address, self, events, triesLeft - 1);
@@ -289,7 +291,7 @@ export function dialBulk(
       return events;
     });
     const wish = { to: run, wants: triesLeft > 0 ? workerIndex : null };
-    // Among clients it is to be told apart; behind nodes' own TLS there are none.
+    // The prefix distinguishes nodes from clients, and is unnecessary inside the nodes' own TLS.
     stream.sayHello(wish, bulkTls?.isNode === true ? [] : [BULK_BEGINS]);
   };
   const dialled = {

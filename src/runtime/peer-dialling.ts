@@ -1,4 +1,4 @@
-// Which nodes this one keeps a stream to on a lane. One that breaks is opened anew, at growing intervals.
+// Keeps outgoing streams open on one lane, and reconnects with exponential backoff.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { PeerTarget } from "./actor.ts";
@@ -14,11 +14,11 @@ import type {
   WorkerPorts,
 } from "./ports.ts";
 
-/** From the beginning of one attempt to that of the next; each may be half as long, by chance. */
+/** Backoff between the starts of two attempts. Jitter shortens each by up to half. */
 const FIRST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 1000;
 
-/** Opens one stream, or says why not. */
+/** Opens one stream, or reports the failure through `events.closed`. */
 export type Connect = (
   target: PeerTarget,
   address: SocketAddress,
@@ -31,26 +31,26 @@ export const deaf: PeerStreamEvents = { message: () => {}, drained: () => {}, cl
 type Dialled = {
   readonly target: PeerTarget;
   address: SocketAddress;
-  /** The stream to whoever has answered there last; undefined: nobody has, and any may. */
+  /** Key of the stream to the peer that last answered. Undefined if that's still unknown. */
   found: string | undefined;
-  /** This very node has answered. */
+  /** Set if the address turned out to be this node's own. */
   isItself: boolean;
   pauseMs: number;
-  /** When the last attempt began. */
+  /** Start time of the last attempt. */
   triedAtMs: number;
-  /** An attempt is under way, or the pause before one. */
+  /** Whether an attempt is in progress. */
   isTrying: boolean;
   timer: TimerHandle | undefined;
-  /** Why the last attempt failed; the same is not told of again. */
+  /** Why the last attempt failed. A repeated fault is logged only once. */
   fault: string;
 };
 
-/** The lane whose streams are dialled. */
+/** The dialer's view of its lane. */
 export type DialledLane = {
   readonly name: PeerLaneName;
-  /** Who this node is, once it has said so. */
+  /** Returns this node's identity, or undefined before it has joined. */
   readonly joined: () => PeersOptions | undefined;
-  /** Control has a stream for a node, the others one for each worker of it. */
+  /** The control lane has one stream per node. The other lanes have one per remote worker. */
   readonly keyOf: (target: PeerTarget) => string;
   readonly isOpen: (key: string) => boolean;
   readonly opened: (hello: PeerHello, stream: PeerStream) => PeerStreamEvents;
@@ -95,7 +95,7 @@ export class PeerDialling {
     this.#tryToOpen(key);
   }
 
-  /** Returns the key of the stream that there may be. */
+  /** Stops dialing the target. Returns the key of its stream, if known. */
   forget(target: PeerTarget): string | undefined {
     const key = this.#lane.keyOf(target);
     const known = this.#dialled.get(key);
@@ -108,7 +108,7 @@ export class PeerDialling {
     for (const { target } of [...this.#dialled.values()]) this.forget(target);
   }
 
-  /** Something has changed for which an attempt may succeed that failed before. */
+  /** Retries all targets now, after a change that may let failed attempts succeed. */
   tryNow(): void {
     for (const [key, known] of this.#dialled) {
       if (known.timer !== undefined) this.#ports.clock.stopTimer(known.timer);
@@ -188,7 +188,7 @@ export class PeerDialling {
     if (known === undefined || known.isTrying || known.timer !== undefined) return;
     const { clock, random } = this.#ports;
     const pauseMs = known.pauseMs * (0.5 + random.float() / 2);
-    // One that has waited for an answer in vain has waited already.
+    // Time spent waiting for a reply counts toward the backoff.
     const passedMs = clock.monotonicMs() - known.triedAtMs;
     known.pauseMs = Math.min(LONGEST_PAUSE_MS, known.pauseMs * 2);
     known.timer = clock.startTimer(Math.max(FIRST_PAUSE_MS / 2, pauseMs - passedMs), () => {
@@ -197,9 +197,9 @@ export class PeerDialling {
     });
   }
 
-  // ------------------------------------------------------------ what becomes of the streams
+  // ------------------------------------------------------------ stream events
 
-  /** Only one that is spoken with may be dialled again at once. */
+  /** Resets the backoff. Only a received message does that, since a refused stream also opens. */
   heard(stream: string): void {
     for (const known of this.#dialled.values()) {
       if (known.found !== stream) continue;
@@ -208,7 +208,7 @@ export class PeerDialling {
     }
   }
 
-  /** The other node has said why it lets this one go. */
+  /** Logs the other node's reason for refusing this one. */
   refused(stream: string, nodeId: number, why: string): void {
     const known = [...this.#dialled.values()].find(({ found }) => found === stream);
     if (known === undefined || known.fault === why) return;

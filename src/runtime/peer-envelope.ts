@@ -1,18 +1,18 @@
-// A message to another node as bytes: a msgpack head and the byte blobs it points at, one behind the other. What
-// comes in is from outside: before msgpack gets to see a head its nesting and its counts are checked, so
-// that neither depth nor a declared length can make it allocate what the bytes do not hold.
+// Encodes a message to another node as a msgpack head followed by the blobs that it refers to.
+// Incoming bytes are untrusted. The head's nesting and counts are checked before decoding, so they
+// can't make msgpack allocate more than the bytes justify.
 
 import { inOne } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure, success } from "../../protocol/src/base/outcome.ts";
 import { BLOB_EXTENSION, packWithBlobs, unpackWithBlobs } from "./envelope.ts";
 
-/** Bytes of one message between nodes (reliability E7). */
+/** Size limit for one message between nodes. */
 export const PEER_MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 const DEPTH_MAX = 32;
 const BLOBS_MAX = 65_536;
 
-/** The blobs are none but those of the message itself, and come last. */
+/** Returns the head, followed by the message's own blobs without copying them. */
 export function peerMessageParts(message: unknown): readonly Uint8Array[] {
   const { head, blobs } = packWithBlobs(message);
   const sizes = 8 + 4 * blobs.length;
@@ -29,14 +29,14 @@ export function encodePeerMessage(message: unknown): Uint8Array {
   return inOne(peerMessageParts(message));
 }
 
-/** Blobs come as views of `bytes`. */
+/** The decoded blobs are views of `bytes`. */
 export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  if (bytes.length < 8) return failure("corrupt", `${bytes.length} bytes are no message`);
+  if (bytes.length < 8) return failure("corrupt", `${bytes.length} bytes are too short for a message`);
   const headLength = view.getUint32(0);
   const count = view.getUint32(4);
   if (count > BLOBS_MAX || 8 + 4 * count + headLength > bytes.length) {
-    return failure("corrupt", "the message is shorter than it says");
+    return failure("corrupt", "the message is shorter than its declared size");
   }
   let at = 8 + 4 * count;
   const head = bytes.subarray(at, at + headLength);
@@ -44,11 +44,11 @@ export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   const blobs: Uint8Array[] = [];
   for (let blob = 0; blob < count; blob++) {
     const length = view.getUint32(8 + 4 * blob);
-    if (length > bytes.length - at) return failure("corrupt", `blob ${blob} does not end`);
+    if (length > bytes.length - at) return failure("corrupt", `blob ${blob} is truncated`);
     blobs.push(bytes.subarray(at, at + length));
     at += length;
   }
-  if (at !== bytes.length) return failure("corrupt", "something follows the message");
+  if (at !== bytes.length) return failure("corrupt", "the message has trailing bytes");
   const wrong = whatIsWrong(head);
   if (wrong !== undefined) return failure("corrupt", wrong);
   try {
@@ -58,10 +58,10 @@ export function decodePeerMessage(bytes: Uint8Array): Outcome<unknown> {
   }
 }
 
-/** Walks over msgpack without making anything of it (the specification's formats by first byte). */
+/** Validates msgpack without decoding it. Returns the problem, if any. */
 function whatIsWrong(head: Uint8Array): string | undefined {
   const view = new DataView(head.buffer, head.byteOffset, head.byteLength);
-  /** Values still to come, for each level of nesting. */
+  /** Values remaining at each nesting level. */
   const open: number[] = [1];
   let at = 0;
   while (open.length > 0) {
@@ -72,7 +72,7 @@ function whatIsWrong(head: Uint8Array): string | undefined {
     const shape = shapeAt(head, view, at);
     if (shape === undefined) return `no value begins at byte ${at}`;
     at += shape.bytes;
-    // Every value takes a byte at least.
+    // Every value takes at least one byte.
     if (at > head.length || shape.values > head.length - at) return "it ends within a value";
     if (shape.values > 0) open.push(shape.values);
     if (open.length > DEPTH_MAX) return `it is nested more than ${DEPTH_MAX} deep`;
@@ -81,14 +81,14 @@ function whatIsWrong(head: Uint8Array): string | undefined {
 }
 
 type Shape = {
-  /** Of the value itself, those in it apart. */
+  /** Size of the value itself, without nested values. */
   readonly bytes: number;
   readonly values: number;
 };
 
-/** Sizes of the formats from 0xc0 on that have a fixed one; 0: they have none. */
+/** Sizes of the fixed-size formats from 0xc0 on. 0 marks the other formats. */
 const fixedSizes = [1, 0, 1, 1, 0, 0, 0, 0, 0, 0, 5, 9, 2, 3, 5, 9, 2, 3, 5, 9];
-/** fixext 1, which msgpackr puts before what an extension wrote: here the number of a blob. */
+/** fixext 1, which msgpackr writes before an extension's value, here a blob index. */
 const BLOB_TAG = 0xd4;
 
 function shapeAt(head: Uint8Array, view: DataView, at: number): Shape | undefined {
@@ -111,7 +111,7 @@ function shapeAt(head: Uint8Array, view: DataView, at: number): Shape | undefine
   return { bytes: 1 + width + length, values: 0 };
 }
 
-/** Bytes of the length that follows: binary, strings, arrays, maps. Other extensions are none of ours. */
+/** Width of the length field for binary, string, array and map formats. Extensions are rejected. */
 const lengthWidths: ReadonlyMap<number, number> = new Map([
   [0xc4, 1],
   [0xc5, 2],

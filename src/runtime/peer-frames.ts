@@ -1,8 +1,7 @@
-// Messages of the bulk lane as they stand in a TCP connection: a length of four bytes and that many more. Two
-// lengths that no message has say something by themselves: that the sender is still there, and that it ends the
-// stream in good order.
+// Framing for the bulk lane: a four-byte length, then the message. Two special lengths signal a
+// heartbeat and a graceful close.
 //
-// A frame that came in has a buffer of its own, which may be given away whole. Large ones are lent.
+// Each received frame has its own buffer, which can be given away. Large buffers are lent.
 
 import { inOne, lengthOf, release, uninitialized } from "../../protocol/src/base/bytes.ts";
 import type { ReadBuffers } from "./ports.ts";
@@ -10,13 +9,13 @@ import type { ReadBuffers } from "./ports.ts";
 const LENGTH_BYTES = 4;
 const STILL_HERE = 0;
 const GOODBYE = 0xffff_ffff;
-/** Parts up to this length leave in one piece with their neighbours: a system call takes only so many. */
+/** Parts up to this size are joined, because a system call takes a limited number of buffers. */
 const JOINED_BYTES_MAX = 4 * 1024;
 
 export const stillHere = Uint8Array.of(0, 0, 0, 0);
 export const goodbye = Uint8Array.of(0xff, 0xff, 0xff, 0xff);
 
-/** What is to be written for one message: large parts as they are. */
+/** Returns the chunks to write for one message. Large parts aren't copied. */
 export function frameOf(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   const length = new Uint8Array(LENGTH_BYTES);
   new DataView(length.buffer).setUint32(0, lengthOf(parts));
@@ -36,11 +35,11 @@ export function frameOf(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return chunks;
 }
 
-/** What a chunk has brought to its end. */
+/** A complete frame, or the reason that the stream ends. */
 export type Framed = Uint8Array<ArrayBuffer> | "goodbye" | "tooLarge";
 
 export class FrameReader {
-  /** Of one frame; may change between two of them. */
+  /** Frame size limit. Can be changed between frames. */
   bytesMax: number;
   #length = 0;
   #lengthBytes = 0;
@@ -48,18 +47,18 @@ export class FrameReader {
   #at = 0;
   readonly #buffers: ReadBuffers | undefined;
 
-  /** `buffers`: where those for large frames come from. */
+  /** Large frames are read into `buffers`. */
   constructor(bytesMax: number, buffers?: ReadBuffers) {
     this.bytesMax = bytesMax;
     this.#buffers = buffers;
   }
 
-  /** Everything that ends within the chunk, one after the other; the chunk is used up then. */
+  /** Yields each frame that ends within the chunk, then releases the chunk. */
   *read(chunk: Uint8Array): Generator<Framed, void, void> {
     for (let at = 0; at < chunk.byteLength;) {
       if (this.#frame === undefined) {
         const word = this.#readLength(chunk[at++]!);
-        // Nothing is to be read behind it.
+        // Nothing may follow a goodbye or an oversized frame.
         if (word !== undefined) return yield word;
         continue;
       }

@@ -1,11 +1,11 @@
-// The streams of one worker to other nodes on one lane, whoever of the two has opened them. Several actors
-// speak on a stream, each on a channel of its own.
+// A worker's streams to other nodes on one lane, both dialed and accepted. Several actors share a
+// stream, each on its own channel.
 //
-// control   One stream for each node. A message for a node to which there is none is lost, and so is one
-//           for a node that does not keep up: the actors above know how to say things twice.
-// snapshot, One stream for each worker of a node. Who sends is told when it is full, and when it has room
-// bulk      again; what is sent in between waits here. A stream of which too much waits is ended, so that
-//           nothing is lost of it without its sender hearing so.
+// - The control lane has one stream per node. It drops messages for a node that's disconnected or
+//   slow, and the actors resend them.
+// - The snapshot and bulk lanes have one stream per remote worker. Senders are notified when a
+//   stream is full and when it drains, and messages sent in between are queued here. If the queue
+//   overflows, the stream is closed, so a loss is always reported.
 
 import { joined, lengthOf } from "../../protocol/src/base/bytes.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -25,14 +25,14 @@ import type {
 } from "./ports.ts";
 import type { LaneStats } from "./vitals.ts";
 
-/** Streams that others may open to this node. */
+/** Maximum number of open streams on the lane. */
 const STREAMS_MAX = 1000;
-/** Of what waits behind a full bulk stream, beside what the port has taken. */
+/** Limit for the queue behind a full stream, on top of what the port has buffered. */
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
 const ARGUMENTS_MAX = 10_000;
 
-/** The channel on which a node is told why it is let go. */
+/** The channel that carries the reason for refusing a node. */
 const REFUSED = "refused";
 const REFUSAL_MAX = 200;
 
@@ -41,19 +41,19 @@ type Open = {
   readonly stream: PeerStream;
   readonly dialled: boolean;
   hasRoom: boolean;
-  /** Not on the control lane: what was sent while there was no room. */
+  /** Messages queued while the stream is full. Unused on the control lane. */
   readonly waiting: (readonly Uint8Array[])[];
   waitingBytes: number;
 };
 
-/** What actors hear of a lane. */
+/** The event names of each lane. */
 const casts = {
   control: { opened: "peerOpened", message: "peerMessage", closed: "peerClosed" },
   snapshot: { opened: "bulkOpened", message: "bulkMessage", closed: "bulkClosed" },
   bulk: { opened: "bulkOpened", message: "bulkMessage", closed: "bulkClosed" },
 } as const;
 
-/** A call takes only so many. */
+/** A function call takes a limited number of arguments. */
 function asArguments(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   return parts.length <= ARGUMENTS_MAX ? parts : [joined(parts)];
 }
@@ -62,14 +62,14 @@ export class PeerLane {
   readonly #stats = { streamsOpened: 0, messagesIn: 0, bytesIn: 0, messagesOut: 0, bytesOut: 0 };
   readonly #worker: Worker;
   readonly #lane: PeerHello["lane"];
-  /** Who this node is, once it has said so. */
+  /** Returns this node's identity, or undefined before it has joined. */
   readonly #joined: () => PeersOptions | undefined;
   readonly #open = new Map<string, Open>();
   readonly #dialling: PeerDialling;
   readonly #hearers = new Map<string, Cell>();
-  /** Who needs a stream that is dialled, by its key. */
+  /** The actors that need each dialed stream, by stream key. */
   readonly #needs = new Map<string, Set<Cell>>();
-  /** The disk of the latest node that was refused: it will try again, and is told of once. */
+  /** Directory ID of the last refused node, so that its retries aren't logged again. */
   #refused: string | null | undefined;
 
   constructor(
@@ -105,7 +105,7 @@ export class PeerLane {
     }
   }
 
-  /** Ends all streams, and opens none any more. */
+  /** Closes all streams and stops dialing. */
   close(): void {
     this.#dialling.forgetAll();
     this.#needs.clear();
@@ -113,7 +113,7 @@ export class PeerLane {
     this.#open.clear();
   }
 
-  /** Control has a stream for a node, the others one for each worker of it. */
+  /** The control lane has one stream per node. The other lanes have one per remote worker. */
   #keyOf({ nodeId, workerIndex }: PeerTarget): string {
     return this.#lane === "control" ? `${nodeId}` : `${nodeId}/${workerIndex ?? "any"}`;
   }
@@ -127,7 +127,7 @@ export class PeerLane {
     for (const hearer of new Set(this.#hearers.values())) this.#tell(kind, args, hearer);
   }
 
-  // ------------------------------------------------------------ dialling
+  // ------------------------------------------------------------ dialing
 
   dial(owner: Cell, target: PeerTarget, address: SocketAddress): void {
     const key = this.#keyOf(target);
@@ -137,7 +137,7 @@ export class PeerLane {
     this.#dialling.dial(target, address);
   }
 
-  /** It stays as long as another actor needs it. */
+  /** The stream stays open while another actor needs it. */
   forget(owner: Cell, target: PeerTarget): void {
     const key = this.#keyOf(target);
     const owners = this.#needs.get(key);
@@ -149,7 +149,7 @@ export class PeerLane {
     if (open?.dialled === true) open.stream.close();
   }
 
-  /** Who this node is, or who may be spoken with, has changed: streams to others end. */
+  /** Call when the registered runs change. Closes the streams that `mayStay` rejects. */
   joinedAnew(mayStay: (hello: PeerHello) => boolean): void {
     for (const open of [...this.#open.values()]) {
       if (mayStay(open.hello)) continue;
@@ -177,7 +177,7 @@ export class PeerLane {
     if (there !== undefined && there.hello.directoryId !== directoryId) {
       return this.#refuse(hello, stream);
     }
-    // Both may have dialled: both keep that of the lower number. One that comes again has restarted.
+    // If both sides dialed, both keep the lower node ID's stream. A repeated dial means a restart.
     const isOurs = (each: Open): boolean => each.dialled === own < nodeId;
     if (there !== undefined && there.dialled !== dialled && isOurs(there)) stream.close();
     else {
@@ -194,14 +194,14 @@ export class PeerLane {
   }
 
   /**
-   * It has this node's own number, or that of a node which is here already with another disk: one of the
-   * two is configured wrongly, and the one that was here first is left in peace.
+   * Refuses a node with this node's ID, or with the ID of a connected node that has a different
+   * directory. One of the two is misconfigured, and the first to connect wins.
    */
   #refuse({ nodeId, directoryId }: PeerHello, stream: PeerStream): PeerStreamEvents {
     const own = this.#joined()?.hello;
     const isItself =
       nodeId === own?.nodeId && directoryId === own.directoryId && directoryId !== null;
-    // A list of addresses may have its own among them.
+    // Reaching itself is fine: a node's bootstrap list may include its own address.
     if (!isItself) {
       const why = `node.id ${nodeId} is in use by a node with another directory id`;
       stream.send(encodePeerMessage([REFUSED, why]));
@@ -220,7 +220,7 @@ export class PeerLane {
     const { nodeId, workerIndex, directoryId } = hello;
     this.#stats.messagesIn += 1;
     this.#stats.bytesIn += bytes.length;
-    // Another stream has taken its place, and whoever hears this has been told so.
+    // Another stream has replaced this one, and the subscribers have been notified.
     if (this.#lane !== "control" && this.#open.get(this.#keyOf(hello)) !== open) return;
     const decoded = decodePeerMessage(bytes);
     const said = decoded.ok ? decoded.value : undefined;
@@ -233,7 +233,7 @@ export class PeerLane {
       const hearer = this.#hearers.get(said[0]);
       const message: unknown = said[1];
       const args = { nodeId, workerIndex, directoryId, message };
-      // Nobody is there yet, or it is a channel of a later release.
+      // The subscriber may not have started yet, or the channel belongs to a later release.
       if (hearer !== undefined) this.#tell(casts[this.#lane].message, args, hearer);
       return;
     }
@@ -286,7 +286,7 @@ export class PeerLane {
     this.#stats.bytesOut += bytes;
   }
 
-  /** Of several workers of a node, where any will do, the first that there is a stream to. */
+  /** If any worker of the node will do, returns the first open stream. */
   #find(target: PeerTarget): Open | undefined {
     if (this.#lane === "control" || target.workerIndex !== undefined) {
       return this.#open.get(this.#keyOf(target));
@@ -308,7 +308,7 @@ export class PeerLane {
     if (open.waitingBytes <= WAITING_BYTES_MAX) return;
     open.waiting.length = 0;
     open.stream.close();
-    this.#closed(open, failure("tooLarge", `more than ${WAITING_BYTES_MAX} bytes wait`));
+    this.#closed(open, failure("tooLarge", `more than ${WAITING_BYTES_MAX} bytes are queued`));
   }
 
   #drained(open: Open): void {

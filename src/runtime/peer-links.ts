@@ -1,6 +1,6 @@
-// One worker's dealings with other nodes: what its actors want done goes to the lane it is meant for. Who
-// this node is, and where the worker hears the others, is said by the actor that owns the lanes: one has
-// those that come to the quorum's port, another the bulk lane.
+// Routes a worker's peer commands to the three lanes. The actor that joins a lane owns it, and
+// supplies this node's identity. One actor owns the two lanes on the quorum's port, and another
+// owns the bulk lane.
 
 import { bootstrapAddress } from "../../protocol/src/base/bootstrap-address.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -24,7 +24,7 @@ import type {
 } from "./ports.ts";
 import type { WorkerTraffic } from "./vitals.ts";
 
-/** Of refusals that have been told of. */
+/** Number of refusals remembered, to avoid logging them again. */
 const REFUSED_MAX = 100;
 
 type Joined = { readonly owner: Cell; readonly options: PeersOptions; close(): void };
@@ -36,7 +36,7 @@ export class PeerLinks {
   #joined: Joined | undefined;
   #joinedBulk: JoinedBulk | undefined;
   readonly #refused = new Set<string>();
-  /** Which run of each node is registered. */
+  /** The registered incarnation ID of each node. */
   #runs: ReadonlyMap<number, string> = new Map();
 
   constructor(worker: Worker) {
@@ -81,7 +81,7 @@ export class PeerLinks {
     }
   }
 
-  /** All streams end with the actor that owns them. */
+  /** Unsubscribes a stopped actor, and closes the lanes that it owned. */
   release(owner: Cell): void {
     const { control, snapshot, bulk } = this.#lanes;
     for (const lane of [control, snapshot, bulk]) lane.hearNoMore(owner);
@@ -96,14 +96,15 @@ export class PeerLinks {
     snapshot.close();
   }
 
-  /** Whether others may come by the bulk lane. */
+  /** Whether other nodes may connect on the bulk lane. */
   get hasNodes(): boolean {
     return this.#joinedBulk !== undefined && this.#runs.size > 1;
   }
 
   /**
-   * A connection at a listener for clients begins as the bulk lane does; `rest`: what came behind that. `letIn`
-   * is called when it has shown itself to be another node. `isShared`: other workers listen there as well.
+   * Takes over a connection on a client listener that started with the bulk prefix. `rest` holds
+   * the bytes after the prefix, and `isShared` means that other workers listen on the same port.
+   * Calls `letIn` once the peer has proved to be a node.
    */
   bulkCame(
     connection: Connection,
@@ -125,7 +126,7 @@ export class PeerLinks {
     return acceptBulk(this.#worker.ports, connection, rest, self, accepted, doubted);
   }
 
-  /** Who was refused tries again, and is told of once. */
+  /** Logs each host and reason once, since a refused peer keeps retrying. */
   #tellRefused({ host, port }: SocketAddress, reason: string): void {
     const told = `${host} ${reason}`;
     if (this.#refused.has(told)) return;

@@ -1,8 +1,8 @@
-// The ports: everything a node may learn from or do to the outside world. Each has a real adapter
-// and a seeded twin in sim/ under the same file name, and one contract suite in test/contract/ runs
-// against both. No other code may reach a clock, a random number, a file, a socket or a thread.
+// The ports: a node's only interfaces to the outside world. Each has a real adapter and a seeded
+// twin in simulator/src/, and a contract suite in test/contract/ runs against both. No other code
+// may use a clock, a random number, a file, a socket or a thread.
 //
-// Callbacks given to a port are never called before the call that passed them has returned.
+// A port never invokes a callback before the call that passed it has returned.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import type { Spans } from "./spans.ts";
@@ -40,90 +40,92 @@ export type {
 
 export interface Disk {
   /**
-   * Starts an operation. Operations that an adapter carries out on the spot return their outcome;
-   * the others return `undefined` and call `done` later, exactly once. Operations on one path take
-   * effect in the order they were submitted; a read alone may pass writes, and sees of them what it sees.
+   * Starts an operation. Returns the outcome if it completes synchronously. Otherwise returns
+   * `undefined` and calls `done` later, exactly once. Operations on a path take effect in
+   * submission order, except that a read may overtake writes and see any part of them.
    */
   submit(
     request: DiskRequest,
     done: (outcome: Outcome<unknown>) => void,
   ): Outcome<unknown> | undefined;
-  /** Left out: every read has a fresh one. */
+  /** If omitted, every read allocates a fresh buffer. */
   readonly buffers?: ReadBuffers;
 }
 
-/** Where reads put their bytes, what another node sends, and what is copied for another worker. Any other buffer is ignored. */
+/** Reference-counted buffers for disk reads, peer messages and copies. Ignores other buffers. */
 export interface ReadBuffers {
-  /** Of buffers with fewer bytes it need not be told. */
+  /** Smaller buffers aren't pooled, so they needn't be recycled. */
   readonly bytesMin: number;
-  /** Somebody will not look at this buffer again: when all who hold it have said so, it may serve a later read. */
+  /** Releases one reference. The buffer can be reused once all holders have recycled it. */
   recycle(buffer: ArrayBuffer): void;
-  /** One more holds it than the one who read: `recycle` will be called once more. */
+  /** Adds a reference, which needs its own `recycle`. */
   retain(buffer: ArrayBuffer): void;
-  /** It has moved here from another worker, and is held once: it serves reads of this one when it is recycled. */
+  /** Adds a buffer that was transferred from another worker to this pool, with one reference. */
   adopt(buffer: ArrayBuffer): void;
-  /** `length` bytes of any content, held once. */
+  /** Returns `length` uninitialized bytes, with one reference. */
   take(length: number): Uint8Array<ArrayBuffer>;
-  /** The same bytes, held once. */
+  /** Returns a copy, with one reference. */
   copy(bytes: Uint8Array): Uint8Array<ArrayBuffer>;
 }
 
 // ---------------------------------------------------------------- Sockets
 
 export type ListenOptions = SocketAddress & {
-  /** Several workers of this node listen on the same address; the system spreads connections. */
+  /** Several workers listen on the same address, and the OS distributes the connections. */
   readonly shared: boolean;
   readonly backlog?: number;
   readonly tls?: TlsSettings | undefined;
-  /** Other nodes may come in here too, by their own certificates, whatever `tls` says of clients. */
+  /** Also accept other nodes by their own certificates, regardless of `tls`. */
   readonly nodeTls?: TlsSettings | undefined;
 };
 
 export interface ListenerEvents {
   listening(address: SocketAddress): void;
   failed(fault: Outcome<never>): void;
-  /** Returns whom to tell of the connection's events. */
+  /** Returns the handlers for the connection's events. */
   connection(connection: Connection): ConnectionEvents;
   refused?(remote: SocketAddress, reason: string): void;
-  /** Like `refused` of TLS: a file was replaced. A fault: it cannot be used, and the old one stays. */
+  /** A TLS key or certificate file was replaced. After a fault, the old one stays in use. */
   renewed?(outcome: Outcome<null>): void;
 }
 
 export interface Listener {
-  /** Accepts no more; connections already there stay. */
+  /** Stops accepting connections. Existing ones stay open. */
   close(done: () => void): void;
 }
 
 export interface Sockets extends Dialer {
-  /** A host that has several addresses, as `localhost` does, is listened to on all that this machine has. */
+  /** For a host with several addresses, such as `localhost`, listens on all the local ones. */
   listen(options: ListenOptions, events: ListenerEvents): Listener;
-  /** So much may wait to leave in a stream of the bulk lane before its sender is told; left out: 4 MiB. */
+  /** Bytes that a bulk stream may buffer before it reports being full. Default: 4 MiB. */
   readonly bulkHighWaterBytes?: number;
-  /** By which streams of the bulk lane are dialled. */
+  /** TLS settings for dialing bulk streams. */
   readonly bulkTls?: TlsDialOptions | undefined;
-  /** By which other nodes come in; left out: they take one another at their word. */
+  /** TLS settings for accepting other nodes. If omitted, their identities aren't verified. */
   readonly nodeTls?: TlsSettings | undefined;
 }
 
-/** An address that no other node of this machine can have until it is released, or the process ends. */
+/**
+ * An address that's reserved against other local nodes until it's released or the process exits.
+ */
 export interface HeldAddress {
-  /** Whether several workers may listen there. Elsewhere one does, which the system keeps for itself. */
+  /** Whether several workers may listen on it. If not, one does, and the OS keeps it exclusive. */
   readonly canShare: boolean;
   release(): void;
 }
 
-/** What others call this machine. */
+/** The name by which other machines know this one. */
 export type MachineName = {
   readonly name: string;
-  /** Why they may not find it by that, if so. */
+  /** Why the name may not work for them, or null. */
   readonly doubt: string | null;
 };
 
-/** What a node does once, for all of its workers. */
+/** Socket operations that a node performs once for all its workers. */
 export interface NodeSockets extends Sockets {
   /**
-   * Holds an address without listening there: clients are refused as before. EADDRINUSE when another
-   * node holds it, or one that it overlaps with.
+   * Reserves an address without listening on it. Fails with EADDRINUSE if another node holds the
+   * same or an overlapping address.
    */
   hold(options: ListenOptions, done: (held: Outcome<HeldAddress>) => void): void;
   machineName(done: (name: MachineName) => void): void;
@@ -132,8 +134,8 @@ export interface NodeSockets extends Sockets {
 // ---------------------------------------------------------------- Links between workers of a node
 
 /**
- * What crosses between two workers: a msgpack head that describes the messages of one flush, and the
- * byte blobs these messages point at. `transfer` lists buffers that leave the sender for good.
+ * A batch of messages between two workers: a msgpack head and the blobs that it refers to. The
+ * sender loses the buffers in `transfer`.
  */
 export type Envelope = {
   readonly head: Uint8Array;
@@ -141,30 +143,32 @@ export type Envelope = {
   readonly transfer: readonly ArrayBuffer[];
 };
 
-/** A worker's door to the other workers of its node. First in, first out per pair of workers. */
+/**
+ * A worker's connections to the other workers of its node. Delivery is FIFO per pair of workers.
+ */
 export interface Links {
   readonly workerIndex: number;
-  /** How many workers place actors by their keys; fixed for the node's life. */
+  /** Number of workers that actors are placed on by key. Fixed for the node's lifetime. */
   readonly workerCount: number;
-  /** Where actors live that must not wait for the others: a worker of their own behind those, or the first. */
+  /** Index of the metadata worker: `workerCount` if it's a separate worker, otherwise 0. */
   readonly asideIndex: number;
-  /** Whether the other worker is up. To a worker that is down `post` does nothing. */
+  /** Whether the other worker is running. If it isn't, `post` does nothing. */
   isUp(workerIndex: number): boolean;
   post(workerIndex: number, envelope: Envelope): void;
-  /** Called once by the worker before anything can arrive. */
+  /** Called once by the worker, before anything can arrive. */
   subscribe(events: LinkEvents): void;
 }
 
 export interface LinkEvents {
   envelope(fromWorker: number, envelope: Pick<Envelope, "head" | "blobs">): void;
-  /** The other worker ended: what was asked of it and not answered never will be. */
+  /** The other worker has ended, so pending calls to it won't be answered. */
   down(workerIndex: number): void;
   up(workerIndex: number): void;
 }
 
 // ---------------------------------------------------------------- Threads
 
-/** Why a worker is no more. `escaped`: an exception left an actor. `assertion`: a bug, stop the node. */
+/** Why a worker ended. `escaped` means an actor threw. `assertion` is a bug and stops the node. */
 export type WorkerEnd = {
   readonly kind: "stopped" | "escaped" | "assertion" | "crashed";
   readonly detail: string;
@@ -179,21 +183,21 @@ export type WorkerStats = {
 };
 
 /**
- * The control plane of one running worker, as the supervisor sees it. Callbacks and not promises, so
- * that the simulator's heap alone decides what happens next; the real adapter has Comlink inside.
+ * The supervisor's handle on a running worker. Uses callbacks instead of promises, so that the
+ * simulator alone controls the order of events. The real adapter uses Comlink.
  */
 export interface WorkerThread {
-  /** Lets the worker's actors finish within `drainMs`, then stops it; `ended` is heard as well. */
+  /** Gives the actors `drainMs` to finish, then stops the worker. Also triggers `ended`. */
   stop(drainMs: number, done: () => void): void;
   stats(done: (stats: Outcome<WorkerStats>) => void): void;
-  /** A question to the composition inside the worker (node.ts): plain data both ways. */
+  /** Sends a request to the worker (see node-worker.ts). Arguments and reply are plain data. */
   request(name: string, args: unknown, done: (outcome: Outcome<unknown>) => void): void;
 }
 
-/** `moves`: buffers in the answer that nobody needs here any more, so that they need not be copied. */
+/** `moves` lists buffers in the reply that can be transferred instead of copied. */
 export type AnswerOfWorker = (outcome: Outcome<unknown>, moves?: readonly ArrayBuffer[]) => void;
 
-/** What a worker module hands to the Threads adapter: the same control plane, seen from inside. */
+/** The worker's side of `WorkerThread`, which a worker module gives to the Threads adapter. */
 export interface RunningWorker {
   start(): void;
   stop(drainMs: number, done: () => void): void;
@@ -201,12 +205,12 @@ export interface RunningWorker {
   request(name: string, args: unknown, done: AnswerOfWorker): void;
 }
 
-/** `ended`: called by the worker at most once, when an exception left an actor or it was stopped. */
+/** The worker calls `ended` at most once, when it's stopped or an actor throws. */
 export type WorkerEvents = { ended(end: WorkerEnd): void; stopNode(reason: string): void };
 
 /**
- * Runs workers. A worker-thread pool, the main thread itself (inline), or the simulator. The adapter
- * knows how to build a worker from its `settings` (plain data) and wires its `Links` to the others'.
+ * Runs workers on a thread pool, inline on the main thread, or in the simulator. The adapter builds
+ * each worker from plain-data `settings`, and connects its `Links` to the other workers.
  */
 export interface Threads {
   start(
@@ -214,13 +218,13 @@ export interface Threads {
     settings: unknown,
     events: { ready(): void } & WorkerEvents,
   ): WorkerThread;
-  /** Frees whatever was kept for starting workers. After every worker has ended. */
+  /** Frees the adapter's resources. Call it after all workers have ended. */
   close(done: () => void): void;
 }
 
 // ---------------------------------------------------------------- Jobs
 
-/** A pure function of bytes, run elsewhere. What its name stands for: runtime/jobs.ts. */
+/** A pure function of bytes that runs on another thread. See jobs.ts for how names are resolved. */
 export type Job = {
   readonly name: string;
   readonly input: Uint8Array;
@@ -235,45 +239,44 @@ export interface Jobs {
 
 export interface PeerStreamEvents {
   message(bytes: Uint8Array): void;
-  /** May send again after `send` had returned false. */
+  /** Sending may resume after `send` returned false. */
   drained(): void;
   closed(fault: Outcome<null>): void;
 }
 
 export interface PeerStream {
   /**
-   * One message, of all the parts. Nobody may change them any more. False: above the high-water mark; it
-   * was taken, but wait for `drained`.
+   * Sends the parts as one message. Don't modify them afterward. Returns false above the high-water
+   * mark: the message was accepted, but wait for `drained` before sending more.
    */
   send(...parts: readonly Uint8Array[]): boolean;
   close(): void;
 }
 
-/** Who a node is. */
 export type PeerIdentity = {
   readonly clusterId: string;
   readonly nodeId: number;
-  /** The disk it has; null when it does not say. */
+  /** The node's directory ID, or null if it didn't send one. */
   readonly directoryId: string | null;
 };
 
-/** `bulk` is made of Sockets (peer-bulk.ts); the others come by the Peers port. */
+/** `bulk` is built on Sockets (peers/bulk-stream.ts). The other lanes use the Peers port. */
 export type PeerLaneName = "control" | "snapshot" | "bulk";
 
-/** What each side tells of itself before anything else. A wrong cluster is refused. */
+/** The first thing that each side sends. A peer from another cluster is refused. */
 export type PeerHello = PeersOptions["hello"] & {
   readonly lane: PeerLaneName;
-  /** Which run of the node it is; known on the bulk lane. */
+  /** Identifies the node's current process. Only set on the bulk lane. */
   readonly incarnationId?: string;
 };
 
 export interface PeersOptions {
-  /** Who the node is, and which of its workers this is. */
+  /** The node's identity and this worker's index. */
   readonly hello: PeerIdentity & { readonly workerIndex: number };
   readonly messageBytesMax: number;
 }
 
-/** Where the quorum listens. */
+/** Streams on the quorum's port. */
 export interface Peers {
   listen(
     address: SocketAddress,
@@ -284,7 +287,7 @@ export interface Peers {
       accepted(hello: PeerHello, stream: PeerStream): PeerStreamEvents;
     } & Pick<ListenerEvents, "refused" | "renewed">,
   ): { close(done: () => void): void };
-  /** `opened` or `events.closed` is heard, never both first. */
+  /** The first event is either `opened` or `closed`. */
   connect(
     to: SocketAddress,
     lane: Exclude<PeerLaneName, "bulk">,
@@ -300,12 +303,11 @@ export type PeerDialEvents = PeerStreamEvents & {
 // ---------------------------------------------------------------- Log
 
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error" | "fatal";
-/** One structured event. In production pino writes it; in the simulator it is a line of the trace. */
+/** Structured logging. Uses pino in production, and the trace in the simulator. */
 export interface Logger {
   write(level: LogLevel, event: string, fields: Readonly<Record<string, unknown>>): void;
 }
 
-/** What one worker is given. */
 export type WorkerPorts = {
   readonly clock: Clock;
   readonly random: Random;
@@ -315,8 +317,8 @@ export type WorkerPorts = {
   readonly jobs: Jobs;
   readonly peers: Peers;
   readonly log: Logger;
-  /** Left out: nobody wants any. */
+  /** Omitted if tracing is off. */
   readonly spans?: Spans | undefined;
-  /** Left out: there is no thread. Nothing is measured before the first question. */
+  /** Omitted without a real thread. Measuring starts at the first call. */
   readonly vitals?: () => ThreadVitals;
 };

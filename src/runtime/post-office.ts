@@ -1,6 +1,6 @@
-// The post office of a worker: it knows where every actor lives, puts messages into the mailboxes of
-// its own worker's actors by reference, and gathers those for other workers until the run of turns ends.
-// Messages from one actor to another arrive in the order sent; nothing is promised across pairs.
+// Routes a worker's messages. Messages for local actors are queued by reference. Messages for other
+// workers are collected and sent when the current run of turns ends. Delivery is in order for each
+// pair of actors, with no guarantee across pairs.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import { lengthOf } from "../../protocol/src/base/bytes.ts";
@@ -15,17 +15,17 @@ import type { TurnQueue } from "./mailbox.ts";
 import { methodOf, weightOf } from "./mailbox.ts";
 import type { WorkerPorts, Links, ReadBuffers } from "./ports.ts";
 
-/** The slot of a call that no actor holds yet. */
+/** The slot of a call that hasn't been delivered yet. */
 const NONE = -1;
 
-/** The call is answered, or another's to answer. */
+/** Removes a call that the actor has answered or forwarded. */
 function letGo(cell: Cell, call: ReplyTo<unknown>): void {
   const { slot } = call as HeldCall;
   if (cell.held.at(slot) === call) cell.held.takeOut(slot);
 }
 
 export class PostOffice {
-  /** Buffers that their actors gave away since the last envelopes left. */
+  /** Buffers that actors have given away since the last flush. */
   readonly given = new Set<ArrayBuffer>();
   envelopesSent = 0;
   envelopeBytesSent = 0;
@@ -54,7 +54,7 @@ export class PostOffice {
     }
   }
 
-  // ------------------------------------------------------------ who lives where
+  // ------------------------------------------------------------ actor registry
 
   placeOf(ref: ActorRef<Protocol>): number {
     if (this.outgoing.length === 1) return this.links.workerIndex;
@@ -80,7 +80,7 @@ export class PostOffice {
     this.cells.get(cell.ref.kind)?.delete(cell.ref.key);
   }
 
-  /** How many live here. */
+  /** Number of actors on this worker. */
   get actors(): number {
     let sum = 0;
     for (const cells of this.cells.values()) sum += cells.size;
@@ -93,11 +93,12 @@ export class PostOffice {
 
   // ------------------------------------------------------------ messages
 
-  /** A cast to an actor of this worker; the sender is sure that it lives. */
+  /** Queues a cast for a local actor. Drops it if the actor has stopped. */
   deliverCast(cell: Cell, kind: string, args: unknown): void {
     if (!cell.alive) return;
     const bytes = weightOf(args);
-    // Casts are our own facts, bounded where they arise: a full mailbox means that a bound is wrong.
+    // Casts are rate-limited at their source, so a full mailbox means that one of those limits is
+    // wrong.
     assert(this.hasRoom(cell, bytes), `mailbox of ${cell.ref.kind} ${cell.ref.key} is full`);
     this.post(cell, kind, args, undefined, bytes);
   }
@@ -141,7 +142,7 @@ export class PostOffice {
     args: unknown,
     replyTo: ReplyTo<unknown>,
   ): void {
-    assert(this.placeOf(to) === this.links.workerIndex, "a call is passed on within its worker");
+    assert(this.placeOf(to) === this.links.workerIndex, "a call can only be passed to the same worker");
     letGo(cell, replyTo);
     this.deliverCall(to, kind, args, { ...replyTo, slot: NONE });
   }
@@ -227,7 +228,7 @@ export class PostOffice {
       this.envelopeBytesSent += envelope.head.length + lengthOf(envelope.blobs);
       this.links.post(worker, envelope);
     }
-    // What was given and did not leave may have another use by then.
+    // A buffer that was given away but not transferred may be reused before the next flush.
     if (this.given.size > 0) this.given.clear();
   }
 }

@@ -1,10 +1,10 @@
-// A routine is work of one actor that needs answers from elsewhere on its way: a file opened, a
-// partition asked, a deadline awaited. It is a generator that yields *effects* and is resumed with
-// their outcomes, so it reads from top to bottom like ordinary code, yet is never a promise: each
-// step is one turn of its actor, and the worker (or the simulator) decides who is answered first.
+// A routine is an actor's multi-step work, such as reading a file, calling a partition or waiting
+// for a deadline. It's a generator that yields *effects* and is resumed with their outcomes. It
+// reads like async code but uses no promises: each step is one turn of the actor, and the worker or
+// the simulator decides the order.
 //
-// Effects are plain requests. Every one is answered by an `Outcome`; faults never throw into a
-// routine by themselves. `need(outcome)` raises them, and a raised fault becomes the routine's own.
+// Every effect produces an `Outcome`, and faults are never thrown into a routine. Use
+// `need(outcome)` to raise a fault, which then becomes the routine's own outcome.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { FaultRaised, need, success } from "../../protocol/src/base/outcome.ts";
@@ -12,8 +12,8 @@ import type { ActorRef, ArgsOf, Calls, Protocol, ReplyOf } from "./actor.ts";
 import type { DiskArgs, DiskOperation, DiskRequest, DiskResult, Job } from "./ports.ts";
 
 /**
- * A condition that one routine of an actor waits for; where there may be several, it is a `SharedSignal`.
- * A signal fired before anyone waits is remembered until the next wait takes it, so no wake-up is lost.
+ * A condition that one routine waits for. Use `SharedSignal` for several. A signal fired before the
+ * wait is remembered, so no wake-up is lost.
  */
 export type Signal = {
   fired: boolean;
@@ -40,15 +40,15 @@ export type Effect =
       readonly timeoutMs: number;
     }
   | { readonly effect: "job"; readonly job: Job }
-  /** Answered `true` when the signal fired, `false` when the time ran out. */
+  /** Results in `true` if the signal fired, or `false` on timeout. */
   | { readonly effect: "signal"; readonly signal: Signal; readonly timeoutMs: number }
   | { readonly effect: "sleep"; readonly delayMs: number }
-  /** Who holds the bytes that a read brought (`ReadBuffers`). */
+  /** Reference counting for pooled buffers (`ReadBuffers`). */
   | { readonly effect: "recycle" | "retain" | "adopt"; readonly buffer: ArrayBuffer }
   | { readonly effect: "exchange"; readonly bytes: Uint8Array }
-  /** Answered when the ports have had a chance to speak, and `restMs` later if they had something to say. */
+  /** Resumes after pending I/O events have run, and `restMs` later if there were any. */
   | { readonly effect: "giveWay"; readonly restMs: number }
-  /** All at once; answered, in the order given, when the last one is. */
+  /** Runs the effects concurrently, and results in their outcomes in the given order. */
   | { readonly effect: "all"; readonly effects: readonly Effect[] };
 
 export type Routine<T> = Generator<Effect, T, unknown>;
@@ -68,9 +68,9 @@ export function askEffect<P extends Protocol, K extends Calls<P>>(
   return { effect: "ask", to, kind, args, timeoutMs };
 }
 
-// ------------------------------------------------- routines in routines
+// ------------------------------------------------- nested routines
 
-/** Runs another routine to its end; a fault raised in it is its outcome. */
+/** Runs a routine and returns its outcome, catching any fault that it raises. */
 export function* attempt<T>(routine: Routine<T>): Routine<Outcome<T>> {
   try {
     return success(yield* routine);
@@ -82,7 +82,7 @@ export function* attempt<T>(routine: Routine<T>): Routine<Outcome<T>> {
 
 // ------------------------------------------------- effects as steps
 
-/** One disk operation; its outcome, fault or not. */
+/** Runs a disk operation and returns its outcome. */
 export function* tryDisk<K extends DiskOperation>(
   operation: K,
   args: DiskArgs<K>,
@@ -90,7 +90,7 @@ export function* tryDisk<K extends DiskOperation>(
   return (yield diskEffect(operation, args)) as Outcome<DiskResult<K>>;
 }
 
-/** One disk operation; a fault ends the routine with that fault. */
+/** Runs a disk operation and raises its fault, if any. */
 export function* disk<K extends DiskOperation>(
   operation: K,
   args: DiskArgs<K>,
@@ -107,7 +107,7 @@ export function* ask<P extends Protocol, K extends Calls<P>>(
   return (yield askEffect(to, kind, args, timeoutMs)) as Outcome<ReplyOf<P, K>>;
 }
 
-/** Asks several actors at once; outcomes in the order of the questions. */
+/** Calls several actors concurrently, and returns their outcomes in order. */
 export function* askAll<R>(questions: readonly Effect[]): Routine<readonly Outcome<R>[]> {
   const [only] = questions;
   if (only === undefined) return [];
@@ -115,10 +115,7 @@ export function* askAll<R>(questions: readonly Effect[]): Routine<readonly Outco
   return need((yield { effect: "all", effects: questions }) as Outcome<readonly Outcome<R>[]>);
 }
 
-/**
- * Asks in groups of `atOnce`, each when the one before has been answered, so that a thousand actors
- * do not all want the disk at the same time.
- */
+/** Like `askAll`, but `atOnce` at a time, so that a thousand actors don't hit the disk together. */
 export function* askInGroups<R>(
   questions: readonly Effect[],
   atOnce: number,
@@ -138,47 +135,49 @@ export function* sleep(delayMs: number): Routine<void> {
   yield { effect: "sleep", delayMs };
 }
 
-/** For those who read much: a fresh buffer for every read keeps the garbage collector busy. */
+/**
+ * Returns a read buffer to the pool. A fresh buffer per read would keep the garbage collector busy.
+ */
 export function* recycle(bytes: Uint8Array): Routine<void> {
   yield { effect: "recycle", buffer: bytes.buffer as ArrayBuffer };
 }
 
-/** Of bytes that a read brought and that are passed on to one more, who will recycle them too. */
+/** Adds a reference to a read buffer, for another holder that will recycle it too. */
 export function* retain(bytes: Uint8Array): Routine<void> {
   yield { effect: "retain", buffer: bytes.buffer as ArrayBuffer };
 }
 
-/** Of bytes that a read of another worker brought, and that have moved here: they can be recycled here. */
+/** Adds a read buffer that was transferred from another worker to this worker's pool. */
 export function* adopt(bytes: Uint8Array): Routine<void> {
   yield { effect: "adopt", buffer: bytes.buffer as ArrayBuffer };
 }
 
-/** The same bytes, held by nobody else; the others are given back. */
+/** Returns a private copy of the bytes, and recycles the original. */
 export function* exchange(bytes: Uint8Array): Routine<Uint8Array> {
   return need((yield { effect: "exchange", bytes }) as Outcome<Uint8Array>);
 }
 
 /**
- * For long work that goes on beside requests: whatever has come in meanwhile has its turn first. And where
- * anything has since the last rest, a moment of the processor is left to those who sent it.
+ * Lets pending requests run before long background work continues. If any have run since the last
+ * rest, also pauses for `restMs` to leave CPU time for their senders.
  */
 export function* giveWay(restMs = 0): Routine<void> {
   yield { effect: "giveWay", restMs };
 }
 
-/** True when the signal fired in time. */
+/** Returns true if the signal fired before the timeout. */
 export function* waitFor(signal: Signal, timeoutMs: number): Routine<boolean> {
   return need((yield { effect: "signal", signal, timeoutMs }) as Outcome<boolean>);
 }
 
 /**
- * For what any number of routines of one actor wait for, such as work that one of them does for all. Only those who
- * wait when it fires are woken: it remembers nothing.
+ * A signal that any number of an actor's routines can wait for. Unlike `Signal`, it only wakes the
+ * current waiters and remembers nothing.
  */
 export class SharedSignal {
   readonly #waiting = new Set<Signal>();
 
-  /** True when it fired in time. */
+  /** Returns true if the signal fired before the timeout. */
   *wait(timeoutMs: number): Routine<boolean> {
     const own = newSignal();
     this.#waiting.add(own);

@@ -1,6 +1,6 @@
-// Runs routines (routine.ts) for a worker: steps a generator, starts what it yields, and goes on when
-// the answer is there. An answer that is there at once continues the same turn, so a read from a
-// synchronous disk costs no trip through the queue.
+// Runs routines (routine.ts): steps the generator, starts each effect, and resumes with its
+// outcome. An immediate outcome continues the same turn, so a synchronous disk read skips the
+// queue.
 
 import { assert } from "../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -11,7 +11,7 @@ import type { Worker } from "./worker.ts";
 import type { Effect, Routine, Signal } from "./routine.ts";
 import type { Deadline } from "./timers.ts";
 
-/** Synchronous steps one turn may take before others get theirs. */
+/** Synchronous steps that a routine may take before yielding to other turns. */
 const STEPS_PER_TURN_MAX = 64;
 
 export class RoutineRun implements Waiter {
@@ -38,7 +38,7 @@ export class RoutineRun implements Waiter {
     this.step(undefined);
   }
 
-  /** The answer to the effect that the routine waits for. */
+  /** Receives the outcome of the effect that the routine is waiting for. */
   settle(outcome: Outcome<unknown>): void {
     if (this.stepping) this.immediate = outcome;
     else this.worker.enqueueResume(this.cell, () => this.step(outcome));
@@ -76,7 +76,7 @@ export class RoutineRun implements Waiter {
   }
 }
 
-/** Gathers the outcomes of an `all` effect and settles its waiter with the last of them. */
+/** Collects the outcomes of an `all` effect, and settles its waiter after the last one. */
 class AllWaiter {
   private readonly outcomes: Outcome<unknown>[];
   private readonly waiter: Waiter;
@@ -162,8 +162,8 @@ function startSignalWait(
 }
 
 /**
- * One routine's wait for a signal, or for the end of its time. It lets go of the routine when it is over: as
- * closures, such waits kept all that one fetch after another had in hand until the whole heap was collected.
+ * A routine's wait for a signal or timeout. Drops its reference to the routine when it ends. As
+ * closures, these waits kept every fetch's data alive until the next full garbage collection.
  */
 class SignalWait {
   private readonly worker: Worker;

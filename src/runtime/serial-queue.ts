@@ -1,5 +1,5 @@
-// A queue of routines of one actor that must not run beside each other, one at a time, in the order they
-// entered. A job deals with its own faults; what leaves one is a bug and ends the worker.
+// Runs an actor's routines one at a time, in order. Each job must handle its own faults, because an
+// uncaught one ends the worker.
 
 import type { Outbox } from "./actor.ts";
 import type { Routine } from "./routine.ts";
@@ -10,19 +10,19 @@ export class SerialQueue {
   private readonly out: Pick<Outbox<never>, "run">;
   private readonly queue: SerialJob[] = [];
   private running = false;
-  /** Number of jobs that have ended. */
+  /** Number of finished jobs. */
   finished = 0;
 
   constructor(out: Pick<Outbox<never>, "run">) {
     this.out = out;
   }
 
-  /** Jobs that have not begun. Whoever fills the queue from outside bounds it by this. */
+  /** Number of jobs that haven't started. The queue is unbounded, so callers must limit this. */
   get waiting(): number {
     return this.queue.length;
   }
 
-  /** Whether a job is under way. */
+  /** Whether a job is running. */
   get isBusy(): boolean {
     return this.running;
   }

@@ -1,27 +1,26 @@
-// A span, as tracing has it: one piece of work, when it was done and what there is to say about it. The port that takes them is
-// there only where somebody wants them.
+// ---------------------------------------------------------------- Tracing
 
 export type SpanPlace = {
-  /** 32 and 16 hexadecimal digits. */
+  /** 32 hexadecimal digits. The span ID has 16. */
   readonly traceId: string;
   readonly spanId: string;
 };
 
 export type Span = SpanPlace & {
-  /** Whose part it is; null: it begins a trace. */
+  /** The parent span's ID, or null for the root of a trace. */
   readonly parentId: string | null;
   readonly name: string;
-  /** Milliseconds since 1970, with a fraction. */
+  /** Fractional milliseconds since the Unix epoch. */
   readonly startMs: number;
   readonly durationMs: number;
   readonly attributes: Readonly<Record<string, string | number | boolean>>;
-  /** Work that it belongs to as well. */
+  /** Related spans other than the parent. */
   readonly links: readonly SpanPlace[];
-  /** What went wrong; null: nothing. */
+  /** The error, or null on success. */
   readonly error: string | null;
 };
 
-/** Never waits and never fails: what it cannot take is lost. */
+/** Never blocks or fails. Drops the spans that it can't handle. */
 export interface Spans {
   take(span: Span): void;
 }

@@ -1,21 +1,21 @@
-// The supervisor starts a node's workers, starts one anew when an exception has ended it, and says that
-// the node must end where that would be a lie: a failed assertion would only be met again, a crash of
-// the runtime leaves nothing to trust, and a second death within a minute is no accident.
+// Starts a node's workers, and restarts a worker that died from an exception. Stops the node when a
+// restart won't help: a failed assertion would recur, a runtime crash leaves nothing to trust, and
+// a second death within a minute suggests a persistent problem.
 
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
 import { failure } from "../../protocol/src/base/outcome.ts";
 import type { Step } from "../base/steps.ts";
 import type { Clock, WorkerEnd, WorkerThread, Logger, Threads } from "./ports.ts";
 
-/** A worker that dies twice within this time ends the node. */
+/** If a worker dies twice within this time, the node stops. */
 const RESTART_WINDOW_MS = 60_000;
 
 export type SupervisorEvents = {
-  /** Whether a worker that has died could be of use again: asked before it is started anew. */
+  /** Whether a dead worker should be restarted. */
   mayRestart(workerIndex: number): boolean;
-  /** A worker was started anew and is ready for requests; its actors are still to be created. */
+  /** A restarted worker is ready for requests. Its actors still have to be created. */
   restarted(workerIndex: number): void;
-  /** The node must end: no worker may be trusted, or an actor asked for it. Heard once. */
+  /** The node must stop, because a worker failed or an actor requested it. Called at most once. */
   failed(reason: string): void;
 };
 
@@ -28,7 +28,7 @@ export class Supervisor {
   private readonly settings: () => unknown;
   private readonly events: SupervisorEvents;
   private readonly places: Place[];
-  /** Nothing that happens to a worker from now on is news. */
+  /** Set once the node is stopping. Later worker exits are ignored. */
   private over = false;
 
   constructor(
@@ -52,7 +52,7 @@ export class Supervisor {
     return this.places.length;
   }
 
-  /** Starts every worker; each is done when it is ready, or has died before it was. */
+  /** Returns one step per worker, which completes when the worker is ready or has died. */
   start(): Step<null>[] {
     return this.places.map((_, index) => (done: (value: null) => void) => {
       let isTold = false;

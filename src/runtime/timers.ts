@@ -1,7 +1,6 @@
-// Deadlines: very many timers of few different lengths, nearly all of which are stopped before they
-// fire (an ask is answered, a parked fetch finds data). Deadlines of one length expire in the order
-// they were started, so each length has a linked list and one clock timer serves them all: start and stop
-// are O(1). Lengths are rounded up, which a timer that may be late allows.
+// Cheap timeouts, for the many that are canceled before they fire, such as those of calls and
+// parked fetches. Deadlines of equal length expire in start order, so each length has a linked
+// list, and one clock timer serves them all. Start and stop are O(1). Lengths are rounded up.
 
 import type { Linked } from "../base/linked-list.ts";
 import { LinkedList } from "../base/linked-list.ts";
@@ -13,7 +12,7 @@ export interface Deadline extends Linked<Deadline> {
   readonly list: LinkedList<Deadline>;
 }
 
-/** Bounds the number of lists, whatever lengths a client asks for. */
+/** Rounding limits the number of lists, whatever timeouts clients request. */
 function roundedUp(delayMs: number): number {
   const step = delayMs <= 1_000 ? 5 : delayMs <= 60_000 ? 100 : 5_000;
   return Math.min(Math.max(Math.ceil(delayMs / step) * step, step), 2 ** 31 - 1);
@@ -26,7 +25,7 @@ export class Deadlines {
   private timer: TimerHandle | undefined;
   private timerAtMs = Infinity;
 
-  /** All that falls due together expires inside one `enter`. */
+  /** Deadlines that are due together expire within one call to `enter`. */
   constructor(clock: Clock, enter: (expire: () => void) => void = (expire) => expire()) {
     this.clock = clock;
     this.enter = enter;
@@ -57,12 +56,12 @@ export class Deadlines {
     return deadline;
   }
 
-  /** Does nothing to one that has expired, or was stopped before. */
+  /** Does nothing if the deadline has expired or was already stopped. */
   stop(deadline: Deadline): void {
     deadline.list.delete(deadline);
   }
 
-  /** Forgets every deadline. */
+  /** Cancels all deadlines. */
   close(): void {
     this.lists.clear();
     if (this.timer !== undefined) this.clock.stopTimer(this.timer);

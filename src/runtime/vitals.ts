@@ -1,18 +1,18 @@
-// What a worker tells of itself beside its actors: what it has said to others, and how its thread is.
+// ---------------------------------------------------------------- Statistics
 
 import type { PeerLaneName } from "./ports.ts";
 
-/** What a worker has said to others since it began. */
+/** A worker's traffic since it started. */
 export type WorkerTraffic = {
-  /** To other workers of the node. */
+  /** Envelopes sent to other workers of the node. */
   readonly envelopesSent: number;
   readonly envelopeBytesSent: number;
-  /** With other nodes. */
+  /** Traffic with other nodes. */
   readonly lanes: Readonly<Record<PeerLaneName, LaneStats>>;
 };
 
 export type LaneStats = {
-  /** Streams that are open, and how many there were. */
+  /** Streams that are open now. */
   readonly streams: number;
   readonly streamsOpened: number;
   readonly messagesIn: number;
@@ -21,14 +21,13 @@ export type LaneStats = {
   readonly bytesOut: number;
 };
 
-/** How a worker's thread is. */
 export type ThreadVitals = {
-  /** Since it began: with nothing to do, and with something. */
+  /** Event loop time since the thread started. */
   readonly idleMs: number;
   readonly activeMs: number;
-  /** By how much its event loop was late, in the last minute or two. */
+  /** Event loop delay over the last minute or two. */
   readonly delayMs: { readonly median: number; readonly p99: number; readonly max: number };
   readonly heapBytes: number;
-  /** Of buffers. */
+  /** Memory outside the heap, mostly buffers. */
   readonly externalBytes: number;
 };

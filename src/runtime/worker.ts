@@ -1,9 +1,9 @@
-// A worker runs actors: one at a time, one message at a time, to the end. It takes messages from its
-// own actors, from other workers and from the ports, gives each actor its turn, and carries out what
-// the turn noted in its outbox. Everything one run of turns sends to another worker leaves as one post.
+// A worker runs actors, one message at a time and each to completion. It takes messages from its
+// own actors, other workers and the ports, and executes each turn's outbox afterward. All messages
+// for another worker from one run of turns are sent in one envelope.
 //
-// An exception that leaves an actor ends the whole worker: its state can no longer be trusted, and the
-// truth is on disk. Whoever started the worker hears of it and decides.
+// An exception in an actor ends the whole worker, because its state can't be trusted and can be
+// rebuilt from disk. The supervisor decides what happens next.
 
 import { assert, AssertionFailed } from "../../protocol/src/base/assert.ts";
 import type { Outcome } from "../../protocol/src/base/outcome.ts";
@@ -24,7 +24,7 @@ import { PostOffice } from "./post-office.ts";
 import { RoutineRun } from "./routines.ts";
 import { Deadlines } from "./timers.ts";
 
-/** Turns one run may take before the ports get a chance to speak. */
+/** Turns per run before yielding to I/O events. */
 const TURNS_PER_RUN_MAX = 10_000;
 
 type Handler = (args: unknown, replyTo?: ReplyTo<unknown>) => void;
@@ -40,13 +40,13 @@ export class Worker {
   readonly peers: PeerLinks;
   readonly post: PostOffice;
   private readonly environment: Environment;
-  /** Routines that were noted: each begins when the notes of the turn that noted it are carried out. */
+  /** New routines. Each starts after all notes of the turn that created it have been executed. */
   private readonly starting: RoutineRun[] = [];
   private running = false;
   private runAgain = false;
   private ended = false;
   private turnsTaken = 0;
-  /** While somebody gave way, since the last rest. */
+  /** Turns that ran during `giveWay` since the last rest. */
   private turnsBetween = 0;
 
   constructor(ports: WorkerPorts, kinds: readonly AnyKind[], events: WorkerEvents) {
@@ -76,14 +76,14 @@ export class Worker {
     });
   }
 
-  // ------------------------------------------------------------ from outside the actors
+  // ------------------------------------------------------------ external interface
 
-  /** Creates an actor; for the composition. Actors do it through their outbox. */
+  /** Creates an actor from outside. Actors use their outbox instead. */
   spawn<Settings>(kind: { readonly kind: string }, key: string, settings: Settings): void {
     this.enter(() => this.create(kind.kind, key, settings));
   }
 
-  /** Asks an actor from outside, for the control plane and tests. */
+  /** Calls an actor from outside, for control requests and tests. */
   askFromOutside<R>(
     to: ActorRef<Protocol>,
     kind: string,
@@ -112,14 +112,14 @@ export class Worker {
     return { envelopesSent, envelopeBytesSent, lanes: this.peers.stats() };
   }
 
-  /** Ends every actor and connection without further ado. */
+  /** Stops all actors and closes all connections immediately. */
   stop(detail = "stopped"): void {
     this.finish({ kind: "stopped", detail });
   }
 
   // ------------------------------------------------------------ turns
 
-  /** Lets something happen inside the worker and then gives every actor concerned its turn. */
+  /** Runs an external event inside the worker, then all the turns that it causes. */
   enter(happening: () => void): void {
     if (this.ended) return;
     if (this.running) return happening();
@@ -139,7 +139,7 @@ export class Worker {
     this.queue.push({ cell, resume });
   }
 
-  /** Lets others have their turns before it goes on (`giveWay` of routine.ts). */
+  /** Implements `giveWay` from routine.ts. */
   giveWay(restMs: number, goOn: () => void): void {
     const { clock } = this.ports;
     const before = this.turnsTaken;
@@ -195,7 +195,7 @@ export class Worker {
     }
   }
 
-  /** Carries out what the actor noted, in order. No actor takes a step of its own meanwhile. */
+  /** Executes an actor's notes in order. No turn runs meanwhile. */
   carryOut(cell: Cell): void {
     if (cell.notes.length === 0) return;
     const notes = cell.notes;
@@ -207,8 +207,8 @@ export class Worker {
   }
 
   /**
-   * The first step of a routine sees what the whole turn did to the actor's state. So what it notes comes
-   * behind everything that the turn noted.
+   * A routine's first step sees the state after the whole turn, so its notes must come after all of
+   * that turn's notes.
    */
   startRoutines(): void {
     for (let next = this.starting.shift(); next !== undefined; next = this.starting.shift()) {
@@ -304,7 +304,7 @@ export class Worker {
     cell.held.clear();
   }
 
-  /** Ends what an actor had running. */
+  /** Releases an actor's timers, sockets and peer streams. */
   private bury(cell: Cell): void {
     cell.alive = false;
     for (const timer of cell.timers.values()) this.ports.clock.stopTimer(timer);
@@ -313,7 +313,7 @@ export class Worker {
     this.peers.release(cell);
   }
 
-  // ------------------------------------------------------------ the end
+  // ------------------------------------------------------------ shutdown
 
   private escape(error: unknown, turn: Turn | undefined): void {
     if (this.ended) return;

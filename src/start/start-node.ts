@@ -216,8 +216,8 @@ function poolThreadsMax(options: StartNodeOptions, log: Logger): number {
   const isTooSmall = config.logDirectories.length > 1 && heldByOne >= threads;
   if (isTooSmall || (hasAside(options) && shares > threads)) {
     const why =
-      "there are too few threads for file operations, so that a disk that hangs may delay the others: " +
-      `set UV_THREADPOOL_SIZE=${poolThreadsWanted(shares)} in the environment that the process starts with`;
+      "there are too few threads for file operations, so one hung disk can delay the others: " +
+      `set UV_THREADPOOL_SIZE=${poolThreadsWanted(shares)} in the environment before starting the process`;
     log.write("warn", why, { threads, workers });
   }
   return eachMax;
@@ -248,7 +248,7 @@ export async function nodeTlsOf({ nodeId, quorum }: BrokerSettings): Promise<Nod
 function tellOfNamelessNodes({ quorum, listeners }: BrokerSettings, log: Logger): void {
   if (quorum.listen === null || !listeners.some(({ security }) => knowsClients(security))) return;
   const event =
-    "other nodes need no certificate with their id, so that whoever reaches the controller's listener may pass for one; gofka secure makes such certificates";
+    "nodes aren't identified by certificate, so anything that reaches the controller listener can impersonate one; run gofka secure to create node certificates";
   log.write("warn", event, {});
 }
 
@@ -270,7 +270,7 @@ async function followAllTokenKeys(
         read: (text) => node.tokenKeysRead(name, text),
         failed: (reason) => {
           const event =
-            "the keys that sign tokens cannot be fetched, and those fetched before stay in use";
+            "failed to fetch the token signing keys; the previous keys stay in use";
           log.write("error", event, { listener: name, url: tokens.jwksUrl, reason });
         },
       });
@@ -287,7 +287,7 @@ function tellOfOpenListener({ listeners }: BrokerSettings, log: Logger): void {
   );
   if (open === undefined) return;
   const event =
-    "whoever reaches this listener can use it without a login; gofka secure --dir secrets makes what is needed for logins and TLS";
+    "this listener has no authentication; run gofka secure --dir secrets to set up logins and TLS";
   log.write("warn", event, { listener: open.name, host: open.host, port: open.port });
 }
 

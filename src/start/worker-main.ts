@@ -132,8 +132,8 @@ function warnOfMissingNative(log: Logger, warnedOf: Uint8Array): void {
     if (Atomics.exchange(warnedOf, nativePackages.indexOf(name), 1) === 1) return;
     const system = `${process.platform}-${process.arch}`;
     const event =
-      `the package ${name} is installed without its native code for ${system}, and slower JavaScript takes its place: ` +
-      "run npm install again on this system, without leaving out optional packages";
+      `the package ${name} is installed without its native code for ${system}, so a slower JavaScript version is used: ` +
+      "run npm install again on this system, including optional packages";
     log.write("warn", event, {});
   });
 }

@@ -72,7 +72,7 @@ describe("TLS between nodes", () => {
       "a node that believes another authority",
       ours,
       testTls("authority", "stranger"),
-      /^(it does not believe this node's certificate)?$/,
+      /^(it does not trust this node's certificate)?$/,
     ],
     ["a node without TLS", ours, null, /^it does not speak TLS: a node needs SSL/],
     ["a node with TLS where there is none", null, ours, /^$/],

@@ -86,7 +86,7 @@ describe("a TLS handshake", () => {
     await until("all are closed", () => begun.every(({ closed }) => closed));
     assert.deepEqual(
       refusals,
-      Array.from(begun, () => "the TLS handshake takes too long"),
+      Array.from(begun, () => "the TLS handshake timed out"),
     );
     assert.equal(letIn(), 0);
   });

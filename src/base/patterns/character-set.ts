@@ -1,16 +1,17 @@
-// Sets of characters: one mark for each of the 128 of ASCII, and one for all others together. Topics are named in ASCII
-// only. In other names, what stands for anything matches the others as well; one of them by itself matches nothing.
+// Character sets with one entry per ASCII character, and one for all other characters together.
+// Topic names are ASCII. In other names, a wildcard matches non-ASCII characters, but a non-ASCII
+// literal matches nothing.
 
 export const ALPHABET_SIZE = 129;
 const OTHERS = ALPHABET_SIZE - 1;
 const LAST_CODE_POINT = 0x10_ffff;
 
-/** Where a set has its mark for a character. */
+/** Returns a character's index in a set. */
 export function placeIn(charCode: number): number {
   return Math.min(charCode, OTHERS);
 }
 
-/** By character code: 1 is in, 0 is not. */
+/** Indexed by character code. 1 means that the character is in the set. */
 export type CharacterSet = Uint8Array;
 
 export function setOf(holds: (character: string) => boolean): CharacterSet {
@@ -21,7 +22,7 @@ export function setOf(holds: (character: string) => boolean): CharacterSet {
 
 export const everything: CharacterSet = new Uint8Array(ALPHABET_SIZE).fill(1);
 
-/** One character, or none when it lies outside the alphabet. */
+/** Returns a set of one character. The set is empty for a non-ASCII character. */
 export function single(codePoint: number): CharacterSet {
   return range(codePoint, codePoint);
 }
@@ -41,7 +42,7 @@ export function union(sets: readonly CharacterSet[]): CharacterSet {
   return all;
 }
 
-/** With every letter in both its cases. */
+/** Adds both cases of every letter in the set. */
 export function folded(set: CharacterSet): CharacterSet {
   const both = set.slice();
   for (let upper = 0x41; upper <= 0x5a; upper++) {
@@ -54,14 +55,14 @@ export function folded(set: CharacterSet): CharacterSet {
 
 export const wordCharacters = setOf((character) => /\w/.test(character));
 
-/** `\d` and the like. */
+/** `\d`, `\s` and `\w`. */
 export const perlClasses: ReadonlyMap<string, CharacterSet> = new Map([
   ["d", setOf((character) => /\d/.test(character))],
   ["s", setOf((character) => /[\t\n\f\r ]/.test(character))],
   ["w", wordCharacters],
 ]);
 
-/** `[:alpha:]` and the like. */
+/** POSIX classes, such as `[:alpha:]`. */
 export const posixClasses: ReadonlyMap<string, CharacterSet> = new Map(
   (
     [
@@ -83,7 +84,7 @@ export const posixClasses: ReadonlyMap<string, CharacterSet> = new Map(
   ).map(([name, characters]) => [name, setOf((character) => characters.test(character))]),
 );
 
-/** `\p{name}`: a general category or a script of Unicode; undefined when there is no such thing. */
+/** Returns the Unicode category or script for `\p{name}`, or undefined if it's unknown. */
 export function unicodeClass(name: string): CharacterSet | undefined {
   if (name === "Any") return everything;
   if (!/^[A-Za-z_]+$/.test(name)) return undefined;
@@ -92,7 +93,7 @@ export function unicodeClass(name: string): CharacterSet | undefined {
       const characters = new RegExp(`\\p{${property}=${name}}`, "u");
       return setOf((character) => characters.test(character));
     } catch {
-      // No such category; it may be a script.
+      // Not a category, so try it as a script.
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-// A place in the text of a pattern, in whole characters.
+// A position in a pattern's text, in code points.
 
 export class Cursor {
   readonly #characters: readonly string[];
@@ -12,7 +12,7 @@ export class Cursor {
     return this.at >= this.#characters.length;
   }
 
-  /** The character `ahead` of the next one; "" past the end. */
+  /** Returns the character `ahead` positions from here, or "" past the end. */
   peek(ahead = 0): string {
     return this.#characters[this.at + ahead] ?? "";
   }
@@ -25,14 +25,16 @@ export class Cursor {
     this.at += count;
   }
 
-  /** Skips a character if it comes next. */
+  /** Consumes the character if it comes next. */
   take(character: string): boolean {
     const isNext = this.peek() === character;
     if (isNext) this.at++;
     return isNext;
   }
 
-  /** What stands before the next `end`, which is skipped as well; undefined when there is none. */
+  /**
+   * Consumes through the next `end` and returns the text before it. Undefined if `end` is missing.
+   */
   until(end: string): string | undefined {
     const index = this.find(end);
     if (index === undefined) return undefined;
@@ -41,7 +43,7 @@ export class Cursor {
     return text;
   }
 
-  /** Where a text comes next. */
+  /** Returns the index of the next occurrence of `text`. */
   find(text: string): number | undefined {
     const wanted = Array.from(text);
     for (let i = this.at; i + wanted.length <= this.#characters.length; i++) {
@@ -56,7 +58,7 @@ export class Cursor {
     return text;
   }
 
-  /** What has been read since. */
+  /** Returns the text consumed since `start`. */
   from(start: number): string {
     return this.#characters.slice(start, this.at).join("");
   }

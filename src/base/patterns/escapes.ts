@@ -1,4 +1,4 @@
-// The parts of RE2's syntax that begin with a backslash or stand in brackets.
+// ------------------------------------------------------------ escapes and bracket expressions
 
 import type { CharacterSet } from "./character-set.ts";
 import {
@@ -25,7 +25,9 @@ const controls: ReadonlyMap<string, number> = new Map([
   ["v", 11],
 ]);
 
-/** `\d`, `\pN`, `\P{Greek}`; undefined, and nothing read, when no such class begins here. */
+/**
+ * Reads `\d`, `\pN` or `\P{Greek}`. Returns undefined and consumes nothing if no class starts here.
+ */
 export function readEscapedClass(cursor: Cursor): CharacterSet | undefined {
   if (cursor.peek() !== "\\") return undefined;
   const letter = cursor.peek(1);
@@ -49,7 +51,7 @@ export function readEscapedClass(cursor: Cursor): CharacterSet | undefined {
   return isNegated === (letter === "P") ? set : negated(set);
 }
 
-/** One character that is written with a backslash; the cursor stands on it. */
+/** Reads an escaped character. The cursor must be at the backslash. */
 export function readEscapedCharacter(cursor: Cursor): number {
   const start = cursor.at;
   cursor.skip(1);
@@ -65,7 +67,7 @@ export function readEscapedCharacter(cursor: Cursor): number {
 function codePointOf(letter: string, cursor: Cursor): number | undefined {
   const control = controls.get(letter);
   if (control !== undefined) return control;
-  // A digit alone would be a reference back, which no linear-time engine has.
+  // A single digit would be a backreference, which linear-time engines don't support.
   if (letter === "0" || (/[1-7]/.test(letter) && /[0-7]/.test(cursor.peek()))) {
     let digits = letter;
     while (digits.length < 3 && /[0-7]/.test(cursor.peek())) digits += cursor.next();
@@ -88,13 +90,13 @@ function bracedHex(cursor: Cursor): string {
   return cursor.until("}") ?? "";
 }
 
-/** `[...]`; the cursor stands on the bracket. */
+/** Reads `[...]`. The cursor must be at the opening bracket. */
 export function readBrackets(cursor: Cursor, ignoreCase: boolean): CharacterSet {
   const start = cursor.at;
   cursor.skip(1);
   const isNegated = cursor.take("^");
   const sets: CharacterSet[] = [];
-  // A closing bracket that comes first is a character like others.
+  // A leading `]` is a literal.
   for (let isFirst = true; isFirst || cursor.peek() !== "]"; isFirst = false) {
     if (cursor.isDone()) throw new PatternError(`missing closing ]: \`${cursor.from(start)}\``);
     sets.push(readPosixClass(cursor) ?? readEscapedClass(cursor) ?? readRange(cursor, start));

@@ -1,5 +1,5 @@
-// Parses a subscription pattern in RE2's syntax, which is what Kafka's coordinator speaks (KIP-848):
-// Perl's without look-around and references back, the two that need more than linear time.
+// Parses a subscription pattern in RE2 syntax, which Kafka's group coordinator uses (KIP-848).
+// That's Perl's syntax without lookaround and backreferences, which need more than linear time.
 
 import { everything, folded, negated, single } from "./character-set.ts";
 import { Cursor } from "./cursor.ts";
@@ -21,7 +21,7 @@ const places: ReadonlyMap<string, Place> = new Map([
 
 const allButNewline = negated(single(10));
 
-/** Raises a PatternError for what is no pattern. */
+/** Throws a PatternError for an invalid pattern. */
 export function parsePattern(text: string): Node {
   const parser = new Parser(text);
   return parser.parse();
@@ -43,7 +43,7 @@ class Parser {
     return node;
   }
 
-  /** Up to the end or the closing parenthesis. */
+  /** Parses alternatives up to the end or a closing parenthesis. */
   #choice(depth: number): Node {
     if (depth > MAX_DEPTH) throw new PatternError("expression nests too deeply");
     const items = [this.#sequence(depth)];
@@ -78,7 +78,7 @@ class Parser {
     return items.length === 1 ? items[0]! : { kind: "sequence", items };
   }
 
-  /** One atom; more of quoted text; none of a change of flags. */
+  /** Usually returns one atom. Quoted text gives several, and a flag group gives an empty list. */
   #atoms(depth: number): readonly Node[] {
     const cursor = this.#cursor;
     switch (cursor.peek()) {
@@ -127,7 +127,7 @@ class Parser {
     return this.#flags.ignoreCase ? folded(set) : set;
   }
 
-  /** `(...)` in all its forms; flags hold until the group that they stand in ends. */
+  /** Parses any form of `(...)`. Flags apply until the end of the enclosing group. */
   #group(depth: number): readonly Node[] {
     const cursor = this.#cursor;
     const start = cursor.at;
@@ -143,7 +143,7 @@ class Parser {
     return [node];
   }
 
-  /** What follows `(?`; false when it was flags alone. */
+  /** Parses what follows `(?`. Returns false if it only sets flags. */
   #groupKind(start: number): boolean {
     const cursor = this.#cursor;
     const hasName = cursor.peek() === "P" && cursor.peek(1) === "<";
@@ -158,21 +158,21 @@ class Parser {
     for (;;) {
       const letter = cursor.next();
       if (letter === ":" || letter === ")") {
-        // Flags of a group are set for it alone: the caller restores what was before.
+        // The caller restores the outer flags when a group ends.
         this.#flags = flags;
         return letter === ":";
       }
       if (letter === "-" && isOn) isOn = false;
       else if (letter === "i") flags = { ...flags, ignoreCase: isOn };
       else if (letter === "s") flags = { ...flags, dotIsAll: isOn };
-      // A topic name has one line, and lazy or greedy, the same texts match as a whole.
+      // Neither flag matters: topic names have one line, and greediness can't change a full match.
       else if (letter !== "m" && letter !== "U") {
         throw new PatternError(`invalid or unsupported Perl syntax: \`${cursor.from(start)}\``);
       }
     }
   }
 
-  /** Reads a repetition operator; undefined, and nothing read, when none comes next. */
+  /** Reads a repetition operator. Returns undefined and consumes nothing if there isn't one. */
   #repeat(): { readonly least: number; readonly most: number } | undefined {
     const cursor = this.#cursor;
     const start = cursor.at;
@@ -184,7 +184,7 @@ class Parser {
     } else if (operator === "{") {
       bounds = this.#counts();
       if (bounds === undefined) {
-        // Braces that hold no counts are characters like others.
+        // Braces without counts are literals.
         cursor.at = start;
         return undefined;
       }

@@ -1,6 +1,6 @@
-// A compiled subscription pattern. All ways of matching are followed side by side, one character at
-// a time (Thompson 1968), so the time is bounded by the program's length times the text's, whatever
-// a client sends. Only whole matches count, as Kafka's coordinator has it (TopicRegexResolver).
+// Compiles and matches subscription patterns. The matcher follows all alternatives in parallel, one
+// character at a time (Thompson 1968). Whatever a client sends, the time is bounded by the
+// program's length times the text's. Only full matches count, as in Kafka's `TopicRegexResolver`.
 
 import { placeIn, wordCharacters } from "./character-set.ts";
 import { parsePattern } from "./parse.ts";
@@ -11,7 +11,7 @@ import { PatternError } from "./syntax.ts";
 
 export class NamePattern {
   readonly #program: Program;
-  /** The instructions that wait for the next character, and those found for the one after it. */
+  /** The threads for the current character and for the next. */
   #now: Threads;
   #then: Threads;
 
@@ -21,7 +21,7 @@ export class NamePattern {
     this.#then = new Threads(program);
   }
 
-  /** The pattern, or why it is none, in RE2's words. */
+  /** Returns the pattern, or RE2's error message. */
   static compile(text: string): NamePattern | { readonly problem: string } {
     try {
       return new NamePattern(compilePattern(parsePattern(text)));
@@ -50,13 +50,15 @@ export class NamePattern {
   }
 }
 
-/** A set of instructions that wait for a character, with all that is reached without reading one. */
+/**
+ * The instructions waiting for a character, including all those reachable without consuming one.
+ */
 class Threads {
   count = 0;
   hasMatch = false;
   readonly waiting: Int32Array;
   readonly #program: Program;
-  /** By instruction: the round in which it was last reached. */
+  /** The round in which each instruction was last reached. */
   readonly #reached: Int32Array;
   readonly #pending: number[] = [];
   #round = 0;

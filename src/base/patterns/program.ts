@@ -1,26 +1,25 @@
-// A parsed pattern as a program for the matcher: Thompson's construction, in flat arrays. The length
-// of the program bounds both memory and, times the length of the text, the time of a match.
+// ------------------------------------------------------------ compiling (Thompson's construction)
 
 import { assert } from "../../../protocol/src/base/assert.ts";
 import type { CharacterSet } from "./character-set.ts";
 import type { Node, Place } from "./syntax.ts";
 import { PatternError } from "./syntax.ts";
 
-/** A pattern that unfolds to more is refused: 10,000 topics are then matched within a second. */
+/** Larger programs are rejected. At this size, matching 10,000 topics takes under a second. */
 const MAX_INSTRUCTIONS = 2000;
 
 export const Op = { SET: 0, SPLIT: 1, PLACE: 2, MATCH: 3 } as const;
 
 export type Instruction =
   | { readonly op: typeof Op.SET; readonly set: CharacterSet; next: number }
-  /** Goes on at both. */
+  /** Continues at both targets. */
   | { readonly op: typeof Op.SPLIT; next: number; other: number }
   | { readonly op: typeof Op.PLACE; readonly place: Place; next: number }
   | { readonly op: typeof Op.MATCH };
 
 export type Program = { readonly instructions: readonly Instruction[]; readonly start: number };
 
-/** Raises a PatternError for a pattern that is too large. */
+/** Throws a PatternError if the pattern is too large. */
 export function compilePattern(node: Node): Program {
   const assembler = new Assembler();
   const match = assembler.add({ op: Op.MATCH });
@@ -28,7 +27,7 @@ export function compilePattern(node: Node): Program {
   return { instructions: assembler.instructions, start };
 }
 
-/** Builds from the back: what comes next is known when a part is emitted, its own start is told. */
+/** Emits back to front: each part takes its successor's index, and returns its own. */
 class Assembler {
   readonly instructions: Instruction[] = [];
 
@@ -67,7 +66,7 @@ class Assembler {
       split.other = body;
       start = loop;
     } else {
-      // Each further one only after the one before: x{0,2} is (x(x)?)?.
+      // Optional repetitions nest: x{0,2} becomes (x(x)?)?.
       for (let i = least; i < most; i++) {
         start = this.add({ op: Op.SPLIT, next, other: this.emit(item, start) });
       }

@@ -1,5 +1,5 @@
-// What V8 has compiled is kept for the next start, where the process has a folder for it
-// (`module.enableCompileCache`). A thread does not take that over by itself, so it is told.
+// Passes the process's compile cache directory (`module.enableCompileCache`) to new threads, which
+// don't inherit it.
 //
 // Runs on: worker thread, main thread.
 
@@ -10,18 +10,20 @@ import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 
 const FOLDER = "gofka: folder of compiled code";
 
-/** Told in a thread when its start is over: what it has compiled by then the next one will need. */
+/**
+ * Published when a thread has finished starting, and so has compiled what the next startup needs.
+ */
 export const startIsOver = channel("gofka: start is over");
 
-/** Undefined if the process has none. Deno has no such function. */
+/** Returns undefined if there's no cache. Deno lacks this function. */
 export function compileCacheFolder(): string | undefined {
   return module.getCompileCacheDir?.();
 }
 
-/** To threads that begin from now on. */
+/** Applies to threads started after this call. */
 export function passCompileCacheOn(): void {
   const made = compileCacheFolder();
-  // Node names the folder that it made in the one it was given.
+  // Node returns a subdirectory of the directory that it was given.
   if (made !== undefined) setEnvironmentData(FOLDER, dirname(made));
 }
 

@@ -1,9 +1,9 @@
-// The Threads port without threads: workers run on the calling thread. Fastest to start and smallest,
-// for a node embedded in a test process. Workers are joined by the very same ports as elsewhere, so
-// nothing an actor could notice is different.
+// A Threads adapter that runs workers on the calling thread. It starts fastest and uses the least
+// memory, which suits a node embedded in a test. Workers are connected by the same ports as on real
+// threads, so actors can't tell the difference.
 //
-// A worker that dies is replaced like any other; what lies outside its actors (an exception in the
-// embedding program, memory) is the embedding program's own.
+// A dead worker is replaced as usual. Failures outside its actors, such as running out of memory,
+// are up to the embedding program.
 //
 // Runs on: main thread.
 
@@ -34,7 +34,7 @@ export type InlineThreadsOptions = {
   readonly workerCount: number;
   readonly log: Logger;
   readonly jobs?: Jobs;
-  /** Default: the real one. */
+  /** Default: the real clock. */
   readonly clock?: Clock;
 };
 
@@ -63,7 +63,7 @@ export function createInlineThreads(options: InlineThreadsOptions): Threads {
         },
       });
       workers.set(workerIndex, worker);
-      // Plain data here too: what a thread could not be given must fail here as well.
+      // Clone the settings, so that anything a real thread would reject fails here too.
       worker.start(options, structuredClone(settings));
       return worker;
     },
@@ -111,7 +111,7 @@ class InlineWorker implements WorkerThread {
   stop(drainMs: number, done: () => void): void {
     if (this.over) return void setImmediate(done);
     this.unanswered.add(done);
-    // A worker that is stopped before it could start has nothing to stop.
+    // The worker may not have been created yet.
     setImmediate(() => {
       const end = (): void => this.finish({ kind: "stopped", detail: "stopped" });
       if (this.running === undefined) end();
@@ -142,7 +142,7 @@ class InlineWorker implements WorkerThread {
     if (this.over) return;
     this.over = true;
     this.links.close();
-    // Not within the dying worker's own turn.
+    // Defer until the dying worker's turn is over.
     setImmediate(() => {
       this.events.ended(end);
       for (const settle of this.unanswered) settle();

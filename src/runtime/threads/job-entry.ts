@@ -1,4 +1,4 @@
-// One job in a thread of the job pool.
+// The Piscina task that runs one job.
 //
 // Runs on: job thread.
 
@@ -11,17 +11,16 @@ import type { JobModule } from "./worker-module.ts";
 
 export type JobTask = { readonly jobModule: string; readonly job: Job };
 
-/** The job's bytes, or the fault that came instead. */
 export type JobResult = Uint8Array | Fault;
 
-/** As Piscina loads this file: scripts whose compiled code is kept have no `import()`. */
+/** Uses `require`, because scripts loaded from the code cache can't use `import()`. */
 const load = createRequire(import.meta.url);
 
 export default function runOneJob({ jobModule, job }: JobTask): unknown {
   const { runJob } = load(fileURLToPath(jobModule)) as JobModule;
   const outcome = runJob(job);
   if (!outcome.ok) return outcome;
-  // Whatever view the job answered with, only its own bytes travel, and they move.
+  // The result may be a view of a larger buffer. Transfer only its own bytes.
   const { value } = outcome;
   const whole = value.byteLength === value.buffer.byteLength;
   return move(whole ? value : value.slice());

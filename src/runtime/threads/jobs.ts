@@ -1,6 +1,6 @@
-// The real Jobs port: a small Piscina pool of its own, started when the first job comes and gone
-// again when it has been idle. The pool lives beside the supervisor; a worker thread reaches it through
-// a port. A job's input is copied once on its way, its result moves.
+// The real Jobs port: a small Piscina pool that starts on the first job and ends its threads when
+// idle. The pool lives on the main thread, and workers reach it through a MessagePort. A job's
+// input is copied once, and its result is transferred.
 //
 // Runs on: main thread (JobPool), worker thread (PortJobs).
 
@@ -13,7 +13,7 @@ import type { Job, Jobs } from "../ports.ts";
 import type { JobResult, JobTask } from "./job-entry.ts";
 import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 
-/** Jobs that may wait for a thread before more are turned away. */
+/** Maximum pending jobs. Further jobs fail with `mailboxFull`. */
 const WAITING_MAX = 1_000;
 const IDLE_MS = 30_000;
 
@@ -33,20 +33,20 @@ export class JobPool implements Jobs {
   }
 
   run(job: Job, done: (outcome: Outcome<Uint8Array>) => void): void {
-    // A view may be a small part of a large buffer, and a port would copy all of that.
+    // The input may be a view of a large buffer, which a port would copy in full.
     this.runOwn({ ...job, input: job.input.slice() }, done);
   }
 
-  /** The input is ours, and is all of its buffer. */
+  /** The input must span its whole buffer, which is transferred. */
   private runOwn(job: OwnJob, done: (outcome: Outcome<Uint8Array>) => void): void {
     if (this.waiting >= WAITING_MAX) {
-      setImmediate(() => done(failure("mailboxFull", `${WAITING_MAX} jobs wait already`)));
+      setImmediate(() => done(failure("mailboxFull", `${WAITING_MAX} jobs are already waiting`)));
       return;
     }
     void this.runAndTell(job, done);
   }
 
-  /** Jobs of a worker thread come through this port. */
+  /** Runs the jobs that a worker thread sends through this port. */
   serve(port: MessagePort): void {
     port.on("message", ({ id, job }: JobRequest) => {
       this.runOwn(job, (outcome) => {
@@ -101,7 +101,7 @@ export class JobPool implements Jobs {
       atomics: "disabled",
       recordTiming: false,
     });
-    // A thread that dies idle is replaced when it is needed again.
+    // A thread that dies while idle is replaced on demand.
     pool.on("error", () => {});
     return pool;
   }
@@ -111,7 +111,7 @@ type OwnJob = Job & { readonly input: Uint8Array<ArrayBuffer> };
 type JobRequest = { readonly id: number; readonly job: OwnJob };
 type JobReply = { readonly id: number; readonly outcome: Outcome<Uint8Array> };
 
-/** The pool as a worker thread sees it. */
+/** A worker thread's client for the pool. */
 export class PortJobs implements Jobs {
   private readonly port: MessagePort;
   private readonly waiting = new Map<number, (outcome: Outcome<Uint8Array>) => void>();
@@ -134,7 +134,7 @@ export class PortJobs implements Jobs {
   }
 }
 
-/** Where no job module was given. */
+/** Refuses every job. Used when there's no job module. */
 export const noJobs: Jobs = {
   run: (job, done) =>
     void setImmediate(() => done(failure("refused", `no job module, hence no job ${job.name}`))),

@@ -1,6 +1,6 @@
-// The real Links port: one MessagePort per pair of workers. A pair's ports are made anew whenever one
-// of the two workers is, so nothing sent to or by an earlier incarnation can reach a later one, and a
-// port that closes says, after everything that came through it, that its worker is gone.
+// The real Links port: one MessageChannel per pair of workers. A restarted worker gets new
+// channels, so an earlier incarnation's messages can't reach it. A port's close event comes after
+// all its messages, and means that the other worker is gone.
 //
 // Runs on: worker thread.
 
@@ -9,7 +9,6 @@ import { receiveMessageOnPort } from "node:worker_threads";
 import { assert } from "../../../protocol/src/base/assert.ts";
 import type { Envelope, LinkEvents, Links } from "../ports.ts";
 
-/** An envelope on a port: its head, then its blobs. */
 type PostedEnvelope = readonly [head: Uint8Array, ...blobs: Uint8Array[]];
 
 type WorkerNumbers = Pick<Links, "workerCount" | "asideIndex">;
@@ -46,8 +45,8 @@ export class PortLinks implements Links {
   }
 
   /**
-   * The other worker has started, perhaps not for the first time. That is told on another port than the
-   * envelopes come by, and so may be heard before the last words of its predecessor.
+   * Connects a worker that has started or restarted. This notice arrives on a different port, so it
+   * can overtake the previous incarnation's last messages. Those are drained first.
    */
   connect(workerIndex: number, port: MessagePort): void {
     this.hearOut(workerIndex);

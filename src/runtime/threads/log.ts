@@ -1,6 +1,6 @@
-// The real Log port: pino, one structured line per event, always to stderr because stdout is for the
-// ready line alone. Every thread writes for itself and at once: what a dying thread has to say is
-// what one needs most, and nothing may wait for another thread to print it.
+// The real Log port: pino, with one structured line per event. Logs go to stderr, since stdout is
+// reserved for the ready line. Each thread writes synchronously, because a dying thread's last
+// lines matter most.
 //
 // Runs on: worker thread, main thread.
 
@@ -9,22 +9,22 @@ import type { Logger, LogLevel } from "../ports.ts";
 
 const STDERR = 2;
 const UNWRITTEN_CHARACTERS_MAX = 1024 * 1024;
-/** Of 100 ms each, for a pipe that is full. */
+/** Retries on a full pipe, 100 ms each. */
 const WAITS_MAX = 3;
 
 export type LogOptions = {
   readonly level: LogLevel | "silent";
-  /** Coloured lines for people instead of JSON; left out: when stderr is a terminal. */
+  /** Write colored text instead of JSON. Default: true if stderr is a terminal. */
   readonly pretty?: boolean;
 };
 
-/** `bindings` are part of every line: which worker, which node. */
+/** `bindings`, such as the node ID or worker index, are added to every line. */
 export async function createLog(
   options: LogOptions,
   bindings: Readonly<Record<string, unknown>> = {},
 ): Promise<Logger> {
   if (options.level === "silent") return { write: () => {} };
-  // By default, which alone is the same whether it has been bundled or not.
+  // Only the default export is the same in bundled and unbundled builds.
   const { default: pino } = await import("pino");
   const settings = {
     level: options.level,
@@ -36,7 +36,7 @@ export async function createLog(
   return { write: (level, event, fields) => logger[level](fields, event) };
 }
 
-/** Synchronous: no line is lost at the end of a thread or process. */
+/** The stream is synchronous, so no line is lost when a thread or the process exits. */
 async function openStream(pretty: boolean): Promise<{ write(line: string): unknown }> {
   const stderr = await openStderr();
   if (!pretty) return stderr;
@@ -50,8 +50,8 @@ async function openStream(pretty: boolean): Promise<{ write(line: string): unkno
 }
 
 /**
- * A log that cannot be written (its disk is full, its reader or terminal has gone) is no reason to end. Lines
- * wait for the next one that can be written; beyond a bound they are lost.
+ * Ignores write errors, such as a full disk or a closed pipe. Unwritten lines are buffered up to a
+ * limit and sent with the next successful write.
  */
 async function openStderr() {
   const { default: pino } = await import("pino");
@@ -60,7 +60,7 @@ async function openStderr() {
     dest: STDERR,
     sync: true,
     maxLength: UNWRITTEN_CHARACTERS_MAX,
-    // The thread stands still while it waits, so it does not wait for a reader that reads nothing.
+    // Retrying blocks the thread, so give up on a reader that isn't reading.
     retryEAGAIN: () => waits-- > 0,
   });
   stream.on("write", (bytes) => {

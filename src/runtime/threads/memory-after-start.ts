@@ -1,14 +1,10 @@
-// Gives back what a start has used. V8 frees what is dead when it needs the room, and keeps the pages for
-// later: what was needed once, to load code and to open what is there, stays with the process for as long
-// as nothing happens in it. So when the start's work is over and a thread has nothing to do, its heap is
-// collected and shrunk, which takes some tens of milliseconds of that idle time.
+// Returns the memory used during startup to the OS. V8 only collects when it needs space, so an
+// idle process would keep it forever. Once a thread is idle after startup, its heap is collected
+// and shrunk, which takes tens of milliseconds and saves 8 MiB (benchmark `memory`).
 //
-// Only then: a heap that is shrunk loses what V8 has learnt of running code. After a load that has made
-// code hot, the next requests took twice as long, and the slowest of a hundred five times.
-//
-// Only in processes that are the node's own: a program that a node is embedded in has its V8 to itself.
-//
-// Saves 8 MiB of an idle node; shown by the bench's row `memory`.
+// This happens only right after startup, because shrinking discards V8's optimization data. After
+// real load, it made the next requests twice as slow, and the p99 five times. It's also off for
+// embedded nodes, whose V8 belongs to the host program.
 //
 // Runs on: worker thread, main thread.
 
@@ -20,24 +16,24 @@ import { clearInterval, setInterval, setTimeout } from "../../../protocol/src/ba
 import { startIsOver } from "./compile-cache.ts";
 
 const LOOK_EVERY_MS = 500;
-/** Of the time between two looks: who was busy for less is at rest. */
+/** A thread that was busy for less than this between two checks is idle. */
 const REST_MS = 5;
-/** Who has not come to rest by then works for clients. */
+/** A thread that isn't idle after this many checks is serving clients. */
 const LOOKS_MAX = 20;
 
-/** What threads inherit when they begin. */
+/** Key of the environment data that new threads inherit. */
 const IS_ALLOWED = "gofka: memory may be given back";
 
 type Collect = (how: object) => void;
 
-/** In this thread and in those that begin from now on. For a process that is the node's own. */
+/** Enables shrinking for this thread and later ones. Only for a process that the node owns. */
 export function allowGivingMemoryBack(): void {
   setEnvironmentData(IS_ALLOWED, true);
 }
 
 /**
- * Once, when the thread comes to rest soon after now, where that is allowed; keeps no process alive. What was
- * compiled is kept before: V8's flags are changed then, and it forgets what has not run for a while.
+ * Shrinks the heap once, if that's allowed and the thread goes idle soon. Doesn't keep the process
+ * alive. The code cache is saved first, because shrinking changes V8's flags and drops unused code.
  */
 export function giveMemoryBackAfterStart(): void {
   setTimeout(() => startIsOver.publish(undefined), LOOK_EVERY_MS).unref();
@@ -50,7 +46,7 @@ export function giveMemoryBackAfterStart(): void {
     const busyMs = performance.eventLoopUtilization(now, before).active;
     before = now;
     looks += 1;
-    // Not at the first look: other threads have to keep theirs too.
+    // Skip the first check, so that other threads can save their code caches too.
     if (looks === 1) return;
     const isAtRest = busyMs < REST_MS;
     if (isAtRest || looks === LOOKS_MAX) clearInterval(timer);
@@ -59,15 +55,15 @@ export function giveMemoryBackAfterStart(): void {
   timer.unref();
 }
 
-/** What this thread has let go of, at once, where that is allowed. For one that is at rest. */
+/** Shrinks the heap now, if that's allowed. Call it only on an idle thread. */
 export function giveMemoryBack(): void {
   if (getEnvironmentData(IS_ALLOWED) === true) collectAndShrink();
 }
 
 /**
- * What V8 does before it gives up for want of memory, and the one kind that shrinks the heap at once. The flag
- * is the whole process's, so nobody takes it back; and it is not raised before it is needed, because V8 throws
- * away the compiled code that Node itself brings for new threads when that was made under other flags.
+ * Runs V8's last-resort collection, the only kind that shrinks the heap immediately. The flag is
+ * process-wide, so it's never reset. It's set late because changing flags invalidates the code
+ * cache that Node uses for new threads.
  */
 function collectAndShrink(): void {
   setFlagsFromString("--expose-gc");

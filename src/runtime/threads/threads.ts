@@ -1,18 +1,15 @@
-// The real Threads port: every worker is one never-ending task of a Piscina pool with exactly as many
-// threads as workers; Comlink is the control plane between this side and the workers.
-//
-// A thread knows nothing of what it runs. The adapter is given the URL of a module (worker-module.ts):
+// The real Threads port. Each worker is one long-running task in a Piscina pool with one thread per
+// worker, controlled through Comlink. The adapter takes the URL of a module (worker-module.ts):
 //
 //   createThreads({ workerModule: new URL("./worker-main.ts", import.meta.url), workerCount, log })
 //
-// Each thread imports it and calls `createWorker(ports, settings, events)`. `ports` holds what a thread
-// can make by itself: clock, random, links, jobs, log. The module adds disk, sockets and peers, which
-// this folder may not know, and answers with the worker's control plane, a `RunningWorker`.
+// Each thread imports it and calls `createWorker(ports, settings, events)` with a clock, random
+// source, links, jobs and logger. The module adds the disk, sockets and peers, which this folder
+// may not import, and returns a `RunningWorker`.
 //
-// A worker that dies takes its thread along (worker-entry.ts) and `ended` is heard only when the thread
-// is gone, with every descriptor and every file operation in flight: its successor finds the files at
-// rest. The pool has a fresh thread ready by then. Running out of memory or a crash of native code
-// ends a thread without a word: `crashed`.
+// A dead worker's thread exits too (worker-entry.ts). `ended` fires only after that, when all its
+// descriptors are closed and its file operations are done, so its successor can safely reopen the
+// files. A thread that runs out of memory or crashes in native code is reported as `crashed`.
 //
 // Runs on: main thread.
 
@@ -36,20 +33,20 @@ export type ThreadsOptions = {
   /** URL of the module that builds a worker (worker-module.ts). */
   readonly workerModule: URL;
   readonly workerCount: number;
-  /** One more, behind those, for what must not wait for them. */
+  /** Whether to add a separate metadata worker after the others. */
   readonly hasAside?: boolean;
-  /** Threads that were begun ahead, used where they are as many as it takes, and ended where not. */
+  /** Threads that were started early. Used if the count matches, and otherwise ended. */
   readonly ahead?: WorkerPool | undefined;
   readonly log: LogOptions;
-  /** Runs the workers' jobs; left out, jobs are refused. Closed by whoever made it. */
+  /** Runs the workers' jobs. If omitted, jobs are refused. The caller closes the pool. */
   readonly jobs?: JobPool;
-  /** Workers that are ready don't keep the process alive. */
+  /** If true, workers don't keep the process alive once they're ready. */
   readonly isBackground?: boolean;
 };
 
-/** How long a worker may take to stop beyond its own time before its thread is ended by force. */
+/** Extra time after `drainMs` before a worker's thread is terminated. */
 const STOP_GRACE_MS = 5_000;
-/** How long a dead thread's last words may take to be read. */
+/** Time to wait for a dead thread's final message. */
 const LAST_WORDS_MS = 500;
 
 type StartEvents = { ready(): void } & WorkerEvents;
@@ -113,11 +110,11 @@ async function closePool(pool: WorkerPool, done: () => void): Promise<void> {
 
 class WorkerOfThread implements WorkerThread {
   private readonly port: MessagePort;
-  // Held for the worker's whole life: a proxy that is collected in the middle of a call hangs it.
+  // Kept for the worker's lifetime, because a call hangs if its proxy is garbage collected.
   private readonly control: comlink.Remote<WorkerControl>;
   private readonly events: StartEvents;
   private readonly kill = new AbortController();
-  /** Settles what was asked of the worker and not answered when it ends. */
+  /** Callbacks that settle the pending requests if the worker ends. */
   private readonly unanswered = new Set<() => void>();
   private over = false;
 
@@ -148,7 +145,7 @@ class WorkerOfThread implements WorkerThread {
     try {
       this.finish(await running);
     } catch (error) {
-      // The thread is gone. Its last words, if it had any, come before its port is closed.
+      // The thread is gone. Its final message, if any, arrives before its port closes.
       await Promise.race([closed, delay(LAST_WORDS_MS)]);
       this.finish(lastWords ?? { kind: "crashed", detail: String(error) });
     }
@@ -176,7 +173,7 @@ class WorkerOfThread implements WorkerThread {
     void this.ask(() => this.control.request(name, args), done);
   }
 
-  /** Tells the answer, or `stopped` when the worker ends first. */
+  /** Calls `done` with the reply, or with `stopped` if the worker ends first. */
   private async ask<T>(
     question: () => Promise<Outcome<T>>,
     done: (outcome: Outcome<T>) => void,

@@ -1,7 +1,7 @@
-// How a thread is: how busy its event loop is and how late, and what memory it has. Measuring begins with the first
-// question, so that a node nobody asks does without.
+// Measures a thread's event loop utilization, event loop delay and memory. Delay monitoring starts
+// at the first call, so a node that isn't scraped pays nothing.
 //
-// Runs on: worker thread (and the main thread inline).
+// Runs on: worker thread, or the main thread when inline.
 
 import { monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
@@ -9,11 +9,11 @@ import { monotonicMs } from "../../../protocol/src/base/timers.ts";
 import type { ThreadVitals } from "../vitals.ts";
 
 const RESOLUTION_MS = 10;
-/** What was long ago says nothing of today. */
+/** Reset the histogram this often, so that it reflects recent delays. */
 const ANEW_AFTER_MS = 60_000;
 const NS_PER_MS = 1e6;
 
-/** Each thread has its own copy of this module. */
+/** Per thread, since each thread has its own copy of this module. */
 let delays: ReturnType<typeof monitorEventLoopDelay> | undefined;
 let begunMs = 0;
 
@@ -41,7 +41,7 @@ function delaysSoFar(): ThreadVitals["delayMs"] {
   return found;
 }
 
-/** It is told how long after the last one a timer went off, that was to come after `RESOLUTION_MS`. */
+/** The histogram records whole timer intervals, so subtract the expected one. */
 function lateness(intervalNs: number): number {
   return Math.max(0, intervalNs / NS_PER_MS - RESOLUTION_MS);
 }

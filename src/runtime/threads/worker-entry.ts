@@ -1,10 +1,9 @@
-// The inside of a worker thread: one Piscina task that never ends by itself. It builds the ports that
-// a thread can make, lets the worker module build the worker on them, and answers the control plane.
+// The Piscina task that runs inside a worker thread. It creates the thread's ports, has the worker
+// module build the worker, and serves control requests.
 //
-// It ends in one of two ways. A worker that was stopped resolves the task. A worker that died takes its
-// thread along: timers, sockets, file handles and half-done work of an actor system whose state is
-// not to be trusted must not live on beside its successor, and a thread's end is the one broom that
-// forgets nothing. The pool then starts a fresh thread.
+// A stopped worker resolves the task. A dead worker exits the thread instead, which is the only
+// sure way to clean up all its timers, sockets, file handles and unfinished work. The pool then
+// starts a fresh thread.
 //
 // Runs on: worker thread.
 
@@ -28,7 +27,7 @@ import { giveMemoryBackAfterStart } from "./memory-after-start.ts";
 import { realRandom } from "../../../protocol/src/adapters/random.ts";
 import { threadVitals } from "./vitals.ts";
 
-/** What a worker thread is given. Its ports are transferred. */
+/** The task's input. Its ports are transferred. */
 export type WorkerTask = {
   readonly workerIndex: number;
   readonly workerCount: number;
@@ -41,7 +40,7 @@ export type WorkerTask = {
   readonly links: readonly LinkPort[];
 };
 
-/** The control plane, as Comlink shows it to the main thread. */
+/** The control interface that Comlink exposes to the main thread. */
 export interface WorkerControl {
   /** Resolves when the worker has started. */
   ready(): Promise<void>;
@@ -52,13 +51,12 @@ export interface WorkerControl {
 }
 
 /**
- * What a worker says unasked. Posted beside Comlink's own messages, which it leaves alone: posting is
- * synchronous, so the last words are out before the thread ends, while the answer to a call might
- * not be.
+ * An unsolicited message from a worker. It's posted directly, and Comlink ignores it. Posting is
+ * synchronous, so the message is sent before the thread exits, unlike a reply to a call.
  */
 export type WorkerNotice = { readonly died: WorkerEnd } | { readonly stopNode: string };
 
-/** As Piscina loads this file: scripts whose compiled code is kept have no `import()`. */
+/** Uses `require`, because scripts loaded from the code cache can't use `import()`. */
 const load = createRequire(import.meta.url);
 
 export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
@@ -125,7 +123,7 @@ export default async function runWorker(task: WorkerTask): Promise<WorkerEnd> {
   return how;
 }
 
-/** Exceptions outside every actor's turn: in an adapter's own callback, say. */
+/** Handles exceptions outside any actor's turn, for example in an adapter's callback. */
 function catchWhatEscapes(log: Logger, end: (how: WorkerEnd) => void): void {
   process.on("uncaughtException", (error) => {
     log.write("fatal", "unexpected exception in a worker thread", {

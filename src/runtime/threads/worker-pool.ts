@@ -1,5 +1,5 @@
-// The threads that workers will run in: a Piscina pool with exactly as many as there are workers. A thread
-// takes longest of all that a start needs, so a pool may be begun before anything else is known.
+// The Piscina pool for workers, with one thread each. Starting threads is the slowest part of
+// startup, so the pool can be created before the configuration is known.
 //
 // Runs on: main thread.
 
@@ -10,21 +10,21 @@ import { siblingUrl } from "../../../protocol/src/adapters/sibling-url.ts";
 export type WorkerPool = {
   readonly threadCount: number;
   readonly pool: Piscina;
-  /** The tasks that run now no longer keep the process alive. */
+  /** Stops the running tasks from keeping the process alive. */
   unref(): void;
-  /** Ends its threads, whatever they do. */
+  /** Terminates all threads. */
   end(): Promise<void>;
 };
 
 /**
- * Next to nothing that a turn makes outlives it. Under a full produce and consume load, twice as much
- * room for it cost 60 MiB and brought no throughput; half as much cost a tenth of it.
+ * Almost all allocations die within their turn. Under full load, twice this size cost 60 MiB for no
+ * gain, and half of it cost 10% of the throughput.
  */
 const YOUNG_GENERATION_MIB = 24;
 
 type PoolThread = { readonly destroyed: boolean };
 
-/** Piscina references a thread's port while a task runs. The only way to undo that is behind its one symbol. */
+/** Piscina refs a thread's port while a task runs, and only exposes it under a symbol. */
 function unrefTask(thread: PoolThread): void {
   for (const key of Object.getOwnPropertySymbols(thread)) {
     (Reflect.get(thread, key) as { unref(): void }).unref();
@@ -42,7 +42,7 @@ export function beginWorkerPool(threadCount: number): WorkerPool {
     recordTiming: false,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
   });
-  // Heard when a thread dies that runs no worker: another one is started at once.
+  // Fires when a thread without a worker dies. The pool replaces it immediately.
   pool.on("error", () => {});
   let threads: PoolThread[] = [];
   pool.on("workerCreate", (thread: PoolThread) => {

@@ -1,6 +1,7 @@
-// One node per data directory, and no Kafka beside it. The kernel's lock on `.lock` decides (kernel-lock.ts).
-// Where that says nothing of others, because they are under another kernel or have no such locks, the owner
-// named in `.lock.owner` does: by its process if we can see it, else by its lease (lease.ts).
+// Ensures that only one Gofka or Kafka node uses a data directory. The kernel's lock on `.lock`
+// normally decides (kernel-lock.ts). If the file system is shared between machines or has no locks,
+// the owner named in `.lock.owner` decides: by its process if that's visible, otherwise by its
+// lease (lease.ts).
 
 import * as fs from "node:fs";
 import { join, resolve } from "node:path";
@@ -16,27 +17,27 @@ import type { Owner } from "./owner.ts";
 import { newOwner, readOwner, textOf } from "./owner.ts";
 import { hasSameKernel, hostName, isRunning, isWithinReach, lockHolderOf } from "./processes.ts";
 
-/** Kafka's, with its name. Empty, and as with Kafka it stays when its process ends. */
+/** The same file that Kafka locks. It's empty, and stays after the process exits. */
 export const LOCK_FILE = ".lock";
 export const OWNER_FILE = ".lock.owner";
-/** A directory without it has no data. */
+/** A directory without this file has no data. */
 const IDENTITY_FILE = "meta.properties";
 
 export type DirectoryLock = {
-  /** Undefined where the directory is ours until we release it. */
+  /** Undefined if the kernel's lock is enough. */
   readonly lease: SharedLease | undefined;
-  /** Safe to call more than once. */
+  /** Idempotent. */
   release(): Promise<void>;
 };
 
 export type LockEvents = {
-  /** It takes some seconds to find out whether another node has the directory. */
+  /** Called before waiting several seconds to see whether another node has the directory. */
   waits?(sentence: string): void;
-  /** Another node has taken the directory over while this one stood still. */
+  /** Called if another node took over the directory while this one was paused. */
   lost?(sentence: string): void;
 };
 
-/** File systems of a disk, or of memory, that one kernel has to itself: `f_type` of statfs(2) on Linux. */
+/** Local file systems, which no other kernel can share, by `f_type` in Linux's statfs(2). */
 const FILE_SYSTEMS_OF_ONE_KERNEL = new Set([
   0xef53, // ext2, ext3, ext4
   0x58465342, // XFS
@@ -49,12 +50,12 @@ const FILE_SYSTEMS_OF_ONE_KERNEL = new Set([
   0x794c7630, // overlayfs
 ]);
 
-/** Of this process, by device and inode. */
+/** The directories that this process has locked, by device and inode. */
 const heldHere = new Set<string>();
 
 /**
- * Makes the directory if need be. `refused` with one sentence that names the owner; EIO when the
- * directory cannot be used at all.
+ * Creates the directory if needed, and locks it. Fails with `refused` and the owner's name if it's
+ * in use, or with EIO if it's unusable.
  */
 export async function lockDirectory(
   directory: string,
@@ -83,7 +84,7 @@ export async function lockDirectory(
   return outcome;
 }
 
-/** The process of this machine that has the directory; undefined: none, or out of reach in a container. */
+/** Returns the PID of the directory's owner, or undefined if there's no owner visible from here. */
 export function holderOf(directory: string): number | undefined {
   const owner = readOwner(join(directory, OWNER_FILE)) ?? readOwner(join(directory, LOCK_FILE));
   if (owner === undefined || owner.directory !== identityOf(directory)) return undefined;
@@ -116,7 +117,7 @@ class Attempt {
       fs.truncateSync(this.#lockFile);
       taken = takeKernelLock(this.#lockFile);
     }
-    // Kafka's lock may be there all the same, and then it can be seen at least from its own container.
+    // Kafka may hold a lock even if we can't take one. That's visible within the same container.
     const isKafkas = taken === "none" && lockHolderOf(this.#lockFile) !== undefined;
     if (taken === "busy" || isKafkas) return this.#refuse(readOwner(this.#ownerFile), null);
     if (typeof taken === "object") this.#kernelLock = taken;
@@ -129,7 +130,7 @@ class Attempt {
     return success(this.#held(needsLease ? this.#leaseOf(owner) : undefined));
   }
 
-  /** A directory that no node has come to use is left as it was found. */
+  /** Releases the lock. A directory that no node has used is left as it was found. */
   giveUp(): void {
     const isUnused = !fs.existsSync(join(this.#directory, IDENTITY_FILE));
     if (this.#kernelLock?.isNew === true && isUnused) removeIfThere(this.#lockFile);
@@ -137,20 +138,22 @@ class Attempt {
     heldHere.delete(this.#identity);
   }
 
-  /** The kernel keeps everybody else away. Answers with an owner that it has forgotten. */
+  /**
+   * For when the kernel's lock is enough. Returns an owner that's still running without that lock.
+   */
   #writeName(owner: Owner): Owner | undefined {
     const before = readOwner(this.#ownerFile);
     if (before !== undefined && this.#verdictOn(before) === "in use") return before;
     try {
       this.#replaceName(owner);
     } catch (error) {
-      // Whom it would tell can do without it, and a node that finds its disk full has to start all the same.
+      // The owner file is only informational here, and a node must start even on a full disk.
       if (codeOf(error) !== "ENOSPC" && codeOf(error) !== "EDQUOT") throw error;
     }
     return undefined;
   }
 
-  /** Answers with the one whose name stands there, and counts. */
+  /** Claims the owner file for a lease. Returns the current owner if it's still active. */
   async #takeName(owner: Owner): Promise<Owner | undefined> {
     for (;;) {
       try {
@@ -168,7 +171,7 @@ class Attempt {
         );
         if (!(await isAbandoned(this.#ownerFile))) {
           const now = readOwner(this.#ownerFile);
-          // It has ended in good order meanwhile.
+          // The owner shut down cleanly meanwhile.
           if (now === undefined && !fs.existsSync(this.#ownerFile)) continue;
           return now ?? before ?? owner;
         }
@@ -181,12 +184,12 @@ class Attempt {
     }
   }
 
-  /** Whether another owner still has the directory, now that we have the kernel's lock or there is none. */
+  /** Decides whether a previous owner is still active, after we've tried the kernel's lock. */
   #verdictOn(owner: Owner): "free" | "in use" | "unknown" {
     const isHere = hasSameKernel(owner);
-    // The whole directory was copied while a node ran on it.
+    // The directory was copied while a node was running on it.
     if (isHere && owner.directory !== this.#identity) return "free";
-    // An earlier node of this very process, or it would be in `heldHere`.
+    // The owner is an earlier node in this process. A running one would be in `heldHere`.
     if (isHere && owner.pid === process.pid && isRunning(owner) === true) return "free";
     const runs = isRunning(owner);
     if (runs !== undefined) return runs ? "in use" : "free";
@@ -194,7 +197,7 @@ class Attempt {
     return owner.renewals === null ? "in use" : "unknown";
   }
 
-  /** Whole or not at all, and as a new file: an owner that still writes to the old one does no harm. */
+  /** Replaces the file atomically, so a previous owner's writes to the old file are harmless. */
   #replaceName(owner: Owner): void {
     const unfinished = `${this.#ownerFile}.${process.pid}.tmp`;
     try {
@@ -210,7 +213,7 @@ class Attempt {
     return new Lease(this.#directory, this.#ownerFile, owner, (to) =>
       this.#events.lost?.(
         `${nameOf(to)} has taken over the data directory ${this.#directory} while this node was halted: ` +
-          `this node writes nothing there any more`,
+          `this node has stopped writing to it`,
       ),
     );
   }
@@ -223,14 +226,14 @@ class Attempt {
         if (!isHeld) return;
         isHeld = false;
         await lease?.end();
-        // The name first: while we have the lock nobody else can have written it.
+        // Remove the owner file first: while we hold the lock, it can only be ours.
         if (lease?.view.state !== "lost") removeIfThere(this.#ownerFile);
         this.giveUp();
       },
     };
   }
 
-  /** `file`: what it has written there is all that speaks for it; null: the kernel does. */
+  /** `file` is the only evidence for the owner, or null if the kernel's lock confirms it. */
   #refuse(owner: Owner | undefined, file: string | null = this.#ownerFile): Outcome<never> {
     const isSeen = owner !== undefined && isRunning(owner) === true;
     const holder = (isSeen ? undefined : lockHolderOf(this.#lockFile)) ?? nameOf(owner);
@@ -265,12 +268,12 @@ function isOfOneKernel(directory: string): boolean {
   }
 }
 
-/** What is on a disk that has failed stays there. */
+/** Ignores errors, since the disk may have failed. */
 function removeIfThere(file: string): void {
   try {
     fs.rmSync(file, { force: true });
   } catch {
-    // The kernel's lock is given back all the same, and with it the directory.
+    // Releasing the kernel's lock still frees the directory.
   }
 }
 

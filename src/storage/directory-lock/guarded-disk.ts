@@ -1,6 +1,6 @@
-// The Disk port over directories that are held by a lease: an operation waits while the lease is in doubt, and
-// fails when another node has taken the directory over. So a node that stood still for long does not write into
-// files that belong to somebody else by then.
+// A Disk wrapper for directories held by a lease. Operations wait while the lease is in doubt, and
+// fail once another node has taken over. That keeps a node that was paused from writing to another
+// node's files.
 
 import { failure } from "../../../protocol/src/base/outcome.ts";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";

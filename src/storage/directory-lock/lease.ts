@@ -1,12 +1,11 @@
-// Where other kernels may use the same directory (a network file system, a share of a virtual machine), or
-// there are no locks at all, a lock of this kernel is not enough. There an owner has its directory for a few
-// seconds at a time. It says so again every second, by a number in `.lock.owner`; who finds that number
-// standing still for longer than a lease lasts may put its own name there. Only changes count, never the other
-// machine's clock.
+// A lease on a data directory, for when the kernel's lock isn't enough: on a network file system, a
+// virtual machine's share, or a system without locks. The owner increments a counter in
+// `.lock.owner` every second. Another node may take over if the counter doesn't change for longer
+// than a lease lasts. Clocks are never compared across machines.
 //
-// An owner that stood still itself (SIGSTOP, a closed laptop) may have lost the directory without having heard
-// of it. So its hosts look before each operation whether the lease is still good (guarded-disk.ts), and who
-// takes over waits as long as one may be good before it opens a file.
+// A paused owner (SIGSTOP, a closed laptop) can lose the directory without noticing. So its workers
+// check the lease before each operation (guarded-disk.ts), and a new owner waits out a full lease
+// before opening any file.
 
 import * as fs from "node:fs";
 import {
@@ -21,13 +20,13 @@ import type { Owner } from "./owner.ts";
 import { isSameOwner, parseOwner, textOf } from "./owner.ts";
 
 const RENEW_EVERY_MS = 1_000;
-/** From the last look at the file that found our own name there. */
+/** Lease duration, from the last read that found our own name in the file. */
 const GOOD_FOR_MS = 4_000;
-/** What an operation may take from the look at the lease until it has been carried out. */
+/** Time allowed between checking the lease and completing an operation. */
 const UNDER_WAY_MS = 1_000;
 const LOOK_EVERY_MS = 250;
 
-/** Whether the owner's number stands still for longer than its lease lasts. */
+/** Returns true if the file doesn't change for longer than a lease lasts. */
 export async function isAbandoned(file: string): Promise<boolean> {
   const before = textIn(file);
   const untilMs = monotonicMs() + GOOD_FOR_MS + UNDER_WAY_MS;
@@ -38,7 +37,7 @@ export async function isAbandoned(file: string): Promise<boolean> {
   return true;
 }
 
-/** After it every operation of an owner before us has ended. */
+/** Waits until all operations of a previous owner must have finished. */
 export async function outlastLease(): Promise<void> {
   await pause(GOOD_FOR_MS + UNDER_WAY_MS);
 }
@@ -51,10 +50,10 @@ function textIn(file: string): string {
   }
 }
 
-/** What worker threads see of a lease: plain data, with memory that all threads share. */
+/** A lease's expiry in shared memory, for worker threads. */
 export type SharedLease = { readonly directory: string; readonly until: SharedArrayBuffer };
 
-/** Positions in that memory: two clocks, because each stands still at times when the other goes on. */
+/** Indexes into that memory. It holds two clocks, because either can stall while the other runs. */
 const MONOTONIC = 0;
 const WALL = 1;
 const LOST = -1n;
@@ -79,7 +78,7 @@ export class LeaseView {
     return isGood ? "good" : "in doubt";
   }
 
-  /** From what the two clocks said when the file was looked at. */
+  /** Extends the lease from the time when the file was read. */
   extend(monotonic: bigint, wall: number): void {
     Atomics.store(this.#until, WALL, BigInt(wall + GOOD_FOR_MS));
     Atomics.store(this.#until, MONOTONIC, monotonic + BigInt(GOOD_FOR_MS) * 1_000_000n);
@@ -98,7 +97,7 @@ export class Lease {
   #timer: NodeJS.Timeout | undefined;
   #renewing: Promise<void> | undefined;
 
-  /** `owner` stands in the file already. `lost` is heard once, when another one does. */
+  /** `owner` must already be in the file. Calls `lost` once if another owner replaces it. */
   constructor(directory: string, file: string, owner: Owner, lost: (to: Owner) => void) {
     this.view = LeaseView.of(directory);
     this.#file = file;
@@ -126,7 +125,8 @@ export class Lease {
     const monotonic = monotonicNs();
     const wall = wallMs();
     try {
-      // By one descriptor: if another owner's file takes the name now, the number goes to the one that it replaced.
+      // Use one descriptor, so that if a new owner replaces the file now, we only write to the old
+      // one.
       const file = await fs.promises.open(this.#file, "r+");
       try {
         const found = parseOwner(await file.readFile("utf8"));
@@ -140,11 +140,11 @@ export class Lease {
       this.view.extend(monotonic, wall);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") await this.#putBack();
-      // Whatever else is wrong with the disk: the lease runs out, and is renewed when it is well again.
+      // On any other error, the lease expires and is renewed once the disk recovers.
     }
   }
 
-  /** Somebody has removed the file. Who has started meanwhile has made it anew, and stays. */
+  /** Recreates a deleted owner file, unless another node has created one meanwhile. */
   async #putBack(): Promise<void> {
     await fs.promises.writeFile(this.#file, textOf(this.#owner), { flag: "wx" }).catch(() => {});
   }

@@ -1,5 +1,5 @@
-// How Gofka 0.1 holds a data directory: its `.lock` says who it is, and it listens at two sockets, of which at
-// least one is seen by whoever runs on the same machine. For those who start a newer one beside it.
+// Detects a directory held by Gofka 0.1. That version writes its identity to `.lock` and listens on
+// two sockets, at least one of which is visible to any process on the same machine.
 
 import * as fs from "node:fs";
 import { connect } from "node:net";
@@ -7,24 +7,24 @@ import type { Owner } from "./owner.ts";
 import { readOwner } from "./owner.ts";
 import { hasSameKernel, isRunning } from "./processes.ts";
 
-/** Of the system's `sun_path`, without the byte that ends it. */
+/** Size of `sun_path`, without the terminating null byte. */
 const SOCKET_PATH_MAX = 107;
 
 /**
- * The older version that has the directory, or may have it. `isAlone`: no other kernel can use its file system.
- * `directory`: its device and inode.
+ * Returns the Gofka 0.1 process that holds or may hold the directory. `directory` is its device and
+ * inode, and `isAlone` means that no other kernel can use the file system.
  */
 export async function olderOwner(
   lockFile: string,
   directory: string,
   isAlone: boolean,
 ): Promise<Owner | undefined> {
-  // Kafka leaves it empty, and so do we.
+  // Kafka and current Gofka versions leave the file empty.
   if ((fs.statSync(lockFile, { throwIfNoEntry: false })?.size ?? 0) === 0) return undefined;
   const owner = readOwner(lockFile);
   if (owner === undefined) return undefined;
   const isHere = hasSameKernel(owner);
-  // The whole directory was copied while a node ran on it.
+  // The directory was copied while a node was running on it.
   if (isHere && owner.directory !== directory) return undefined;
   if (isRunning(owner) === true) return owner;
   const sockets = [`\0gofka-data-directory-${directory}`, `${lockFile}.socket`];

@@ -1,6 +1,5 @@
-// Who has a data directory, as `.lock.owner` in it tells people, `gofka cluster`, and whoever would start
-// another node there. The file is no lock: it is believed only where the kernel's lock (kernel-lock.ts) says
-// nothing.
+// `.lock.owner` names a data directory's owner for operators, `gofka cluster` and other nodes. It
+// isn't a lock, and only decides when the kernel's lock can't (kernel-lock.ts).
 
 import * as fs from "node:fs";
 import { wallMs } from "../../../protocol/src/base/timers.ts";
@@ -10,11 +9,11 @@ import { thisProcess, UNKNOWN } from "./processes.ts";
 export type Owner = ProcessIdentity & {
   /** Device and inode of the directory, on the owner's machine. */
   readonly directory: string;
-  /** When it took the directory. */
+  /** When the owner took the directory. */
   readonly since: string;
-  /** Whether the kernel holds a lock for it. */
+  /** Whether the owner holds the kernel's lock. */
   readonly isLocked: boolean;
-  /** How often it has renewed its lease (lease.ts); null: it has none. */
+  /** Number of lease renewals (lease.ts), or null without a lease. */
   readonly renewals: number | null;
 };
 
@@ -22,13 +21,13 @@ export function newOwner(directory: string, how: Pick<Owner, "isLocked" | "renew
   return { ...thisProcess(), directory, since: new Date(wallMs()).toISOString(), ...how };
 }
 
-/** Of one length however often it is renewed, so that it can be written over itself. */
+/** Pads the counter to a fixed width, so that renewals can overwrite the file in place. */
 export function textOf({ renewals, ...owner }: Owner): string {
   const text = JSON.stringify({ ...owner, renewals: renewals === null ? null : 0 });
   return renewals === null ? text : `${text.slice(0, -2)}${String(renewals).padStart(12)}}`;
 }
 
-/** Undefined when there is no such file, or one that says nothing. */
+/** Returns undefined if the file is missing or invalid. */
 export function readOwner(file: string): Owner | undefined {
   try {
     return parseOwner(fs.readFileSync(file, "utf8"));

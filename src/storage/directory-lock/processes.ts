@@ -1,5 +1,5 @@
-// What can be told of a process from outside, so that nobody takes a later one with the same id for it: the
-// kernel it runs on, the namespace its id counts in, and when it began. Without /proc only the id is known.
+// Identifies a process by its kernel, PID namespace and start time, so that a reused PID isn't
+// mistaken for it. Without /proc, only the PID is available.
 
 import * as fs from "node:fs";
 import { hostname } from "node:os";
@@ -7,17 +7,17 @@ import { hostname } from "node:os";
 export type ProcessIdentity = {
   readonly pid: number;
   readonly host: string;
-  /** Tells this start of the machine from others, and is the same in all its containers. */
+  /** Identifies this boot of the machine. The same in all of its containers. */
   readonly bootId: string;
-  /** In another one the same id is another process. */
+  /** A PID only has meaning within its namespace. */
   readonly pidNamespace: string;
   readonly startTime: string;
 };
 
-/** Where the system does not tell; also of what older versions have written. */
+/** Used if the OS doesn't report a value, or an older version didn't record it. */
 export const UNKNOWN = "unknown";
 
-/** Field 22 of /proc/<pid>/stat, counted from the third. */
+/** Field 22 of /proc/<pid>/stat, as an index from the third field. */
 const START_TIME_AT = 19;
 
 export function thisProcess(): ProcessIdentity {
@@ -34,10 +34,12 @@ export function hasSameKernel(other: ProcessIdentity): boolean {
   return other.bootId === bootId() && (hasProc() || other.host === hostName());
 }
 
-/** Undefined where that cannot be told from here: on another kernel, or in another container. */
+/**
+ * Returns undefined if that's unknowable, because the process is on another kernel or container.
+ */
 export function isRunning(other: ProcessIdentity): boolean | undefined {
   if (!hasSameKernel(other)) return undefined;
-  // An id alone may have come to another process since.
+  // The PID may have been reused.
   if (!hasProc()) return isAlive(other.pid) ? undefined : false;
   const isSameNamespace = other.pidNamespace === pidNamespace();
   if (!isSameNamespace && other.pidNamespace !== UNKNOWN) return undefined;
@@ -45,19 +47,22 @@ export function isRunning(other: ProcessIdentity): boolean | undefined {
   return isSameNamespace ? false : undefined;
 }
 
-/** The same for somebody who wants to send it signals: where an id is all there is, it has to do. */
+/** Whether the process can be signaled. Without /proc, a live PID has to be enough. */
 export function isWithinReach(other: ProcessIdentity): boolean {
   return isRunning(other) ?? (!hasProc() && hasSameKernel(other));
 }
 
-/** What /proc/<pid>/stat tells from its third field on; undefined when there is no such process. */
+/**
+ * Returns the fields of /proc/<pid>/stat from the third on, or undefined if there's no such
+ * process.
+ */
 export function statOf(pid: number): readonly string[] | undefined {
   const text = read(`/proc/${pid}/stat`);
-  // The second field is the program's name in parentheses, and may hold anything.
+  // The second field is the program's name in parentheses, and can contain anything.
   return text?.slice(text.lastIndexOf(")") + 2).split(" ");
 }
 
-/** The process that holds a POSIX lock on a file, where it can be seen from this container. */
+/** Names the process that holds a POSIX lock on the file, if it's visible from this container. */
 export function lockHolderOf(file: string): string | undefined {
   const stat = fs.statSync(file, { bigint: true, throwIfNoEntry: false });
   const lines = read("/proc/locks")?.split("\n") ?? [];
@@ -70,7 +75,7 @@ export function lockHolderOf(file: string): string | undefined {
   return undefined;
 }
 
-/** As /proc/locks names a file: its device in two hexadecimal numbers, then its inode. */
+/** Formats a file as in /proc/locks: hexadecimal major and minor device numbers, then the inode. */
 function placeOf(stat: fs.BigIntStats | undefined): string | undefined {
   if (stat === undefined) return undefined;
   const major = ((stat.dev >> 8n) & 0xfffn) | ((stat.dev >> 32n) & ~0xfffn);
@@ -95,12 +100,12 @@ function isAlive(pid: number): boolean {
   }
 }
 
-/** Undefined when there is no such process, or one that has ended already. */
+/** Returns undefined if the process doesn't exist or has exited. */
 function startTimeOf(pid: number): string | undefined {
   const fields = statOf(pid);
   if (fields === undefined) return undefined;
   try {
-    // Its threads end one by one, and the last of them closes its files.
+    // A zombie's files stay open until its last thread has exited.
     const hasEnded = fields[0] === "Z" && fs.readdirSync(`/proc/${pid}/task`).length <= 1;
     return hasEnded ? undefined : fields[START_TIME_AT];
   } catch {

@@ -1,21 +1,21 @@
-// How the process's file descriptors are shared: connections may not take those that files need, or nothing
-// could be written until clients leave.
+// Divides the process's file descriptors between files and connections. Otherwise clients could use
+// them all up and block every write.
 
 import * as fs from "node:fs";
 
-/** Of a thread with its loop, its messages and what it syncs or lists just now. */
+/** Descriptors for a thread's event loop, message ports, and current syncs and listings. */
 const THREAD_NEEDS = 24;
 const PROCESS_NEEDS = 40;
-/** Of what is left. Files that are not used make way for others; connections cannot. */
+/** The files' share of the remainder. Idle files can be closed, but connections can't. */
 const FILES_SHARE = 1 / 4;
-/** A worker of a node with a thousand partitions works with most of their files at a time. */
+/** With a thousand partitions, a worker uses most of their files at once. */
 export const OPEN_FILES_MAX = 1024;
 const OPEN_FILES_MIN = 16;
 
 export type Descriptors = {
-  /** Of each worker. */
+  /** Limit per worker. */
   readonly openFilesMax: number;
-  /** Of all workers together. */
+  /** Limit for all workers together. */
   readonly connectionsMax: number;
 };
 
@@ -28,7 +28,9 @@ export function shareDescriptors(limit: number, workerCount: number): Descriptor
   };
 }
 
-/** Infinity where the system does not tell: Node.js has raised it as far as it may be when it began. */
+/**
+ * Returns the soft limit, which Node.js raises to the maximum at startup, or Infinity if unknown.
+ */
 export function descriptorLimit(path = "/proc/self/limits"): number {
   try {
     const [, soft] = /^Max open files +(\d+)/m.exec(fs.readFileSync(path, "utf8")) ?? [];

@@ -1,6 +1,6 @@
-// The real Disk port, over node:fs. Reads and small writes go to the page cache and are answered on the
-// spot: measured cheaper than any way around it. Large writes (writes.ts) and syncs, which wait for a device,
-// run in the system's thread pool and are answered later; a worker thread never stands still for one.
+// The real Disk port, on node:fs. Reads and small writes run inline against the page cache, which
+// measured faster than any alternative. Large writes (writes.ts) and syncs run in libuv's thread
+// pool, so the worker never blocks on them.
 
 import * as fs from "node:fs";
 import { BufferPool } from "../../../protocol/src/base/buffer-pool.ts";
@@ -23,11 +23,11 @@ import { spaceAt } from "./space.ts";
 import { ON_THE_SPOT_BYTES_MAX, WriteRate, Writes } from "./writes.ts";
 
 export type RealDisk = Disk & {
-  /** Closes every descriptor. Nothing may be in flight. */
+  /** Closes all descriptors. No operation may be in flight. */
   close(): void;
 };
 
-/** Reads from this size on go to buffers that are used again, and so much of them is kept. */
+/** Reads of at least this size use pooled buffers. */
 const LENT_BYTES_MIN = 64 * 1024;
 const READ_BYTES_KEPT_MAX = 16 * 1024 * 1024;
 
@@ -35,15 +35,17 @@ type Done = (outcome: Outcome<unknown>) => void;
 
 export type RealDiskOptions = {
   readonly openFilesMax?: number;
-  /** Larger writes are left to the thread pool. Infinity: all are answered on the spot. */
+  /** Larger writes go to the thread pool. With Infinity, all writes run inline. */
   readonly onTheSpotBytesMax?: number;
-  /** Other nodes can take over if a disk hangs, so the thread avoids waiting for one where that is cheap. */
+  /**
+   * Avoid blocking on the disk where that's cheap, so that other nodes can take over if it hangs.
+   */
   readonly avoidsWaiting?: boolean;
-  /** Directories that may be disks of their own. */
+  /** Directories that may each be on a separate disk. */
   readonly roots?: readonly string[];
-  /** Threads of the process's pool that may be at work for each of these at a time. */
+  /** Maximum pool threads that each root may use at a time. */
   readonly poolThreadsMax?: number;
-  /** The room that some writes leave to others; none: the system alone says when the disk is full. */
+  /** Space that certain writes must leave free. Default: no reserve. */
   readonly reserve?: Reserve;
 };
 
@@ -126,7 +128,7 @@ function start(parts: Parts, request: DiskRequest, done: Done): Outcome<unknown>
 
 type Immediate = Extract<DiskRequest, { operation: "read" | "size" | "list" | "space" | "bootId" }>;
 
-/** Throws what node:fs throws. */
+/** Throws node:fs errors. */
 function carryOut({ files, buffers }: Parts, request: Immediate): unknown {
   switch (request.operation) {
     case "read":
@@ -158,7 +160,7 @@ function read(
   return bytes;
 }
 
-/** The file ended early: what there is, in a buffer that is no longer than that. */
+/** After a short read, copies the bytes into a buffer of the exact size. */
 function shortened(
   buffers: LentBuffers,
   bytes: Uint8Array<ArrayBuffer>,
@@ -191,7 +193,7 @@ function datasync({ files, lanes }: Parts, path: string, done: Done): undefined 
   const ended = lane.pace.begin();
   file.inFlight += 1;
   lane.wait((left) => {
-    // Writes that come while the sync runs are not covered by it.
+    // The sync doesn't cover later writes, which mark the file dirty again.
     file.isDirty = false;
     fs.fdatasync(file.fd, (error) => {
       left();
@@ -203,8 +205,8 @@ function datasync({ files, lanes }: Parts, path: string, done: Done): undefined 
 }
 
 /**
- * Syncs of directories. One that is asked for while another of the same directory runs waits for it
- * and then serves all who asked meanwhile: a thousand new partitions share a few syncs of their parent.
+ * Coalesces directory syncs. Requests that arrive during a sync share the next one, so a thousand
+ * new partitions need only a few syncs of their parent.
  */
 class DirectorySyncs {
   private readonly lanes: DiskLanes;
@@ -243,7 +245,7 @@ function syncDirectory(
   path: string,
   done: (outcome: Outcome<null>) => void,
 ): void {
-  // Windows has no such call; its file systems keep names in order by themselves.
+  // Windows can't sync a directory, and its file systems journal names themselves.
   if (process.platform === "win32") return setImmediate(done, success(null)) && undefined;
   const flags = fs.constants.O_RDONLY | fs.constants.O_DIRECTORY;
   lanes.of(path).wait((left) => {

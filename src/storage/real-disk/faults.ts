@@ -1,4 +1,4 @@
-// What the system says of an operation, as a fault that names the file and, where the disk is full, what to do.
+// Converts system errors to faults that name the file, with advice if the disk is full.
 
 import { faultOf } from "../../base/errno.ts";
 import type { Fault } from "../../../protocol/src/base/outcome.ts";
@@ -12,7 +12,7 @@ export function diskFault(error: unknown, path: string): Fault {
   return failure(fault, fault === "ENOSPC" ? `${what}; ${REMEDY}` : what);
 }
 
-/** The system tells once that bytes could not be written, whatever the reason: asking again is no use. */
+/** A failed sync is reported only once, so even a transient error becomes EIO and isn't retried. */
 export function syncFault(error: unknown, path: string): Fault {
   const { fault, detail } = diskFault(error, path);
   const sounds = fault === "ENOSPC" || fault === "EMFILE" || fault === "EAGAIN";

@@ -1,6 +1,6 @@
-// The lanes of the real disk: one for each directory that may be a disk of its own. What is slow is known
-// of each apart, and none may take all threads of the system's pool: when one disk stands still, those
-// who wait for it wait here, and the others go on.
+// Isolates disks from each other with one lane per root directory. Each lane tracks its own latency
+// and gets a limited share of the thread pool. If one disk hangs, its operations queue here and the
+// other disks keep working.
 
 import { innermostFirst, rootOf } from "../../base/roots.ts";
 import { monotonicMs } from "../../../protocol/src/base/timers.ts";
@@ -9,26 +9,26 @@ import { PoolShare } from "./pool-share.ts";
 import type { Reserve } from "./room.ts";
 import { Room } from "./room.ts";
 
-/** A sync of a healthy disk takes a few milliseconds, a write some microseconds. */
+/** On a healthy disk, a sync takes a few milliseconds and a write a few microseconds. */
 const SLOW_MS = 50;
-/** So long after it was slow last. */
+/** How long a disk counts as slow after its last slow operation. */
 const SLOW_FOR_MS = 5_000;
-/** Where nobody says how many threads there are. */
+/** Defaults for an unlimited thread count. */
 const WAITS_MAX = 4;
 const NAMES_MAX = 2;
 
-/** Since when operations have been in flight, and so whether the disk is slow. */
+/** Times operations to detect a slow disk. */
 export class Pace {
   readonly #nowMs: () => number;
   #slowUntilMs = -Infinity;
-  /** Since when, the oldest first. */
+  /** Start times, oldest first. */
   readonly #inFlight = new Set<{ readonly sinceMs: number }>();
 
   constructor(nowMs = monotonicMs) {
     this.#nowMs = nowMs;
   }
 
-  /** Ends what it began when called. */
+  /** Starts timing an operation. Call the returned function when it ends. */
   begin(): () => void {
     const operation = { sinceMs: this.#nowMs() };
     this.#inFlight.add(operation);
@@ -38,7 +38,7 @@ export class Pace {
     };
   }
 
-  /** What is carried out on the spot. */
+  /** Times a synchronous operation. */
   timed<T>(work: () => T): T {
     const sinceMs = this.#nowMs();
     const result = work();
@@ -64,11 +64,11 @@ export class DiskLane {
   readonly pace: Pace;
   readonly room: Room;
   readonly #share: PoolShare;
-  /** Of what waits for the device: half, so that writes, which seldom do, find a thread. */
+  /** Operations that wait for the device get half of the threads, which leaves some for writes. */
   readonly #waits: PoolShare;
-  /** Of what changes names: writers wait for a new file, and it must not queue behind the syncs of full ones. */
+  /** Name changes get their own share, so that creating a segment doesn't queue behind syncs. */
   readonly #names: PoolShare;
-  /** Of files that are gone: their pages are freed one after the other. */
+  /** Deleted files are closed one at a time. */
   readonly #frees = new PoolShare(1);
 
   constructor(threadsMax: number, pace = new Pace(), room = new Room()) {
@@ -79,27 +79,27 @@ export class DiskLane {
     this.room = room;
   }
 
-  /** Whether a thread of the pool works for this disk, or is about to. */
+  /** Whether this disk has work in the thread pool. */
   get isBusy(): boolean {
     return [this.#share, this.#waits, this.#names].some(({ isBusy }) => isBusy);
   }
 
-  /** Copies bytes to the page cache or from it. */
+  /** Runs work that copies bytes to or from the page cache. */
   copy(work: PoolWork): void {
     this.#share.run(work);
   }
 
-  /** Waits for the device. */
+  /** Runs work that waits for the device. */
   wait(work: PoolWork): void {
     this.#within(this.#waits, work);
   }
 
-  /** Changes a name, which now and then waits for the file system's journal. */
+  /** Runs a name change, which sometimes waits for the file system's journal. */
   rename(work: PoolWork): void {
     this.#within(this.#names, work);
   }
 
-  /** Lets a file go that may be large. */
+  /** Runs the close of a deleted file that may be large. */
   free(work: PoolWork): void {
     this.#frees.run((freed) => this.wait((left) => work(() => (left(), freed()))));
   }
@@ -114,7 +114,7 @@ export class DiskLanes {
   readonly #lanes: ReadonlyMap<string, DiskLane>;
   readonly #rest: DiskLane;
 
-  /** `threadsMax`: of the pool, for each. With a single root all is one lane. */
+  /** `threadsMax` applies to each lane. A single root gets a single lane. */
   constructor(roots: readonly string[], threadsMax: number, reserve?: Reserve) {
     const newLane = (): DiskLane => new DiskLane(threadsMax, new Pace(), new Room(reserve));
     const distinct = innermostFirst(roots);

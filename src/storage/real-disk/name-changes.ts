@@ -1,6 +1,6 @@
-// Making, truncating, renaming and removing files and directories. Each takes some microseconds, and tens of
-// milliseconds while the file system's journal is being written. So it is done on the spot when the disk
-// has nothing else under way, and left to the thread pool when it has.
+// Creates, truncates, renames and removes files and directories. These usually take microseconds,
+// but tens of milliseconds during a journal commit. They run inline if the disk is idle, and in the
+// thread pool if it's busy.
 
 import * as fs from "node:fs";
 import { dirname } from "node:path";
@@ -21,7 +21,7 @@ export type NameChange = Extract<DiskRequest, { operation: Operation }>;
 type Done = (outcome: Outcome<unknown>) => void;
 type Called = (error: Error | null) => void;
 
-/** A directory's first files take a block each. */
+/** Space for a new directory, whose first files take a block each. */
 const NEW_PLACE_BYTES = 32 * 1024;
 
 export type When = "never" | "when busy" | "always";
@@ -42,7 +42,7 @@ export class NameChanges {
     this.#inThePool = inThePool;
   }
 
-  /** Answers on the spot, or undefined: `done` is told later. Throws what node:fs throws. */
+  /** Returns the outcome, or undefined if `done` will be called later. Throws node:fs errors. */
   change(request: NameChange, done: Done): Outcome<null> | undefined {
     const paths = pathsOf(request);
     const lane = this.#lanes.of(paths[0]!);
@@ -102,7 +102,7 @@ export class NameChanges {
       case "create":
         return fs.open(args.path, CREATE_FLAGS, 0o644, (error, fd) => {
           if (error === null) this.#files.opened(args.path, fd);
-          // With a descriptor less elsewhere there is one for this.
+          // Retry inline, which closes another descriptor to make room.
           if (codeOf(error) === "EMFILE") this.#again(request, called);
           else called(error);
         });
@@ -120,7 +120,7 @@ export class NameChanges {
           called(error);
         });
       case "makeDirectory":
-        // The one that makes parents as well never ends below some that cannot be written to.
+        // Recursive `mkdir` can hang below some unwritable directories, so it's only the fallback.
         return fs.mkdir(args.path, (error) => {
           if (error === null) called(null);
           else this.#again(request, called);
@@ -155,7 +155,7 @@ export class NameChanges {
   }
 }
 
-/** A directory beside others. One that is there needs no room. */
+/** Whether the request creates a new directory in an existing parent. */
 function isNewPlace(
   request: NameChange,
 ): request is Extract<NameChange, { operation: "makeDirectory" }> {

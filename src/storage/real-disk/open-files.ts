@@ -1,5 +1,5 @@
-// Open descriptors of the real disk, a bounded number of them. Those with writes that no sync has covered
-// stay the longest: an error of writing back is told to descriptors that were open at the time.
+// A bounded cache of open file descriptors. Files with unsynced writes are closed last, because a
+// writeback error is only reported to descriptors that were open at the time.
 
 import * as fs from "node:fs";
 import { codeOf } from "../../base/errno.ts";
@@ -11,24 +11,23 @@ export type OpenFile = {
   readonly path: string;
   readonly writable: boolean;
   isDirty: boolean;
-  /** Syncs and writes that the thread pool works at. */
+  /** Number of syncs and writes in the thread pool. */
   inFlight: number;
-  /** Its name is gone: to be closed with the last of them. */
+  /** The file has left the cache, and is closed after its last operation. */
   isOrphan: boolean;
-  /** Since it was last looked at by who seeks one to close. */
+  /** Whether the file was used since the last eviction scan. */
   wasUsed: boolean;
 };
 
-/** Freeing more than this takes longer than waking a thread of the pool does. */
+/** Freeing a larger file takes longer than waking a pool thread. */
 const FREED_ON_THE_SPOT_BYTES_MAX = 1024 * 1024;
 
 export const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_EXCL;
 
-/** Open descriptors by path. */
 export class OpenFiles {
   private readonly max: number;
   private readonly lanes: Pick<DiskLanes, "of">;
-  /** In the order in which they are looked at when one has to be closed. */
+  /** In eviction order. */
   private readonly byPath = new Map<string, OpenFile>();
 
   constructor(max: number, lanes: Pick<DiskLanes, "of">) {
@@ -40,7 +39,7 @@ export class OpenFiles {
     this.add(path, CREATE_FLAGS, true);
   }
 
-  /** Somebody else has created the file. */
+  /** Adds a descriptor that the thread pool has opened. */
   opened(path: string, fd: number): void {
     this.makeRoom();
     this.keep(path, fd, true);
@@ -53,7 +52,7 @@ export class OpenFiles {
     return this.add(path, fs.constants.O_RDWR, true);
   }
 
-  /** Files are opened for both, so that one descriptor serves; those not ours to write, for reading. */
+  /** Opens read-write so that one descriptor serves both, and falls back to read-only. */
   forReading(path: string): OpenFile {
     const file = this.known(path);
     if (file !== undefined) return file;
@@ -67,8 +66,8 @@ export class OpenFiles {
   }
 
   /**
-   * For who is about to unlink it. With its last name and descriptor a file goes, and its pages with it:
-   * some 150 us for each MiB. So one that is large is kept open, and closed where it holds nobody up.
+   * Call before unlinking. Dropping a file's last reference frees its pages, at about 150 µs per
+   * MiB. Keeping a large file open moves that work to the thread pool.
    */
   holdLarge(path: string): void {
     if (this.byPath.has(path)) return;
@@ -76,13 +75,13 @@ export class OpenFiles {
     if (size > FREED_ON_THE_SPOT_BYTES_MAX) this.forReading(path);
   }
 
-  /** Its name is gone. */
+  /** Call after unlinking. */
   gone(path: string): void {
     const file = this.byPath.get(path);
     if (file !== undefined) this.release(file, () => this.closeLater(file));
   }
 
-  /** Open descriptors follow a file to its new name; those below a directory are opened anew. */
+  /** Call after renaming. A file's descriptor follows it, and files in a directory are reopened. */
   moved(from: string, to: string): void {
     this.gone(to);
     const file = this.byPath.get(from);
@@ -96,7 +95,7 @@ export class OpenFiles {
     for (const file of this.byPath.values()) if (file.path.startsWith(inside)) this.release(file);
   }
 
-  /** The thread pool is done with it: what was waiting for that happens now. */
+  /** Call when a thread pool operation on the file has finished. */
   settled(file: OpenFile): void {
     file.inFlight -= 1;
     if (file.isOrphan && file.inFlight === 0) this.closeLater(file);
@@ -147,9 +146,8 @@ export class OpenFiles {
   }
 
   /**
-   * The first that is clean and was not used since the last look, or else the first that was not. One that
-   * was used gets a second chance behind all others (the clock algorithm): to put a file in its place with
-   * every use would cost each write what only this needs.
+   * Evicts the first unused clean file, or else the first unused one. A used file gets a second
+   * chance (the clock algorithm), because strict LRU order would add work to every write.
    */
   private releaseOne(): boolean {
     let chosen: OpenFile | undefined;
@@ -179,8 +177,8 @@ export class OpenFiles {
   }
 
   /**
-   * One at a time: retention lets go of files of many partitions together, and those who write would wait
-   * for a thread. What an error here would tell, a sync has told before.
+   * Closes one file at a time, since retention deletes many at once and would starve writers of
+   * threads. Errors are ignored, because a sync has already reported them.
    */
   private closeLater({ fd, path }: OpenFile): void {
     this.lanes.of(path).free((left) => fs.close(fd, left));

@@ -1,8 +1,8 @@
-// What one worker may have under way in the process's thread pool. All workers of a node share that pool, and
-// a disk that stands still keeps a thread for every operation it owes: without a bound the syncs of data
-// would leave none for those of the metadata log, which may be on another disk.
+// `PoolShare` limits one worker's operations in the thread pool, which all workers share. A hung
+// disk blocks one thread per operation, so unlimited data syncs would leave no thread for the
+// metadata log.
 
-/** Calls `ended` when the thread is free again. */
+/** Must call `ended` when its thread is free again. */
 export type PoolWork = (ended: () => void) => void;
 
 export class PoolShare {
@@ -10,7 +10,7 @@ export class PoolShare {
   #underWay = 0;
   readonly #waiting: PoolWork[] = [];
 
-  /** Infinity: as many as there are. */
+  /** `threadsMax` may be Infinity. */
   constructor(threadsMax: number) {
     this.#free = threadsMax;
   }
@@ -19,7 +19,7 @@ export class PoolShare {
     return this.#underWay > 0;
   }
 
-  /** Begins the work, now or when earlier work has ended. */
+  /** Starts the work now, or when a thread becomes available. */
   run(work: PoolWork): void {
     if (this.#free === 0) return void this.#waiting.push(work);
     this.#free -= 1;

@@ -1,25 +1,25 @@
-// How large a disk is, and how much of it is free.
+// ------------------------------------------------------------ free space
 
 import * as fs from "node:fs";
 
 type Counted = Pick<fs.StatsFs, "type" | "bsize">;
-/** Newer versions of Node.js tell `f_frsize`, too. */
+/** Newer Node.js versions also report `f_frsize`. */
 type Sized = Counted & { readonly frsize?: number };
 
 export type Space = {
   readonly totalBytes: number;
-  /** What any user may fill. */
+  /** Space available to any user. */
   readonly freeBytes: number;
-  /** What this process may fill: some file systems keep a part for root. */
+  /** Space available to this process. Some file systems reserve a part for root. */
   readonly ownFreeBytes: number;
 };
 
 const FUSE = 0x65_73_55_46;
-/** What virtiofs gives instead of a block size is how much it likes to transfer at once. */
+/** virtiofs reports its preferred transfer size instead of the block size. */
 const BLOCK_BYTES_MAX = 64 * 1024;
 const PAGE_BYTES = 4096;
 
-/** What `blocks`, `bfree` and `bavail` are counted in (POSIX, `statvfs`: `f_frsize`). */
+/** Returns the unit of `blocks`, `bfree` and `bavail` (`f_frsize` in POSIX `statvfs`). */
 export function blockBytesOf({ type, bsize, frsize }: Sized): number {
   if (frsize !== undefined && frsize > 0) return frsize;
   return type === FUSE && bsize > BLOCK_BYTES_MAX ? PAGE_BYTES : bsize;

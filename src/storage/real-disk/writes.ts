@@ -1,12 +1,13 @@
-// Writes of the real disk. A small one goes to the page cache on the spot, which costs less than any way
-// around it. A large one is left to the thread pool: it is copied on another core, and the worker does not
-// stand still when the kernel makes writers wait because too much is dirty.
+// Decides where writes run. A small write goes inline to the page cache, which is cheapest. A large
+// one goes to the thread pool, so it's copied on another core and the kernel's dirty page
+// throttling doesn't block the worker.
 //
-// A disk that has kept an operation waiting may do so again. While it is slow small writes go to the pool
-// too, so that only what touches the disk waits for it: metadata, heartbeats and reads from memory go on.
+// While a disk is slow, small writes go to the pool too, so that metadata, heartbeats and cached
+// reads aren't held up.
 //
-// A write on the spot to a disk that has just begun to hang stops the worker and all of its connections. Where other nodes could
-// take over, small writes go to the pool as well, unless they are so many that the hand-overs would cost throughput (ADR 0028).
+// An inline write to a disk that just started hanging still blocks the worker and all its
+// connections. So if other nodes could take over, small writes always use the pool, unless they're
+// frequent enough for the handoffs to cost throughput (ADR 0028).
 
 import * as fs from "node:fs";
 import type { Outcome } from "../../../protocol/src/base/outcome.ts";
@@ -21,10 +22,10 @@ import type { PathOrder } from "../../runtime/path-order.ts";
 /** Copying more than this takes longer than waking a thread of the pool does. */
 export const ON_THE_SPOT_BYTES_MAX = 128 * 1024;
 const WINDOW_MS = 100;
-/** 2,000 a second. */
+/** 2,000 per second. */
 const FEW_WRITES_PER_WINDOW = 200;
 
-/** Counts writes, to tell whether they are few enough for the thread pool. */
+/** Measures whether writes are infrequent enough for the thread pool. */
 export class WriteRate {
   readonly #nowMs: () => number;
   #windowEndMs = -Infinity;
@@ -35,7 +36,7 @@ export class WriteRate {
     this.#nowMs = nowMs;
   }
 
-  /** Counts one write. True if this window and the one before have had few. */
+  /** Counts one write. Returns true if this window and the previous one had few writes. */
   isLow(): boolean {
     const nowMs = this.#nowMs();
     if (nowMs >= this.#windowEndMs) {
@@ -64,7 +65,7 @@ export class Writes {
   readonly #onTheSpotBytesMax: number;
   readonly #rate: WriteRate | undefined;
 
-  /** With `rate`, small writes go to the pool while it is low. */
+  /** With `rate`, small writes go to the pool while the rate is low. */
   constructor({ files, lanes, order }: Parts, onTheSpotBytesMax: number, rate?: WriteRate) {
     this.#rate = rate;
     this.#files = files;
@@ -73,7 +74,7 @@ export class Writes {
     this.#onTheSpotBytesMax = onTheSpotBytesMax;
   }
 
-  /** Answers on the spot, or undefined: `done` is told later. Throws what node:fs throws. */
+  /** Returns the outcome, or undefined if `done` will be called later. Throws node:fs errors. */
   write(args: DiskArgs<"write">, done: Done): Outcome<Written> | undefined {
     const { path, position, chunks } = args;
     let wanted = 0;
@@ -108,7 +109,7 @@ export class Writes {
     const left = this.#order.begin([path], "write");
     file.inFlight += 1;
     return (outcome) => {
-      // A sync that ran meanwhile did not cover it.
+      // A concurrent sync didn't cover this write.
       file.isDirty = true;
       this.#files.settled(file);
       ended();
@@ -119,7 +120,7 @@ export class Writes {
   }
 }
 
-/** A short count is told when some bytes went and the next ones did not. */
+/** Returns a short count if an error occurs after some bytes were written. */
 function writeOnTheSpot(
   { fd }: OpenFile,
   position: number,
@@ -157,7 +158,7 @@ type Later = {
   readonly settle: (outcome: Outcome<Written>) => void;
 };
 
-/** What is still wanted is written behind what has been. */
+/** Writes in the thread pool, continuing after short writes. */
 function writeLater(later: Later, chunks: readonly Uint8Array[], before: number): void {
   const { file, position, wanted, settle } = later;
   const { fd, path } = file;
